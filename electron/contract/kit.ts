@@ -80,7 +80,7 @@ export const InstalledKit = z.object({
   from: z.string(), // the folder that it was imported from
   /** Reason given for installing an older kit, or null if it was newer than the previous one. */
   older_because: z.string().nullable(),
-  /** Why the kit can no longer be trusted, or null if it is unchanged since the import. */
+  /** What was damaged when it was imported, or why it can no longer be trusted. Null if it is intact. */
   problem: z.string().nullable(),
   lacks: z.array(MissingItem),
   /** Files that were in the previous kit but are not in this one. */
@@ -199,16 +199,12 @@ export const PackedKit = z.object({
   /** Null if no key shares open the kit. `gaps` then says so, unless nothing in the kit is encrypted. */
   opened_by: KitKey.nullable(),
   kept_at: z.string().nullable(),
-  /** Image layers are not encrypted, which the user must be told. */
   has_images: z.boolean(),
   /** The size of the snapshot files that were not in the folder yet. */
   copied_bytes: z.int(),
   gaps: z.array(KitGap),
 });
 export type PackedKit = z.infer<typeof PackedKit>;
-
-export const IMAGES_NOT_ENCRYPTED =
-  'Image layers are not encrypted. Anyone who has the drive can read the programs and files in them.';
 
 export const KitChange = z.object({
   kind: z.enum(['systems', 'snapshots', 'steps', 'credentials', 'key-shares', 'drive']),

@@ -1,5 +1,6 @@
 /** `kit pack` writes and signs a complete recovery kit. */
-import { IMAGES_NOT_ENCRYPTED, type PackedKit } from '../../contract/kit.ts';
+import { isWrittenInKit } from '../../engine/base/files/kit-place.ts';
+import type { PackedKit } from '../../contract/kit.ts';
 import { formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { findWindowContext, findWindowProblem } from '../../engine/data-folder/installation/find-window.ts';
 import { packKit } from '../../engine/features/kit/pack-kit.ts';
@@ -67,22 +68,21 @@ function printContents({ terminal, io }: Session, { program, systems, runbooks, 
     for (const { backup, copy, site } of backups)
       if (copy !== null)
         terminal.line(`  Backup ${backup} of ${formatUtcDateTime(copy.made_at)}, ${formatBytes(copy.bytes)}.`);
-      else if (site.kind === 'kit')
+      else if (site.kind === 'kit' && isWrittenInKit(site.name))
         terminal.line(`  ! Backup ${backup} is in the kit as it is. Blackstart did not encrypt it.`);
   }
   terminal.line(`People: ${people.join(', ') || 'none'}.`);
   if (opened_by !== null) terminal.line(`Opened by ${describeKitKey(opened_by)}.`);
   terminal.line(
-    `Runbooks (including the files and backups in their folders, not encrypted): ${runbooks.packed.join(', ') || 'none'}.`,
+    `Runbooks (of their folders, only the backups and images are encrypted): ${runbooks.packed.join(', ') || 'none'}.`,
   );
 }
 
-function printGaps({ terminal, command }: Session, { gaps, has_images }: PackedKit): void {
+function printGaps({ terminal, command }: Session, { gaps }: PackedKit): void {
   for (const { kind, text, command: args } of gaps) {
     const line = `! ${text}${args === null ? '' : ` Run: ${command(args)}`}`;
     terminal.line(`  ${kind === 'key-shares' ? terminal.paint('amber', line) : line}`);
   }
-  if (has_images) terminal.line(`  ! ${IMAGES_NOT_ENCRYPTED}`);
 }
 
 function printSignature({ terminal, command }: Session, { kit, signer }: PackedKit, folder: string): void {

@@ -1,6 +1,6 @@
 /** Commands that sign a kit on one laptop, and verify and import it on another. */
 import { describeError, EngineError } from '../../contract/errors.ts';
-import type { InstalledKit, MissingItem, KitImportProgress } from '../../contract/kit.ts';
+import type { InstalledKit, KitChanges, MissingItem, KitImportProgress } from '../../contract/kit.ts';
 import { pluralize, formatBytes, formatDuration } from '../../contract/wording.ts';
 import { keyFingerprint } from '../../engine/audit-log/journal/hash-to-words.ts';
 import { summariseKit, type SignedKit } from '../../engine/runbooks/kit/kit-manifest.ts';
@@ -19,7 +19,15 @@ import { wholeNumber, BY_OPTION, requireFolder, TRUST_OPTION } from '../option-v
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { isSignedByPack, nextKitNumber } from '../../engine/runbooks/kit/kits.ts';
 import { readImportedKit } from '../../engine/data-folder/open/kit-status.ts';
+import { decryptWithStoredKey } from '../../engine/features/kit/decrypt-kit.ts';
+import { awaitsDecryption } from '../../engine/runbooks/kit/encrypted-files.ts';
 import { locateKitBackups } from '../../engine/features/test-and-restore/locate-backups.ts';
+
+interface SignOptions {
+  key?: string;
+  number?: number;
+  acceptChanges?: boolean;
+}
 
 export function kitSignCommand(): CliCommand {
   return new CliCommand('sign')
@@ -30,16 +38,23 @@ export function kitSignCommand(): CliCommand {
     )
     .option('--key <file>', 'signing key file (default: the device key)')
     .option('--number <n>', 'kit number (default: the next number)', wholeNumber(1, 999_999_999))
+    .option('--accept-changes', 'sign files that you have changed or removed since another key signed the kit')
     .example('blackstart kit sign /media/usb/kit --key kit.key')
-    .handle(async (session, folder: string, { key, number }: { key?: string; number?: number }) => {
+    .handle(async (session, folder: string, { key, number, acceptChanges }: SignOptions) => {
       const path = requireFolder(session.path(folder));
       const signer = await readSigner(session, key);
+      const review = {
+        acceptsChanges: acceptChanges,
+        onChanges: (changes: KitChanges) => printChanges(session.terminal, changes),
+      };
       // Signing with a key file does not need a data folder, so it is not recorded in the audit log.
       const kit = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
         key === undefined
-          ? session.writer().kits.sign(path, accountName(), { number, signal })
+          ? session.writer().kits.sign(path, accountName(), { ...review, number, signal })
           : signKit(path, {
+              ...review,
               signer,
+              device: readDeviceVkey(session.dataDir) ?? undefined,
               number: number ?? nextKitNumber(session.reader().journal, path),
               mayKeepNumber: isSignedByPack(session.reader().journal, path),
               now: Date.now(),
@@ -53,6 +68,11 @@ export function kitSignCommand(): CliCommand {
         `A laptop that does not trust this key yet will ask you to compare the device key fingerprint: ${keyFingerprint(vkey)}`,
       );
     });
+}
+
+function printChanges(terminal: Terminal, { added, changed, removed }: KitChanges): void {
+  for (const [what, paths] of Object.entries({ Added: added, Changed: changed, Removed: removed }))
+    if (paths.length > 0) terminal.line(`${what} since the previous signature:`, ...paths.map((path) => `  ${path}`));
 }
 
 function formatKitSize(kit: SignedKit): string {
@@ -111,11 +131,14 @@ interface ImportOptions {
 
 export function kitImportCommand(): CliCommand {
   return new CliCommand('import')
-    .description('import a signed kit, replacing the current kit')
+    .description('import a signed kit, replacing the current kit; exits with 1 if damaged files were left out')
     .argument('<folder>', 'kit folder, for example on a USB drive')
     .repeatableOption(...TRUST_OPTION)
     .option(...BY_OPTION)
-    .option('--allow-older <reason>', 'allow a kit older than the current one; requires --by; the reason is recorded')
+    .option(
+      '--allow-older <reason>',
+      'allow an older or damaged kit to replace the current one; requires --by; the reason is recorded',
+    )
     .example('blackstart kit import /media/usb/kit --by "Kim Lee"')
     .handle(async (session, folder: string, options: ImportOptions) => {
       requireNameForOlder(options);
@@ -125,6 +148,7 @@ export function kitImportCommand(): CliCommand {
       printLockedKit(session);
       const waiting = describeWaitingUpdate(session.writer().journal, session.dataDir);
       if (waiting !== null) session.terminal.line(waiting);
+      return kit.problem === null ? EXIT.good : EXIT.bad;
     });
 }
 
@@ -151,6 +175,7 @@ async function importKitFolder(
       onProgress: createProgressPrinter(session.terminal),
     }),
   );
+  await decryptWithStoredKey(session.writer());
   locateKitBackups(session.writer(), kit.from);
   return kit;
 }
@@ -160,12 +185,16 @@ export function printLockedKit({ terminal, command, writer }: Session): void {
     terminal.line(
       `Its snapshots and secrets are encrypted. To open the kit with key shares, run: ${command(['kit', 'open'])}`,
     );
+  else if (awaitsDecryption(writer().dataDir))
+    terminal.line(
+      `Its images and backups are still encrypted. Unlock the credential store, and run: ${command(['kit', 'open'])}`,
+    );
 }
 
 export function printImported({ terminal, command }: Session, kit: InstalledKit): void {
   const { sheet, older_because } = kit;
   terminal.line(
-    `${terminal.paint('green', 'Imported')} kit ${sheet.number}: created ${sheet.made_at.slice(0, 10)}, ${pluralize(sheet.files, 'file', 'files')}, ${formatBytes(sheet.bytes)}, signed by ${sheet.signers.join(', ')}.`,
+    `${kit.problem === null ? terminal.paint('green', 'Imported') : terminal.paint('red', 'Partly imported')} kit ${sheet.number}: created ${sheet.made_at.slice(0, 10)}, ${pluralize(sheet.files, 'file', 'files')}, ${formatBytes(sheet.bytes)}, signed by ${sheet.signers.join(', ')}.`,
   );
   if (older_because !== null)
     terminal.line(terminal.paint('amber', `This kit is older than the previous one. Reason: ${older_because}`));
@@ -185,11 +214,11 @@ export function printMissingItems(
   shown = lacks,
 ): void {
   if (problem !== null) terminal.line(terminal.paint('red', problem));
-  terminal.line(
-    lacks.length === 0
-      ? `Kit ${sheet.number} contains everything that the checks require.`
-      : `Kit ${sheet.number} is imported, but ${pluralize(lacks.length, 'item required by checks is', 'items required by checks are')} missing:`,
-  );
+  else if (lacks.length === 0) terminal.line(`Kit ${sheet.number} contains everything that the checks require.`);
+  if (lacks.length > 0)
+    terminal.line(
+      `Kit ${sheet.number} is imported, but ${pluralize(lacks.length, 'item required by checks is', 'items required by checks are')} missing:`,
+    );
   for (const item of shown)
     terminal.line(
       `  ${terminal.paint(item.severity === 'blocker' ? 'red' : 'amber', item.severity === 'blocker' ? '✕' : '!')} ${item.kind} ${item.what}, required by ${neededBy(item)}`,

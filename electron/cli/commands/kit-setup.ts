@@ -2,6 +2,8 @@
 import { homedir } from 'node:os';
 import { dirname, delimiter } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
+import { EXIT } from '../../contract/exit-codes.ts';
+import type { InstalledKit } from '../../contract/kit.ts';
 import { addTrustedKey } from '../../engine/data-folder/open/trusted-keys.ts';
 import { parseVerifier } from '../../engine/base/signed-note/note.ts';
 import { compareVersions, type Program } from '../../engine/base/platform/chosen-program.ts';
@@ -54,14 +56,15 @@ export function kitSetupCommand(): CliCommand {
           await confirmSigner(session, signer, bytesOf(brought));
           addTrustedKey(session.dataDir, parseVerifier(signer.vkey));
         }
-        await setUp(session, folder, { ...options, trust, brought });
+        const { problem } = await setUp(session, folder, { ...options, trust, brought });
+        return problem === null ? EXIT.good : EXIT.bad;
       } finally {
         for (const bytes of bytesOf(brought)) bytes.fill(0);
       }
     });
 }
 
-async function setUp(session: Session, folder: string, options: Options): Promise<void> {
+async function setUp(session: Session, folder: string, options: Options): Promise<InstalledKit> {
   const { terminal } = session;
   const by = options.by ?? accountName();
   const { trust } = options;
@@ -80,6 +83,7 @@ async function setUp(session: Session, folder: string, options: Options): Promis
   const opened = await openImportedKit(installed, options);
   printLockedKit(installed);
   terminal.document({ kit, people, servers: servers.map(({ version }) => version), program, opened });
+  return kit;
 }
 
 /** @throws EngineError unless the sheets or the user confirm the signer */

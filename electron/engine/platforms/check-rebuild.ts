@@ -28,7 +28,8 @@ export async function checkRebuild(given: CheckRequest): Promise<RebuildCheck> {
   );
   const findTargetAddress = async (): Promise<string | null> => (await inspection).target_address;
   const [images, { findings: ofKey }, report, oldSite] = await Promise.all([
-    checkImages(request),
+    // Opening a snapshot also decrypts the layers of an imported kit.
+    key.then(() => checkImages(request)),
     key,
     inspection,
     request.isLive ? platform.probeOldSite({ ...request, findTargetAddress }) : null,
@@ -107,7 +108,11 @@ function checkLaptopSpace({ store, sizes }: CheckRequest): RebuildFinding[] {
 
 async function checkImages({ store, snapshot, isQuick, signal }: CheckRequest): Promise<RebuildFinding[]> {
   const problems = await store.images.verify(snapshot, { depth: isQuick ? 'sizes' : 'changed', signal });
-  const found = problems.map(({ text }) => failed('images', text, store.adviseOnCorruption(snapshot)));
+  const found = problems.map(({ text, isEncrypted }) =>
+    isEncrypted
+      ? warning('images', text, 'The run decrypts it once it has the snapshot key.')
+      : failed('images', text, store.adviseOnCorruption(snapshot)),
+  );
   return orPassed(
     found,
     'images',

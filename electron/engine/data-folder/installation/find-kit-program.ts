@@ -1,7 +1,10 @@
 /** Finds the Blackstart version that a kit contains for this platform. */
+import { join } from 'node:path';
 import { valid } from 'semver';
 import type { KitFile } from '../../../contract/kit.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { isFile } from '../../base/files/file-access.ts';
+import { kitRoot } from '../../base/files/kit-place.ts';
 import { installedKitImport, openInstalledKit } from '../../runbooks/kit/judge-kit.ts';
 import { readKitState } from '../../runbooks/kit/kit-state.ts';
 import { compareVersions } from '../../base/platform/chosen-program.ts';
@@ -30,5 +33,8 @@ export function findKitProgram(files: readonly KitFile[], system = THIS_SYSTEM):
  */
 export function findImportedProgram(journal: Pick<JournalReader, 'events'>, dataDir: string): KitProgram | null {
   const entry = installedKitImport(dataDir, readKitState(journal));
-  return entry === null ? null : findKitProgram(openInstalledKit(dataDir, entry, []).files);
+  if (entry === null) return null;
+  const program = findKitProgram(openInstalledKit(dataDir, entry, []).files);
+  const isLeftOut = entry.damage !== undefined && program !== null && !isFile(join(kitRoot(dataDir), program.path));
+  return isLeftOut ? null : program;
 }

@@ -47,6 +47,10 @@ export function adoptKit(journal: Journal, dataDir: string): void {
   });
   rememberStoreAddresses(dataDir, contents.store_addresses);
   const copy = readRegisterCopy(kit);
+  if (copy === null) {
+    journal.append({ type: KIT_ADOPTED, run: null, actor: 'engine', data: { name, opened_by: null } });
+    return;
+  }
   for (const publicKey of copy.public_keys) journal.blobs.put(Buffer.from(publicKey, 'base64'));
   const { events, ids } = planRegisterCopy([...journal.events({ types: ESCROW_EVENT_TYPES })], copy);
   const key = contents.opened_by;
@@ -54,7 +58,11 @@ export function adoptKit(journal: Journal, dataDir: string): void {
   journal.appendAll([...events, { type: KIT_ADOPTED, run: null, actor: 'engine', data }]);
 }
 
-const readRegisterCopy = (kit: string) => parseRegisterCopy(tryReadText(join(kit, KIT_PATHS.register)) ?? '');
+/** Returns null if the import has left it out, because it was damaged. */
+function readRegisterCopy(kit: string): ReturnType<typeof parseRegisterCopy> | null {
+  const text = tryReadText(join(kit, KIT_PATHS.register));
+  return text === null ? null : parseRegisterCopy(text);
+}
 
 function listMissingLayers(from: SnapshotStore, to: SnapshotStore): string[] {
   const sizeIn = ({ images }: SnapshotStore, digest: string): number | undefined =>
@@ -87,7 +95,7 @@ function* addMissingLayers(from: SnapshotStore, to: SnapshotStore): Generator<[s
 }
 
 export function copySnapshots(from: SnapshotStore, to: SnapshotStore): void {
-  const snapshots = from.listAll();
+  const snapshots = from.listAll().filter((snapshot) => from.hasIntactFiles(snapshot));
   if (snapshots.length === 0) return;
   for (const copy of addMissingLayers(from, to)) copyFileSync(...copy);
   const staging = createTemporaryFolder(incomingFolder(to.dataDir));

@@ -9,6 +9,7 @@ import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { CREDENTIAL_CHANGE_FINISHED } from '../../audit-log/credentials/credentials-state.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { awaitsDecryption } from '../../runbooks/kit/encrypted-files.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import {
   hasKitKey,
@@ -63,8 +64,12 @@ export function readImportedKit({ journal, dataDir }: Folder, now: number): KitS
       ? ' Its snapshots could not be copied to this laptop. Import it again.'
       : is_locked
         ? ' It must be opened with key shares.'
-        : '';
+        : awaitsDecryption(dataDir)
+          ? ' Its images and backups are not decrypted yet. Run: blackstart kit open'
+          : '';
   const missing = contents?.missing ?? [];
+  const damage =
+    inPlace.damage && ` It is damaged. ${readBlobText(journal.blobs, inPlace.damage.effects.sha256) ?? ''}`;
   const systems = contents?.systems.map(({ system }) => system) ?? [];
   const changes = listRebuiltSince(journal, systems, made_at);
   const outdated = changes.map(({ text }) => ` It is out of date: ${text}. Pack a new kit.`).join('');
@@ -72,11 +77,11 @@ export function readImportedKit({ journal, dataDir }: Folder, now: number): KitS
     number,
     made_at,
     is_locked,
-    missing,
+    missing: damage === undefined ? missing : [...missing, 'its damaged files'],
     opened_by: adopted?.opened_by ?? null,
     systems,
     ...(changes.length === 0 ? {} : { changes }),
-    summary: `Imported kit ${number} was made ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}.${state}${describeMissing(missing)}${outdated}`,
+    summary: `Imported kit ${number} was made ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}.${state}${describeMissing(missing)}${damage ?? ''}${outdated}`,
   };
 }
 

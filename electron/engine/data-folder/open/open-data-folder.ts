@@ -58,6 +58,7 @@ import type { Suspicions } from '../../recovery/point-selection/spread-suspicion
 import { openCredentials } from './kit-secrets.ts';
 import { unlockAsOwner } from './one-passphrase.ts';
 import { adoptKit, prepareAdoption } from './adopt-kit.ts';
+import { describeKitDamage } from './describe-kit-damage.ts';
 import { waiveDifferences } from '../../checks/readiness/waive-differences.ts';
 import { nullIfRefused } from '../../../contract/errors.ts';
 
@@ -269,6 +270,7 @@ function openKits(
       runbooks: () => library.inUse.runbooks(),
       beforeActivation: (kit: string, signal: AbortSignal | undefined) => prepareAdoption(dataDir, kit, signal),
       afterImport: () => adoptKit(journal, dataDir),
+      describeDamage: describeKitDamage,
     }),
   );
 }

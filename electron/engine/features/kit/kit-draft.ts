@@ -1,5 +1,15 @@
 /** The files of a kit that is being packed. The kit has no manifest until all of them are on the drive. */
-import { chmodSync, existsSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, statSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+  utimesSync,
+} from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -20,14 +30,17 @@ import { MANIFEST_FILE } from '../../runbooks/format/manifest.ts';
 import { createProgressReporter } from '../../runbooks/kit/import-kit.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { listKitPaths } from '../../runbooks/kit/kit-files.ts';
-import { KIT_PATHS, staysOnDrive } from '../../runbooks/kit/kit-layout.ts';
+import { KIT_PATHS, LAYERS, staysOnDrive } from '../../runbooks/kit/kit-layout.ts';
+import type { KitCipher } from '../../snapshots/store/kit-cipher.ts';
 import { THIS_SYSTEM } from '../../data-folder/installation/find-kit-program.ts';
 import { sum } from '../../../contract/sum.ts';
 
 export interface CopiedFile {
   from: string;
   size: number;
-  sha256: string;
+  /** Null if it must be read to know. */
+  sha256: string | null;
+  isEncrypted?: boolean;
 }
 
 interface Watch {
@@ -37,14 +50,18 @@ interface Watch {
 }
 
 const NOTICE = 'This kit is incomplete. Run "blackstart kit pack" again. It may replace or delete these files:';
-export const LAYERS = `${KIT_PATHS.images}/blobs/sha256/`;
 /** For the manifest, block rounding and the temporary copy of a file that is replaced. */
 const RESERVE_BYTES = 1024 * 1024;
+
+/** age adds a header, and 16 bytes to every 64 KiB. */
+const encryptedSize = (size: number): number => size + Math.ceil(size / 4096) + 256;
 
 export class KitDraft {
   readonly written = new Map<string, Uint8Array | string>();
   /** These are only copied if the drive does not have them yet. */
   readonly copied = new Map<string, CopiedFile>();
+  /** Must be set before a file that `isEncrypted` is written. */
+  cipher: KitCipher | null = null;
   readonly #kit: string;
   readonly #earlier: string[];
 
@@ -83,7 +100,7 @@ export class KitDraft {
       (path) => isOurs(path) || this.#has(path) || staysOnDrive(path) || path.startsWith(`${KIT_PATHS.addedRunbooks}/`),
     );
     const sizes = [
-      ...[...this.copied.values()].map(({ size }) => size),
+      ...[...this.copied.values()].map(({ size, isEncrypted }) => (isEncrypted === true ? encryptedSize(size) : size)),
       ...[...this.written.values()].map((content) => Buffer.byteLength(content)),
     ];
     // The new archive of Blackstart is written next to the earlier one.
@@ -119,7 +136,13 @@ export class KitDraft {
     let copied = 0;
     for (const file of files) {
       signal.throwIfAborted();
-      if (await this.#copyIfMissing(file, signal)) copied += file.size;
+      if (!(await this.#isOnDrive(file, signal))) {
+        await this.#copy(file, signal);
+        copied += file.size;
+      }
+      // The time can tell the age of a backup. On a FAT drive, only the user who has mounted it may set it.
+      const { mtime } = statSync(file.from);
+      if (file.sha256 === null) attempt(() => utimesSync(join(this.#kit, file.path), mtime, mtime));
       report(file.path, file.size);
     }
     for (const [path, content] of this.written) {
@@ -168,13 +191,30 @@ export class KitDraft {
     }
   }
 
-  async #copyIfMissing({ path, from, sha256 }: CopiedFile & { path: string }, signal: AbortSignal): Promise<boolean> {
+  async #isOnDrive(
+    { path, from, sha256, isEncrypted }: CopiedFile & { path: string },
+    signal: AbortSignal,
+  ): Promise<boolean> {
     const target = join(this.#kit, path);
-    if (existsSync(target) && (await hashFile(target, { signal })).sha256 === sha256) return false;
+    if (!existsSync(target)) return false;
+    const wanted = sha256 ?? (await hashFile(from, { signal })).sha256;
+    const found = (await hashFile(target, { signal })).sha256;
+    return isEncrypted === true ? this.#requireCipher().isEncryptionOf(wanted, found) : found === wanted;
+  }
+
+  #requireCipher(): KitCipher {
+    if (this.cipher === null) throw new EngineError('internal', 'The kit has no key to encrypt its files to.');
+    return this.cipher;
+  }
+
+  async #copy({ path, from, isEncrypted }: CopiedFile & { path: string }, signal: AbortSignal): Promise<void> {
+    const target = join(this.#kit, path);
     const partial = join(dirname(target), `.${process.pid}-${crypto.randomUUID()}.tmp`);
     createFolderDurably(dirname(target));
     try {
-      await copyFile(from, partial);
+      await (isEncrypted === true
+        ? this.#requireCipher().encrypt({ from, to: partial }, signal)
+        : copyFile(from, partial));
       // Another account may import the kit. FAT file systems have no modes.
       attempt(() => chmodSync(partial, 0o644));
       syncFile(partial);
@@ -182,6 +222,5 @@ export class KitDraft {
     } finally {
       rmSync(partial, { force: true });
     }
-    return true;
   }
 }

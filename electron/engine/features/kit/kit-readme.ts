@@ -2,7 +2,7 @@
 import { storedName } from '../../backups/sources/kit/copy-index.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
-import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
+import { KIT_PATHS, plainDataPath } from '../../runbooks/kit/kit-layout.ts';
 import { installScript } from '../../data-folder/installation/first-install.ts';
 import { startCommand } from '../recovery-script/script/site-scripts.ts';
 import type { KitDraft } from './kit-draft.ts';
@@ -13,6 +13,11 @@ interface ReadmeFacts extends Pick<KitContents, 'recipient' | 'opened_by' | 'sys
   withProgram: boolean;
   replacements: readonly string[];
 }
+
+const RUNBOOK_DATA = [
+  `The files in ${KIT_PATHS.runbookData}/ are the backups that belong in the same folders of ${KIT_PATHS.addedRunbooks}/.`,
+  'The scripts decrypt them. To do that yourself, run: age -d -i KEY_FILE FILE.age > FILE',
+];
 
 /** Call this after the recovery plan has been added. A README of the user's own is kept. */
 export function addReadme(draft: KitDraft, facts: ReadmeFacts): void {
@@ -28,6 +33,7 @@ export function addReadme(draft: KitDraft, facts: ReadmeFacts): void {
     ['WITH BLACKSTART', ...describeSetup(facts)],
     ['WITHOUT BLACKSTART', ...describeManualUse(facts, draft.written.has(KIT_PATHS.plan))],
     ...describeBackups(facts),
+    ...(draft.paths.some((one) => plainDataPath(one) !== null) ? [RUNBOOK_DATA] : []),
     [
       'MANIFEST lists the SHA-256 of every file, and is signed. Do not change or add files.',
       'Get the device key fingerprint, twelve words, from a share sheet or a colleague, not from this drive.',
@@ -42,7 +48,7 @@ function describeKey({ recipient, opened_by: key }: ReadmeFacts): string[] {
     key === null
       ? 'the snapshot key, which had no share sheets when the kit was packed'
       : `${key.total === 1 ? 'the sealed copy' : `${key.threshold} of the ${key.total} shares`} of the key "${key.key}"`;
-  return ['Its secrets are encrypted with age.', `To decrypt them, you need ${needed}.`];
+  return ['Its secrets, images and backups are encrypted with age.', `To decrypt them, you need ${needed}.`];
 }
 
 function describeSetup({ kit, withProgram }: ReadmeFacts): string[] {

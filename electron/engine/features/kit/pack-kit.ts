@@ -1,6 +1,6 @@
 /** Packs and signs a recovery kit. The folder has no manifest while it is incomplete. */
 import { KIT_STAGES } from '../../../contract/kit.ts';
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { ShareScheme } from '../../../contract/escrow.ts';
@@ -48,11 +48,19 @@ import {
 } from './backups/select-backups.ts';
 import { collectTimings } from './pack-timings.ts';
 import { CollectedSecrets, collectSecrets, isOutsideKit } from './collect-secrets.ts';
+import { requireDecryptedKit } from './decrypt-kit.ts';
 import { findKitKey } from './find-kit-key.ts';
 import { KitDraft } from './kit-draft.ts';
 import { addReadme } from './kit-readme.ts';
 import { listRunbookGaps, listServerGaps } from './list-kit-gaps.ts';
-import { listSourceFiles, toSourceFile, withoutSecretFiles, writeRunbooks } from './pack-runbooks.ts';
+import {
+  addRunbookData,
+  listSignedFiles,
+  listSourceFiles,
+  toSourceFile,
+  withoutSecretFiles,
+  writeRunbooks,
+} from './pack-runbooks.ts';
 import { addSnapshots } from './pack-snapshots.ts';
 import { requireReplaceable, requireUnlockedStore } from './protect-kit.ts';
 import { collectRoutes } from './repository-access.ts';
@@ -134,6 +142,7 @@ async function gather(
   { to: kit, by, signal, withBackups, onProgress }: PackRequest,
 ): Promise<Gathered> {
   const { dataDir, journal } = folder;
+  await requireDecryptedKit(folder);
   const selected = selectRunbooks(folder);
   const current = readCurrentSystems(folder, folder.options.clock.now());
   requireReplaceable(
@@ -149,6 +158,7 @@ async function gather(
     refusal === null ? [] : { from: group.from, why: refusal },
   );
   const groups = accepted.map(({ group }) => group);
+  addRunbookData(draft, groups);
   const entries = groups.flatMap((group) => group.entries);
   const runbooks = entries.map(({ runbook }) => runbook);
   const bySystem = [...Map.groupBy(runbooks, ({ front }) => front.system)];
@@ -167,6 +177,7 @@ async function gather(
   const credentials = [...secrets.credentials];
   await requireUnlockedStore(folder, kit, { paths: draft.paths, hasSnapshots: snapshots.length > 0, credentials });
   const { recipient, identity } = sealed;
+  if (recipient === null) refuseLossOfData(kit, groups);
   const copies = new BackupCopies(folder, { kit, identity, signal });
   await copies.plan(backups.wanted, announceTo(onProgress));
   const opener = recipient === null ? { key: null, gaps: [] } : await findKitKey(folder.escrow.host, identity);
@@ -232,6 +243,15 @@ async function gather(
   };
 }
 
+/** Without a key, the backups next to the runbooks cannot be packed. An earlier release has copied them in clear. */
+function refuseLossOfData(kit: string, groups: readonly RunbookGroup[]): void {
+  const hasData = groups.some((group) => listSignedFiles(group).length < group.survey.files.length);
+  if (hasData && existsSync(join(kit, KIT_PATHS.addedRunbooks)))
+    throw new EngineError('waiting', 'The snapshot key could not be created, so the kit would lose its backups.', {
+      hint: 'Unlock the keyring, or provide the passphrase of the credential file. Then pack again.',
+    });
+}
+
 const announceTo =
   (onProgress: PackRequest['onProgress']) =>
   (doing: string): void =>
@@ -278,7 +298,7 @@ async function writeKit(
     );
   };
   await addDescriptions();
-  const runbookBytes = groups.flatMap(({ survey }) => survey.files).reduce((sum, { size }) => sum + size, 0);
+  const runbookBytes = groups.flatMap(listSignedFiles).reduce((sum, { size }) => sum + size, 0);
   draft.requireRoom(runbookBytes + copies.room, withProgram);
 
   const started = { folder: kit, number, by, with_backups: backups.systems };

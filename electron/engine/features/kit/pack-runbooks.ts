@@ -7,6 +7,7 @@ import type { SourceFile } from '../../runbooks/kit/kit-events.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { stageFiles } from '../../runbooks/own-runbooks/copy-files.ts';
 import type { CollectedSecrets } from './collect-secrets.ts';
+import type { KitDraft } from './kit-draft.ts';
 import type { RunbookGroup } from './select-runbooks.ts';
 
 /** A shorter password may be an ordinary word, such as the name of the database. */
@@ -49,12 +50,29 @@ export function withoutSecretFiles(
   };
 }
 
+const folderNameOf = ({ entries }: RunbookGroup, index: number): string => `${index + 1}-${entries[0]?.id ?? ''}`;
+
+/** The other files are backups and images, which change without a new signature. */
+export const listSignedFiles = ({ survey }: RunbookGroup): RunbookGroup['survey']['files'] =>
+  survey.files.filter(({ sha256 }) => sha256 !== null);
+
+/** Adds the backups and images that are next to the runbooks. They are encrypted. */
+export function addRunbookData(draft: KitDraft, groups: readonly RunbookGroup[]): void {
+  for (const [index, group] of groups.entries())
+    for (const { path, size } of group.survey.files.filter(({ sha256 }) => sha256 === null)) {
+      const file = { from: join(group.folder, path), size, sha256: null, isEncrypted: true };
+      draft.copied.set(`${KIT_PATHS.runbookData}/${folderNameOf(group, index)}/${path}.age`, file);
+    }
+}
+
 /** Replaces the runbooks that an earlier pack wrote. */
 export async function writeRunbooks(kit: string, groups: readonly RunbookGroup[]): Promise<void> {
   const target = join(kit, KIT_PATHS.addedRunbooks);
   rmSync(target, { recursive: true, force: true });
-  for (const [index, { folder, entries, survey }] of groups.entries())
-    await stageFiles(folder, survey, join(target, `${index + 1}-${entries[0]?.id ?? ''}`));
+  for (const [index, group] of groups.entries()) {
+    const signed = { files: listSignedFiles(group), bytes: group.survey.bytes };
+    await stageFiles(group.folder, signed, join(target, folderNameOf(group, index)));
+  }
 }
 
 /** Lists the files that belong to a system's runbooks. Backups are left out, because they change every day. */

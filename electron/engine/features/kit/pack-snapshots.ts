@@ -5,12 +5,10 @@ import { hash } from 'node:crypto';
 import type { KitGap } from '../../../contract/kit.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
-import { KIT_PATHS, kitSnapshotPath, kitSystemPath } from '../../runbooks/kit/kit-layout.ts';
+import { kitSnapshotPath, kitSystemPath, plainLayerPath } from '../../runbooks/kit/kit-layout.ts';
 import { NOTE_FILES } from '../../snapshots/store/catalog.ts';
-import { allBlobsOf } from '../../snapshots/store/images.ts';
-import { blobName } from '../../snapshots/store/oci.ts';
+import { allBlobsOf, kitPathOfBlob } from '../../snapshots/store/images.ts';
 import { hexOf, MANIFEST_FILE, SEALED_FILES, systemFolder } from '../../snapshots/store/paths.ts';
-import { formatImageIndex } from '../../snapshots/store/retention.ts';
 import type { SnapshotStore } from '../../snapshots/store/store.ts';
 import type { KitDraft } from './kit-draft.ts';
 import {
@@ -59,9 +57,6 @@ export async function addSnapshots(
       if (text !== null) draft.written.set(`${kitSystemPath(system)}/${name}`, text);
     }
   }
-  if (snapshots.length > 0)
-    for (const [name, text] of Object.entries(formatImageIndex(store, snapshots)))
-      draft.written.set(`${KIT_PATHS.images}/${name}`, text);
   return { snapshots, gaps };
 }
 
@@ -81,8 +76,13 @@ function addSnapshot(draft: KitDraft, store: SnapshotStore, snapshot: Snapshot):
   for (const stored of snapshot.stored_images) {
     const image = store.images.isComplete(stored) ? store.images.read(stored) : null;
     for (const { digest, size } of image === null ? [] : [image.manifest, ...allBlobsOf(stored, image.content)]) {
-      const file = { from: store.images.blobPath(digest), size, sha256: hexOf(digest) };
-      draft.copied.set(`${KIT_PATHS.images}/${blobName(digest)}`, file);
+      const path = kitPathOfBlob(snapshot, digest);
+      draft.copied.set(path, {
+        from: store.images.blobPath(digest),
+        size,
+        sha256: hexOf(digest),
+        isEncrypted: plainLayerPath(path) !== null,
+      });
     }
   }
 }

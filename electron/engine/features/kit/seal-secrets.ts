@@ -11,6 +11,7 @@ import { saltPath } from '../../snapshots/store/paths.ts';
 import type { SystemSteps } from '../recovery-script/system-steps.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { baselinesToPack } from '../../snapshots/store/kit-baselines.ts';
+import { KitCipher } from '../../snapshots/store/kit-cipher.ts';
 import type { KitDraft } from './kit-draft.ts';
 
 /** The salt is encrypted, because with it the digests in a snapshot would allow guessing a password. */
@@ -39,12 +40,15 @@ export async function sealSecrets(folder: DataFolder, draft: KitDraft, request: 
   const plaintexts = new Map(request.plaintexts);
   try {
     const gaps = await addRebuildFiles(draft, plaintexts, request.steps, stored);
-    if (plaintexts.size + snapshots.length === 0 && !request.hasBackups)
+    const large = [...draft.copied].flatMap(([path, { isEncrypted }]) => (isEncrypted === true ? path : []));
+    if (plaintexts.size + snapshots.length + large.length === 0 && !request.hasBackups)
       return { recipient: null, identity: null, gaps };
     const recipient = await ensureSnapshotKey(folder, by).catch((thrown: unknown) => {
       if (!(thrown instanceof EngineError) || thrown.code === 'disk') throw thrown;
-      const text = `The kit has no secrets, because the key that encrypts them could not be created. ${describeError(thrown)}`;
-      gaps.push({ kind: 'secret', system: null, text, command: null, missing: 'any secrets' });
+      const lacking = large.length === 0 ? 'secrets' : 'secrets or backups';
+      const text = `The kit has no ${lacking}, because the key that encrypts them could not be created. ${describeError(thrown)}`;
+      gaps.push({ kind: 'secret', system: null, text, command: null, missing: `any ${lacking}` });
+      for (const path of large) draft.copied.delete(path);
       return null;
     });
     if (recipient === null) return { recipient, identity: null, gaps };
@@ -55,6 +59,7 @@ export async function sealSecrets(folder: DataFolder, draft: KitDraft, request: 
       const systems = new Set(snapshots.map(({ system }) => system));
       for (const [path, bytes] of baselinesToPack(folder.dataDir, systems)) plaintexts.set(path, bytes);
     }
+    draft.cipher = new KitCipher(folder.dataDir, recipient);
     draft.written.set(KIT_PATHS.recipient, `${recipient}\n`);
     const key = snapshots.length > 0 ? stored : await readSnapshotKey(folder);
     const identity = key && (await findIdentity(key, recipient));

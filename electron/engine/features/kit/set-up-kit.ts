@@ -36,6 +36,8 @@ import { saltPath, snapshotsFolder } from '../../snapshots/store/paths.ts';
 import { adoptKit } from '../../data-folder/open/adopt-kit.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { adoptBaselines } from '../../snapshots/store/kit-baselines.ts';
+import { decryptImportedKit } from '../../snapshots/store/kit-cipher.ts';
+import { decryptWithStoredKey } from './decrypt-kit.ts';
 import { markKitKey, recordSealedCopy } from './kit-key.ts';
 import { SnapshotSecrets } from './seal-secrets.ts';
 import { locateKitBackups } from '../test-and-restore/locate-backups.ts';
@@ -54,6 +56,7 @@ export interface KitSetup {
 export async function setUpKit(folder: DataFolder, request: Parameters<KitManager['import']>[0]): Promise<KitSetup> {
   const { journal, dataDir, options } = folder;
   const kit = await folder.kits.import(request);
+  await decryptWithStoredKey(folder);
   locateKitBackups(folder, kit.from);
   const root = kitRoot(dataDir);
   const file = join(root, PEOPLE_FILE);
@@ -120,6 +123,7 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     if (sealedCopy !== undefined && opener !== null)
       await recordSealedCopy(folder.escrow.host, { key: opener.key, sheet: sealedCopy, by });
     await keepKeys(folder, { identity, recipient, stored, by });
+    await decryptImportedKit(dataDir, identity);
     for (const { system } of contents.systems) await adoptBaselines(dataDir, system, identity);
     journal.append({ type: KIT_OPENED, run: null, actor: 'engine', data: { number, recipient, by } });
     return {

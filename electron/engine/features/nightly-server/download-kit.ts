@@ -5,9 +5,9 @@ import { EngineError } from '../../../contract/errors.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { parseVerifier } from '../../base/signed-note/note.ts';
 import { MANIFEST_FILE } from '../../runbooks/format/manifest.ts';
+import { LAYERS, plainLayerPath } from '../../runbooks/kit/kit-layout.ts';
 import { openKitManifest, type SignedKit } from '../../runbooks/kit/kit-manifest.ts';
 import { requireSignedFiles } from '../../runbooks/kit/verify-kit.ts';
-import { LAYERS } from '../kit/kit-draft.ts';
 import { CHECK_WRITERS, type KitRepository, type UploadedKit } from './kit-repository.ts';
 
 export function refuseUpload(why: string): never {
@@ -40,10 +40,12 @@ export async function downloadKit(
 ): Promise<void> {
   const isLayer = (path: string): boolean => path.startsWith(LAYERS);
   const files = kit.files.filter(
-    ({ path }) => !isLayer(path) || besides === undefined || !existsSync(join(besides, path)),
+    ({ path }) => !isLayer(path) || besides === undefined || !existsSync(join(besides, plainLayerPath(path) ?? path)),
   );
   // A blob is found by its name, so one with other content would change an image without changing its digest.
-  const misnamed = files.find(({ path, sha256 }) => isLayer(path) && path !== `${LAYERS}${sha256}`);
+  const misnamed = files.find(
+    ({ path, sha256 }) => isLayer(path) && plainLayerPath(path) === null && path !== `${LAYERS}${sha256}`,
+  );
   if (misnamed !== undefined) refuseUpload(`${misnamed.path} does not match the digest in its name.`);
   await store.download(uploaded, to, LAYERS, files.map(({ path }) => path).filter(isLayer));
   await requireSignedFiles(to, files, { signal });

@@ -3,7 +3,7 @@
  * an attacker's, so this ignores the kit's programs, people, key register, host keys and reviews.
  */
 import { renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { FetchedKit } from '../../../contract/nightly-server.ts';
 import { formatUtcDateTime, iso, toSentence } from '../../../contract/wording.ts';
@@ -26,6 +26,7 @@ import {
   toServerStatus,
 } from '../../runbooks/kit/nightly-server-events.ts';
 import { findIdentity } from '../../snapshots/store/key.ts';
+import { KitCipher } from '../../snapshots/store/kit-cipher.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { readRepositoryAccess } from '../kit/repository-access.ts';
 import { readSnapshotKey } from '../refresh/snapshot-key.ts';
@@ -77,6 +78,8 @@ async function adopt(
     actor: 'engine',
     data: { number, root, made_at, snapshots: blobOf(added) },
   });
+  const [corrupt] = await new KitCipher(dataDir, contents.recipient).decryptLayers(from, key);
+  if (corrupt !== undefined) refuseUpload(`The layer ${basename(corrupt)} does not decrypt to the digest in its name.`);
   withDiskErrors('saving the fetched kit', () => {
     takeSnapshots(theirs, own, added);
     if (before !== undefined) removeLaterSnapshots(folder, theirs, number);

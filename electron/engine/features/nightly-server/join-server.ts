@@ -1,5 +1,5 @@
 /** On the nightly server: takes over the systems, keys and logins that the laptop has prepared. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, renameSync, rmSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -12,7 +12,12 @@ import { parseJson } from '../../base/platform/attempt.ts';
 import { parseSigningKey } from '../../base/signed-note/note.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { readNightlyServer, SERVER_JOINED } from '../../runbooks/kit/nightly-server-events.ts';
+import {
+  nightlyServerFolder,
+  publishedKitFolder,
+  readNightlyServer,
+  SERVER_JOINED,
+} from '../../runbooks/kit/nightly-server-events.ts';
 import { ownReadOnlyLogin } from '../../snapshots/sources/source-request.ts';
 import { REPOSITORY_CREDENTIAL } from '../kit/repository-access.ts';
 import { openKit, setUpKit } from '../kit/set-up-kit.ts';
@@ -60,7 +65,8 @@ export async function joinAsNightlyServer(
     });
   credentials.use('vault', actor);
   for (const key of setup.host_keys.flatMap(parseHostKeyLine)) acceptHostKey(journal, key, { by, unattended: false });
-  await removeAfter(createTemporaryFolder(join(dataDir, 'scratch')), async (to) => {
+  await removeAfter(createTemporaryFolder(join(dataDir, 'scratch')), async (scratch) => {
+    const to = join(scratch, 'kit');
     await withKitRepository(folder, { repository, vkey, access, signal }, async (store) => {
       const uploaded = (await store.list()).find(({ number }) => number === 1);
       if (uploaded === undefined)
@@ -70,6 +76,11 @@ export async function joinAsNightlyServer(
       await downloadKit(store, { uploaded, kit: await openUploadedKit(store, uploaded, vkey), to, signal });
     });
     await setUpKit(folder, { folder: to, by, trust: [vkey], older: 'A new setup of the nightly server', signal });
+    withDiskErrors('setting up the nightly server', () => {
+      createPrivateFolder(nightlyServerFolder(dataDir));
+      rmSync(publishedKitFolder(dataDir), { recursive: true, force: true });
+      renameSync(to, publishedKitFolder(dataDir));
+    });
   });
   const { systems } = await openKit(folder, { by, brought: { whole: Buffer.from(setup.snapshot_key) } });
   for (const [system, login] of Object.entries(setup.logins)) savePrivately(ownReadOnlyLogin(dataDir, system), login);

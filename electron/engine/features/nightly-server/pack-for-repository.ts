@@ -10,11 +10,12 @@ import { signKit } from '../../runbooks/kit/sign-kit.ts';
 import { idsOf } from '../../runbooks/own-runbooks/survey.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { CollectedSecrets, collectSecrets } from '../kit/collect-secrets.ts';
+import { requireDecryptedKit } from '../kit/decrypt-kit.ts';
 import { findKitKey } from '../kit/find-kit-key.ts';
 import { KitDraft } from '../kit/kit-draft.ts';
 import { listRunbookGaps } from '../kit/list-kit-gaps.ts';
 import { addRegister } from '../kit/pack-kit.ts';
-import { withoutSecretFiles, writeRunbooks } from '../kit/pack-runbooks.ts';
+import { addRunbookData, withoutSecretFiles, writeRunbooks } from '../kit/pack-runbooks.ts';
 import { addSnapshots } from '../kit/pack-snapshots.ts';
 import { collectRoutes } from '../kit/repository-access.ts';
 import { sealSecrets } from '../kit/seal-secrets.ts';
@@ -41,12 +42,15 @@ export async function packForRepository(
   const secrets = new CollectedSecrets();
   createPrivateFolder(to);
   try {
+    await requireDecryptedKit(folder);
     const draft = new KitDraft(to);
     const selected = selectRunbooks(folder);
     await collectSecrets(folder, selected.groups, secrets);
     const routes = await collectRoutes(folder, secrets);
     const screened = selected.groups.map((group) => withoutSecretFiles(group, secrets));
     const groups = screened.flatMap(({ group, refusal }) => (refusal === null ? group : []));
+    // The server tests these backups. A laptop has its own, and takes none from the server.
+    if (results === null) addRunbookData(draft, groups);
     const bySystem = [
       ...Map.groupBy(
         groups.flatMap(({ entries }) => entries),

@@ -1,5 +1,4 @@
 /** On the nightly server: publishes the kit, with the results of the run that has just ended. */
-import { join } from 'node:path';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import { isVerified, type NightlyResult } from '../../../contract/nightly.ts';
 import { partsOfCredential } from '../../base/secrets/keychain.ts';
@@ -11,7 +10,7 @@ import {
   KIT_PUBLISHED,
   KIT_PUBLISHING,
   type NightlyServer,
-  nightlyServerFolder,
+  publishedKitFolder,
   readNightlyServer,
 } from '../../runbooks/kit/nightly-server-events.ts';
 import { readRepositoryAccess } from '../kit/repository-access.ts';
@@ -52,7 +51,7 @@ async function publish(folder: DataFolder, server: NightlyServer, night: Nightly
   // The laptop has uploaded kit 1. A number is never used twice, also after a failure.
   const number = [...journal.events({ types: [KIT_PUBLISHING] })].length + 2;
   journal.append({ type: KIT_PUBLISHING, run: null, actor: 'engine', data: { repository: server.repository, number } });
-  const to = join(nightlyServerFolder(dataDir), 'kit');
+  const to = publishedKitFolder(dataDir);
   const results = await readResults(folder, night);
   const { kit, gaps } = await packForRepository(folder, { to, number, signer, by: 'nightly run', results, signal });
   const uploaded = await withKitRepository(folder, { ...server, access, signal }, async (store) => {

@@ -1,5 +1,4 @@
 /** The printed steps that all rebuilds on a new server share. */
-import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { findServer } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { archivingCapture } from '../../runbooks/system-file/rebuild/database-actions.ts';
 import { hostAddressOf } from '../../runbooks/system-file/rebuild/host-params.ts';
@@ -11,13 +10,12 @@ import { HostScripts, type KeepTask, type ScriptParts } from './host-scripts.ts'
 import { ADDRESSES, ASK_FOR_ADDRESSES } from './old-addresses.ts';
 import type { Generated } from './procedure.ts';
 import { offlineContext, type Rebuild } from './recorder.ts';
-import { hasVariable, KIT, quoteAll, shellScript, showWord, variable } from './shell-syntax.ts';
+import { hasVariable, quoteAll, shellScript, showWord, variable } from './shell-syntax.ts';
 import { releaseFile, type SiteSteps } from './site-steps.ts';
 import type { StepList } from './printed-step.ts';
 import type { HostPlatform } from '../../rebuild/platform.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
-export const IMAGES = `${KIT}/${KIT_PATHS.images}`;
 export function askForAddress(list: StepList): void {
   list.ask(ADDRESS, 'the IP address at which users will reach the new server', '203.0.113.20', { scope: 'site' });
 }

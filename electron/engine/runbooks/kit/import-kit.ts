@@ -1,10 +1,11 @@
 /**
  * Imports a signed recovery kit from a USB drive into the data folder. The previous kit stays active until every copied
- * file has been verified against the manifest, and is then replaced with a single rename.
+ * file has been verified against the manifest, and is then replaced with a single rename. A file that does not match is
+ * left out, because the drive may be all that is left.
  */
 import { KIT_STAGES } from '../../../contract/kit.ts';
 import { existsSync, mkdirSync } from 'node:fs';
-import { mkdir, open, type FileHandle } from 'node:fs/promises';
+import { mkdir, open, rm, type FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { KitFile, KitImportProgress } from '../../../contract/kit.ts';
@@ -23,11 +24,25 @@ import {
 import type { EventData, Journal, NewEvent } from '../../audit-log/journal/journal.ts';
 import type { Verifier } from '../../base/signed-note/note.ts';
 import { MANIFEST_FILE } from '../format/manifest.ts';
-import { KIT_IMPORT_FAILED, KIT_IMPORTED, KIT_IMPORTING, readKitState, type KitImport } from './kit-state.ts';
-import { readKitFile, requireFilesMatchList } from './kit-files.ts';
-import { openKitManifest, readKitManifestNote, refuseKit, type KitManifest, type SignedKit } from './kit-manifest.ts';
-import { kitsFolder, leftoverKits, activateKit, newKitName, removeKit } from '../../base/files/kit-place.ts';
-import { KIT_PATHS, staysOnDrive } from './kit-layout.ts';
+import {
+  KIT_IMPORT_FAILED,
+  KIT_IMPORTED,
+  KIT_IMPORTING,
+  readKitState,
+  type KitDamage,
+  type KitImport,
+} from './kit-state.ts';
+import { compareWithList, type DamagedFile, findDamage } from './kit-files.ts';
+import {
+  GET_INTACT_KIT,
+  openKitManifest,
+  readKitManifestNote,
+  refuseKit,
+  type KitManifest,
+  type SignedKit,
+} from './kit-manifest.ts';
+import { kitRoot, kitsFolder, leftoverKits, activateKit, newKitName, removeKit } from '../../base/files/kit-place.ts';
+import { KIT_PATHS, plainDataPath, plainLayerPath, staysOnDrive } from './kit-layout.ts';
 
 /** Disk space kept free for the journal. */
 const RESERVE_BYTES = 32 * 1024 * 1024;
@@ -42,6 +57,8 @@ export interface KitImportHost {
   /** Gets the folder of the verified copy. If it throws, the previous kit stays active. */
   beforeActivation?: (kit: string, signal: AbortSignal | undefined) => Promise<void>;
   afterImport?: () => void;
+  /** Says what the lack of these files affects, as sentences. `kit` is the folder with the others. */
+  describeDamage?: (kit: string, paths: readonly string[]) => string[];
 }
 
 export interface KitImportRequest {
@@ -49,7 +66,7 @@ export interface KitImportRequest {
   /** Name of the user, for the audit log. */
   by: string;
   verifiers: readonly Verifier[];
-  /** The reason for downgrading. An older kit is rejected without it. */
+  /** The reason for downgrading. An older kit is rejected without it, and so is the loss of an intact file. */
   older?: string | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((progress: KitImportProgress) => void) | undefined;
@@ -73,7 +90,8 @@ export async function importKit(place: KitImportHost, request: KitImportRequest)
   const tooOld = olderKitReason(kit, inPlace);
   if (tooOld !== null && (older ?? '').trim() === '')
     refuseKit(tooOld, 'Get the latest kit. To import this one anyway, add --allow-older REASON --by NAME.');
-  await requireFilesMatchList(folder, kit.files);
+  const incomplete = await compareWithList(folder, kit.files);
+  refuseLoss(dataDir, request, incomplete);
   requireRoom(dataDir, kit);
   const name = newKitName(kit);
   const manifest = journal.blobs.put(Buffer.from(kit.note));
@@ -87,10 +105,35 @@ export async function importKit(place: KitImportHost, request: KitImportRequest)
     from: folder,
     older_because: tooOld === null ? null : (older ?? '').trim(),
   });
-  await installKit(place, request, kit, name);
-  record(journal, KIT_IMPORTED, { name, root: kit.root });
+  const damaged = await installKit(place, request, { kit, name, incomplete });
+  record(journal, KIT_IMPORTED, {
+    name,
+    root: kit.root,
+    ...(damaged.length > 0 && { damage: storeDamage(place, damaged) }),
+  });
   for (const left of leftoverKits(dataDir)) removeKit(dataDir, left);
   place.afterImport?.();
+}
+
+/** Snapshots and baselines are added to this laptop's own. Any other file would take the place of one that works. */
+function refuseLoss(dataDir: string, { older = '' }: KitImportRequest, damaged: readonly DamagedFile[]): void {
+  const isAdded = (path: string): boolean =>
+    [KIT_PATHS.snapshots, KIT_PATHS.baselines].some((one) => path.startsWith(`${one}/`));
+  const lost = damaged.find(({ path }) => !isAdded(path) && existsSync(join(kitRoot(dataDir), path)));
+  if (lost !== undefined && older.trim() === '')
+    refuseKit(
+      `${lost.why} The installed kit has this file, so it was not replaced.`,
+      `${GET_INTACT_KIT} To import the intact files anyway, run "blackstart kit import" with --allow-older REASON --by NAME.`,
+    );
+}
+
+function storeDamage({ journal, dataDir, describeDamage }: KitImportHost, damaged: readonly DamagedFile[]): KitDamage {
+  const paths = damaged.map(({ path }) => path);
+  const effects = describeDamage?.(kitRoot(dataDir), paths) ?? damaged.map(({ why }) => why);
+  return {
+    effects: { ...journal.blobs.put(Buffer.from(effects.join(' '))) },
+    runbooks: paths.filter((path) => path.startsWith('runbooks/')),
+  };
 }
 
 function record(journal: Journal, type: NewEvent['type'], data: EventData): void {
@@ -115,9 +158,11 @@ export function olderKitReason(
 const filesToImport = (files: readonly KitFile[]): KitFile[] => files.filter(({ path }) => !staysOnDrive(path));
 
 export function freeSpaceFor({ files }: Pick<KitManifest, 'files'>, dataDir: string): { needed: number; free: number } {
-  // New snapshots are also copied next to this laptop's own.
+  // New snapshots are also copied next to this laptop's own, and the runbooks' backups are decrypted.
   const again = files.filter(
-    ({ path }) => path.startsWith(`${KIT_PATHS.snapshots}/`) && !existsSync(join(dataDir, path)),
+    ({ path }) =>
+      plainDataPath(path) !== null ||
+      (path.startsWith(`${KIT_PATHS.snapshots}/`) && !existsSync(join(dataDir, plainLayerPath(path) ?? path))),
   );
   return {
     needed: [...filesToImport(files), ...again].reduce((sum, { size }) => sum + size + FILE_BYTES, RESERVE_BYTES),
@@ -137,28 +182,34 @@ function requireRoom(dataDir: string, kit: KitManifest): void {
     );
 }
 
-/** Creating the symlink is the commit point. Until then, the import can be abandoned. */
+/**
+ * Creating the symlink is the commit point. Until then, the import can be abandoned.
+ * @returns The files that were left out.
+ */
 async function installKit(
   { journal, dataDir, clock, beforeActivation }: KitImportHost,
   request: KitImportRequest,
-  kit: SignedKit,
-  name: string,
-): Promise<void> {
+  { kit, name, incomplete }: { kit: SignedKit; name: string; incomplete: readonly DamagedFile[] },
+): Promise<DamagedFile[]> {
   const root = join(kitsFolder(dataDir), name);
-  const files = filesToImport(kit.files);
+  const skipped = new Set(incomplete.map(({ path }) => path));
+  const files = filesToImport(kit.files).filter(({ path }) => !skipped.has(path));
   try {
     withDiskErrors('creating the kit folder', () => {
       createPrivateFolder(kitsFolder(dataDir));
       mkdirSync(root, { mode: 0o755 });
     });
-    await copyFiles(request, files, root, createProgressReporter(clock, { files }, request.onProgress, 'copy'));
-    await requireFilesMatchList(request.folder, kit.files);
+    const onBytes = createProgressReporter(clock, { files }, request.onProgress, 'copy');
+    const corrupt = await copyFiles(request, files, root, onBytes);
+    refuseLoss(dataDir, request, corrupt);
+    await compareWithList(request.folder, kit.files);
     await beforeActivation?.(root, request.signal);
     withDiskErrors('activating the kit', () => {
       writeFileDurably(join(root, MANIFEST_FILE), kit.note, 0o644);
       syncFolders(root, files);
       activateKit(dataDir, name);
     });
+    return [...incomplete, ...corrupt];
   } catch (thrown) {
     removeKit(dataDir, name);
     const fault = toDiskError(thrown, 'copying the kit');
@@ -171,29 +222,29 @@ async function installKit(
   }
 }
 
+/** Returns the files that do not match the manifest. */
 async function copyFiles(
   { folder, signal }: KitImportRequest,
   files: readonly KitFile[],
   root: string,
   onBytes: (path: string, bytes: number) => void,
-): Promise<void> {
+): Promise<DamagedFile[]> {
+  const damaged: DamagedFile[] = [];
   for (const file of files) {
     const path = join(root, ...file.path.split('/'));
     await mkdir(dirname(path), { recursive: true, mode: 0o755 });
     const target = await open(path, 'wx', file.kind === 'tool' ? 0o755 : 0o644);
     try {
-      const read = await readKitFile(folder, file.path, { signal, onBytes, take: (chunk) => writeAll(target, chunk) });
-      if (read.size !== file.size || read.sha256 !== file.sha256)
-        refuseKit(
-          `${file.path} was modified after it was signed.`,
-          'Restore the signed file, or sign the folder again.',
-        );
+      const damage = await findDamage(folder, file, { signal, onBytes, take: (chunk) => writeAll(target, chunk) });
+      if (damage !== null) damaged.push(damage);
       await target.utimes(file.modified, file.modified);
       await target.sync();
     } finally {
       await target.close();
     }
   }
+  for (const { path } of damaged) await rm(join(root, path));
+  return damaged;
 }
 
 async function writeAll(target: FileHandle, bytes: Uint8Array): Promise<void> {

@@ -7,7 +7,7 @@ import { type Verifier, parseVerifier } from '../../base/signed-note/note.ts';
 import { listFilesBelow, readRegularFile, type RunbookSignatures } from '../format/manifest.ts';
 import type { KitImport, KitState } from './kit-state.ts';
 import { openKitManifest, readKitManifestNote, refuseKit, type SignedKit } from './kit-manifest.ts';
-import { staysOnDrive } from './kit-layout.ts';
+import { plainDataPath, staysOnDrive } from './kit-layout.ts';
 import { kitRoot, activeKitName } from '../../base/files/kit-place.ts';
 
 const RUNBOOKS = 'runbooks';
@@ -53,7 +53,7 @@ export function judgeKitRunbooks(
   const entry = installedKitImport(dataDir, state);
   if (entry === null || !existsSync(folder)) return null;
   try {
-    const judged = runbooksOfSignedKit(folder, openInstalledKit(dataDir, entry, verifiers));
+    const judged = runbooksOfSignedKit(folder, openInstalledKit(dataDir, entry, verifiers), entry.damage?.runbooks);
     return { folder, judged, importedAt: entry.at };
   } catch (thrown) {
     return {
@@ -65,23 +65,31 @@ export function judgeKitRunbooks(
 
 /**
  * Reads the runbooks listed in a signed kit.
+ * @param damaged The paths in the kit that an import leaves out.
  * @throws EngineError `refused` if a runbook was modified after it was signed.
  */
-export function runbooksOfSignedKit(folder: string, kit: SignedKit): RunbookSignatures {
+export function runbooksOfSignedKit(
+  folder: string,
+  kit: SignedKit,
+  damaged: readonly string[] = [],
+): RunbookSignatures {
+  // Like the backups next to any runbook, these are data. They were verified before they were decrypted.
+  const decrypted = kit.files.flatMap(({ path }) => plainDataPath(path) ?? []);
   return {
     signature: { state: 'signed', signers: kit.signers.map(({ name }) => name), version: kit.number },
-    files: readRunbookFiles(folder, kit),
+    files: readRunbookFiles(folder, kit, new Set([...damaged, ...decrypted])),
   };
 }
 
-function readRunbookFiles(folder: string, kit: SignedKit): Map<string, Uint8Array> {
+function readRunbookFiles(folder: string, kit: SignedKit, skipped: ReadonlySet<string>): Map<string, Uint8Array> {
   const listed = new Map(
     kit.files
-      .filter(({ path }) => path.startsWith(`${RUNBOOKS}/`))
+      .filter(({ path }) => path.startsWith(`${RUNBOOKS}/`) && !skipped.has(path))
       .map((file) => [file.path.slice(RUNBOOKS.length + 1), file]),
   );
   const files = new Map<string, Uint8Array>();
   for (const path of listFilesBelow(folder, '', 0)) {
+    if (skipped.has(`${RUNBOOKS}/${path}`)) continue;
     const file = listed.get(path);
     if (file === undefined) refuseKit(`${RUNBOOKS}/${path} is not in the kit's manifest.`, 'Import the kit again.');
     const bytes = readRegularFile(join(folder, path), `${RUNBOOKS}/${path}`);

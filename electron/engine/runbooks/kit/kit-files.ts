@@ -32,25 +32,57 @@ export function listKitPaths(folder: string): string[] {
   return paths;
 }
 
-/** @throws EngineError `refused` if a file is missing, has the wrong size or is not in the manifest. */
-export async function requireFilesMatchList(folder: string, files: readonly KitFile[]): Promise<void> {
+const MAX_LISTED = 5;
+
+export function listPaths(paths: readonly string[]): string {
+  const more = paths.length > MAX_LISTED ? ` and ${paths.length - MAX_LISTED} more` : '';
+  return `${paths.slice(0, MAX_LISTED).join(', ')}${more}`;
+}
+
+/** A file of the manifest that the folder does not have as it was signed. */
+export interface DamagedFile {
+  path: string;
+  /** A full sentence. */
+  why: string;
+}
+
+export const describeModified = (path: string): string => `${path} was modified after it was signed.`;
+const describeMissing = (path: string): string => `${path} is missing from the kit.`;
+
+/**
+ * Returns the files that are missing or have the wrong size. It reads none.
+ * @throws EngineError `refused` if a file is not in the manifest.
+ */
+export async function compareWithList(folder: string, files: readonly KitFile[]): Promise<DamagedFile[]> {
   const listed = new Set(files.map(({ path }) => path));
   const there = new Set(listKitPaths(folder));
   for (const path of there)
-    if (!listed.has(path)) refuseKit(`${path} is not in the kit's manifest.`, 'Remove it, or sign the folder again.');
+    if (!listed.has(path)) refuseKit(`${path} is not in the kit's manifest.`, 'Move it out of the kit.');
+  const damaged: DamagedFile[] = [];
   for (const { path, size } of files) {
-    if (!there.has(path)) missing(path);
-    const state = await lstat(join(folder, path));
-    if (state.size !== size)
-      refuseKit(
-        `${path} has the wrong size: expected ${size} bytes, but found ${state.size}.`,
-        'The copy is incomplete, or the file was modified after it was signed. Copy the kit again.',
-      );
+    const found = there.has(path) ? await lstat(join(folder, path)) : null;
+    if (found === null) damaged.push({ path, why: describeMissing(path) });
+    else if (found.size !== size)
+      damaged.push({ path, why: `${path} has the wrong size: expected ${size} bytes, but found ${found.size}.` });
   }
+  return damaged;
 }
 
-function missing(path: string): never {
-  return refuseKit(`${path} is missing from the kit.`, 'Restore the file, or sign the folder again.');
+/**
+ * Returns null if the file is the signed one.
+ * @throws EngineError The errors of `readKitFile`, except for a read error.
+ */
+export async function findDamage(
+  folder: string,
+  { path, sha256 }: KitFile,
+  reading: KitReadOptions,
+): Promise<DamagedFile | null> {
+  try {
+    return (await readKitFile(folder, path, reading)).sha256 === sha256 ? null : { path, why: describeModified(path) };
+  } catch (thrown) {
+    if (thrown instanceof EngineError && thrown.code === 'disk') return { path, why: thrown.message };
+    throw thrown;
+  }
 }
 
 /**
@@ -113,7 +145,7 @@ async function openKitFile(folder: string, path: string): Promise<FileHandle> {
   } catch (thrown) {
     const code = errorCode(thrown);
     if (code === 'ELOOP') refuseKit(`${path} is a symbolic link.`, 'Replace the link with the file itself.');
-    if (code === 'ENOENT' || code === 'ENOTDIR') missing(path);
+    if (code === 'ENOENT' || code === 'ENOTDIR') refuseKit(describeMissing(path));
     return unreadable(path, thrown);
   }
 }

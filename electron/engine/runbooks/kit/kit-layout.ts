@@ -16,11 +16,13 @@ export const KIT_PATHS = {
   /** Used if the user has added a `README.txt`. */
   secondReadme: 'README-BLACKSTART.txt',
   addedRunbooks: 'runbooks/added',
+  /** The backups and images that were next to those runbooks, each file encrypted. */
+  runbookData: 'runbook-data',
   /** Has the layout of the snapshots in a data folder. */
   snapshots: 'snapshots',
   /** The public key that everything in the kit is encrypted to. */
   recipient: 'snapshots/recipient.txt',
-  /** An OCI image layout. It is not encrypted. */
+  /** The blobs of an OCI image layout. Those that end in `.age` are encrypted. */
   images: 'snapshots/images',
   /** The backups that `kit pack` has copied. An import leaves them on the drive. */
   backups: 'packed-backups',
@@ -44,6 +46,20 @@ export const KIT_PATHS = {
   backupList: 'rebuild/backups.txt',
   tools: 'tools',
 } as const;
+
+export const LAYERS = `${KIT_PATHS.images}/blobs/sha256/`;
+
+/** Returns the path that an encrypted blob has in a data folder, or null for any other file. */
+export const plainLayerPath = (path: string): string | null =>
+  path.startsWith(LAYERS) && /^[0-9a-f]{64}\.age$/u.test(path.slice(LAYERS.length))
+    ? path.slice(0, -'.age'.length)
+    : null;
+
+/** Returns the path in the imported kit that a file of `runbookData` is decrypted to, or null for any other file. */
+export const plainDataPath = (path: string): string | null =>
+  path.startsWith(`${KIT_PATHS.runbookData}/`) && path.endsWith('.age')
+    ? `${KIT_PATHS.addedRunbooks}${path.slice(KIT_PATHS.runbookData.length, -'.age'.length)}`
+    : null;
 
 export const staysOnDrive = (path: string): boolean => path.startsWith(`${KIT_PATHS.backups}/`);
 

@@ -40,7 +40,10 @@ export interface SignedKit extends KitManifest {
   note: string;
 }
 
-export function refuseKit(message: string, hint = 'Fix the folder contents, then sign it again.'): never {
+/** Signing a kit again would certify its damage, and discard the evidence of who packed it. */
+export const GET_INTACT_KIT = 'Use another copy of the kit, or pack it again on the laptop that made it.';
+
+export function refuseKit(message: string, hint = GET_INTACT_KIT): never {
   throw new EngineError('refused', message, { hint });
 }
 

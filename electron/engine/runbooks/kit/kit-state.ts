@@ -23,8 +23,18 @@ export const KitImportStarted = z.object({
 });
 export type KitImportStarted = z.infer<typeof KitImportStarted>;
 
+/** Part of `kit.imported` if files were left out, because they did not match the manifest. */
+export const KitDamage = z.object({
+  /** Blob with the sentences that say what they affect. */
+  effects: z.object({ sha256: z.string(), size: z.int() }),
+  /** Those in `runbooks/`, where a missing file otherwise voids the signature. */
+  runbooks: z.array(z.string()),
+});
+export type KitDamage = z.infer<typeof KitDamage>;
+
 export interface KitImport extends KitImportStarted {
   at: string;
+  damage?: KitDamage | undefined;
 }
 
 export interface KitState {
@@ -49,7 +59,7 @@ function step(state: KitState, { type, data, wall }: JournalEvent): KitState {
   const { inPlace, former, open } = state;
   if (type !== KIT_IMPORTED || open === null) return state;
   return {
-    inPlace: { ...open, at: wall },
+    inPlace: { ...open, at: wall, damage: KitDamage.safeParse(data['damage']).data },
     former: inPlace === null || inPlace.root === open.root ? former : inPlace,
     open: null,
   };

@@ -5,23 +5,25 @@ import { join, resolve } from 'node:path';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
 import type { KitFile, InstalledKit, KitImportPlan, KitSummary } from '../../../contract/kit.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
+import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { parseVerifier, splitNote, type Verifier } from '../../base/signed-note/note.ts';
 import { listRunbooks, type LibraryOptions } from '../format/library.ts';
 import { readKitState, type KitImport } from './kit-state.ts';
 import { importKit, olderKitReason, freeSpaceFor, type KitImportHost, type KitImportRequest } from './import-kit.ts';
 import { installedKitImport, kitProblem, openInstalledKit, runbooksOfSignedKit } from './judge-kit.ts';
-import { requireFilesMatchList } from './kit-files.ts';
+import { compareWithList, findDamage } from './kit-files.ts';
 import {
   type SignedKit,
   existingKitNumber,
+  GET_INTACT_KIT,
   openKitManifest,
   parseKitManifest,
   readKitManifestNote,
   summariseKit,
   type KitManifest,
 } from './kit-manifest.ts';
-import { signKit } from './sign-kit.ts';
+import { signKit, type SignKitRequest } from './sign-kit.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
 import { compareKits, findRemovedFiles, findMissingItems, type MissingItemSources } from './missing-items.ts';
 import { withoutHiddenExamples } from '../format/examples.ts';
@@ -35,7 +37,7 @@ export interface InstalledKitSources extends Omit<MissingItemSources, 'root' | '
 
 /** Returns the installed kit with its missing items, or null if no kit has been imported. */
 export function viewInstalledKit(facts: InstalledKitSources, runbooks: readonly Runbook[]): InstalledKit | null {
-  const { journal, dataDir, verifiers } = facts;
+  const { journal, dataDir } = facts;
   const state = readKitState(journal);
   const entry = installedKitImport(dataDir, state);
   if (entry === null) return null;
@@ -48,15 +50,18 @@ export function viewInstalledKit(facts: InstalledKitSources, runbooks: readonly 
     by: entry.by,
     from: entry.from,
     older_because: entry.older_because,
-    problem: problemOf(dataDir, entry, verifiers),
+    problem: problemOf(facts, entry),
     lacks: findMissingItems({ ...facts, runbooks, root: kitRoot(dataDir), files: [...list.files, ...gone] }),
     gone,
   };
 }
 
-function problemOf(dataDir: string, entry: KitImport, verifiers: readonly Verifier[]): string | null {
+function problemOf({ journal, dataDir, verifiers }: InstalledKitSources, entry: KitImport): string | null {
   try {
-    return kitProblem(dataDir, openInstalledKit(dataDir, entry, verifiers));
+    const kit = openInstalledKit(dataDir, entry, verifiers);
+    if (entry.damage === undefined) return kitProblem(dataDir, kit);
+    const effects = readBlobText(journal.blobs, entry.damage.effects.sha256) ?? '';
+    return `Kit ${kit.number} is damaged, so only the files that match its signed manifest were imported. ${effects} ${GET_INTACT_KIT}`;
   } catch (thrown) {
     return toEnvelope(thrown).message;
   }
@@ -69,6 +74,13 @@ function listOf({ manifest }: KitImport, { blobs }: Pick<JournalReader, 'blobs'>
 
 function recordedSheet({ root, signers }: KitImport, list: KitManifest): KitSummary {
   return summariseKit({ ...list, root, signers, note: '' });
+}
+
+async function listDamagedRunbooks(folder: string, { files }: SignedKit): Promise<string[]> {
+  const damaged = new Set((await compareWithList(folder, files)).map(({ path }) => path));
+  for (const file of files.filter(({ path }) => path.startsWith('runbooks/') && !damaged.has(path)))
+    if ((await findDamage(folder, file, {})) !== null) damaged.add(file.path);
+  return [...damaged];
 }
 
 /**
@@ -84,13 +96,13 @@ export async function planKit(
 ): Promise<KitImportPlan> {
   const { journal, dataDir, verifiers } = facts;
   const kit = openKitManifest(readKitManifestNote(folder), verifiers);
-  await requireFilesMatchList(folder, kit.files);
+  const damaged = await listDamagedRunbooks(folder, kit);
   const { inPlace } = readKitState(journal);
   const former: readonly KitFile[] = inPlace === null ? [] : listOf(inPlace, journal).files;
   const own = join(folder, 'runbooks');
   const entries = listRunbooks(runbookDirs, {
     ...options,
-    kit: existsSync(own) ? { folder: own, judged: runbooksOfSignedKit(own, kit) } : null,
+    kit: existsSync(own) ? { folder: own, judged: runbooksOfSignedKit(own, kit, damaged) } : null,
   });
   return {
     sheet: summariseKit(kit),
@@ -120,6 +132,8 @@ export function isSignedByPack(journal: InstalledKitSources['journal'], folder: 
   return note !== null && hash('sha256', splitNote(note).text) === readLastPacked(journal)?.root;
 }
 
+type SignOptions = Pick<SignKitRequest, 'signal' | 'acceptsChanges' | 'onChanges'> & { number?: number | undefined };
+
 export interface KitManager {
   /** @param trust Additional verifier keys that the user has chosen to trust. */
   plan(folder: string, trust?: readonly string[]): Promise<KitImportPlan>;
@@ -131,7 +145,7 @@ export interface KitManager {
    * Signs with the device key and the next kit number.
    * @throws EngineError The same errors as `signKit`, or `waiting` if the key is locked.
    */
-  sign(folder: string, by: string, options?: { number?: number | undefined; signal?: AbortSignal }): Promise<SignedKit>;
+  sign(folder: string, by: string, options?: SignOptions): Promise<SignedKit>;
 }
 
 export interface KitsDeps extends InstalledKitSources, KitImportHost {

@@ -17,6 +17,7 @@ import { withoutQuotingMarks } from '../../../contract/quoting.ts';
 import { neededPrograms } from '../format/needed-programs.ts';
 import { findMoved } from '../../base/files/find-moved.ts';
 import { nameOfBackup } from '../system-file/backups.ts';
+import { pathBelow } from '../../base/platform/paths.ts';
 import { readKitContents } from './kit-contents.ts';
 import { KIT_PATHS } from './kit-layout.ts';
 import { isRepositoryAddress } from '../../../contract/repository-address.ts';
@@ -190,7 +191,14 @@ function lackingOf(
   const named = filled('program' in thing ? thing.program : thing.path, values);
   if (named === null || isRepositoryAddress(named) || /^(?:$|~|[a-z][a-z0-9+.-]+:\/\/)/iu.test(named)) return [];
   if ('program' in thing && !/[\\/]/u.test(named)) return hasProgram(named, facts) ? [] : [named];
-  return pathsFor(named, runbook, block, facts).some(pathExists) ? [] : [toRunbookPath(named, facts.root)];
+  const isPresent = (path: string): boolean => pathExists(path) || isEncryptedInKit(path, facts.root);
+  return pathsFor(named, runbook, block, facts).some(isPresent) ? [] : [toRunbookPath(named, facts.root)];
+}
+
+/** Until the kit is opened, a backup that belongs next to its runbook is only there in encrypted form. */
+function isEncryptedInKit(path: string, root: string): boolean {
+  const below = pathBelow(join(root, KIT_PATHS.addedRunbooks), path);
+  return below !== null && [below, `${below}.age`].some((one) => pathExists(join(root, KIT_PATHS.runbookData, one)));
 }
 
 function filled(written: string, values: Readonly<Record<string, string>>): string | null {

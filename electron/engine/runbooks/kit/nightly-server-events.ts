@@ -47,6 +47,9 @@ export type KitFetched = z.infer<typeof KitFetched>;
 
 export const nightlyServerFolder = (dataDir: string): string => join(dataDir, 'nightly-server');
 
+/** On the server. The next kit is packed over it, so that unchanged files keep their ciphertext. */
+export const publishedKitFolder = (dataDir: string): string => join(nightlyServerFolder(dataDir), 'kit');
+
 export function readNightlyServer({ journal, dataDir }: Folder): NightlyServer | null {
   const last = [...journal.events({ types: [SERVER_CREATED, SERVER_JOINED, SERVER_REMOVED] })].at(-1);
   if (last?.type === SERVER_REMOVED) return null;

@@ -1,16 +1,25 @@
 /** Turns a folder into a kit by writing a signed manifest of its contents. */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { KitFile } from '../../../contract/kit.ts';
+import type { KitChanges, KitFile } from '../../../contract/kit.ts';
 import { writeFileDurably } from '../../base/files/durable-file.ts';
-import { existingManifestVersion, isBefore, MANIFEST_FILE, refusePathCollisions } from '../format/manifest.ts';
-import { signNote, type Signer, parseVerifier } from '../../base/signed-note/note.ts';
+import {
+  existingManifestVersion,
+  isBefore,
+  MANIFEST_FILE,
+  readManifestNote,
+  refusePathCollisions,
+} from '../format/manifest.ts';
+import { signNote, type Signer, parseVerifier, splitNote } from '../../base/signed-note/note.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import { VERSION } from '../../base/platform/version.ts';
-import { listKitPaths, readKitFile, type OnKitBytes } from './kit-files.ts';
+import { listKitPaths, listPaths, readKitFile, type OnKitBytes } from './kit-files.ts';
 import {
   kitKindOf,
   formatKitManifest,
+  GET_INTACT_KIT,
   MAX_KIT_FILES,
+  parseKitManifest,
   openKitManifest,
   existingKitNumber,
   refuseIncompleteKit,
@@ -18,12 +27,19 @@ import {
   type SignedKit,
 } from './kit-manifest.ts';
 import { KIT_PATHS } from './kit-layout.ts';
+import { compareKits } from './missing-items.ts';
 
 export interface SignKitRequest {
   signer: Signer;
   number: number;
   /** Allows the folder's current number. */
   mayKeepNumber?: boolean;
+  /** This laptop's public key. Its manifests count as the signer's own. */
+  device?: string | undefined;
+  /** Signs files that were changed or removed since someone else signed them. */
+  acceptsChanges?: boolean | undefined;
+  /** Gets the differences from the folder's previous manifest, if it has one. */
+  onChanges?: ((changes: KitChanges) => void) | undefined;
   /** Unix time in milliseconds. */
   now: number;
   onBytes?: OnKitBytes;
@@ -38,7 +54,7 @@ export async function signKit(folder: string, request: SignKitRequest): Promise<
   const { signer, number, now, onBytes, signal } = request;
   const present = existingKitNumber(folder);
   if (!Number.isSafeInteger(number) || number < 1 || number > 999_999_999)
-    refuseKit('The kit number must be a positive integer.');
+    refuseKit('The kit number must be a positive integer.', 'Specify another number.');
   if (present !== null && number < present + (request.mayKeepNumber === true ? 0 : 1))
     refuseKit(
       `Kit number ${number} is not higher than the current number (${present}).`,
@@ -52,13 +68,17 @@ export async function signKit(folder: string, request: SignKitRequest): Promise<
       "Add the kit's files to the folder, or specify a different folder.",
     );
   if (paths.length > MAX_KIT_FILES)
-    refuseKit(`${folder} contains ${paths.length} files. A kit can have at most ${MAX_KIT_FILES}.`);
+    refuseKit(
+      `${folder} contains ${paths.length} files. A kit can have at most ${MAX_KIT_FILES}.`,
+      'Put some of them into an archive.',
+    );
   refusePathCollisions(paths);
   const files: KitFile[] = [];
   for (const path of paths) {
     const modified = Math.max(0, Math.floor(statSync(join(folder, path)).mtimeMs / 1000));
     files.push({ ...(await readKitFile(folder, path, { onBytes, signal })), modified, kind: kitKindOf(path), path });
   }
+  reviewChanges(folder, files, request);
   const made_at = `${new Date(now).toISOString().slice(0, 19)}Z`;
   const note = signNote(
     formatKitManifest({ number, made_at, made_with: VERSION, runbooks: runbooksVersion(folder, paths), files }),
@@ -67,6 +87,21 @@ export async function signKit(folder: string, request: SignKitRequest): Promise<
   const signed = openKitManifest(note, [parseVerifier(signer.vkey)]);
   writeFileDurably(join(folder, MANIFEST_FILE), note, 0o644);
   return signed;
+}
+
+/** Only its signer can know whether a file differs from a manifest on purpose. */
+function reviewChanges(folder: string, files: readonly KitFile[], request: SignKitRequest): void {
+  const note = readManifestNote(folder);
+  if (note === null) return;
+  const changes = compareKits(parseKitManifest(splitNote(note).text).files, files);
+  const own = [request.signer.vkey, request.device ?? []].flat().map((vkey) => parseVerifier(vkey));
+  const differing = [...changes.changed, ...changes.removed];
+  if (differing.length > 0 && request.acceptsChanges !== true && attempt(() => openKitManifest(note, own)) === null)
+    refuseKit(
+      `Another key signed this kit, and these files were changed or removed since: ${listPaths(differing)}.`,
+      `${GET_INTACT_KIT} Only if you made these changes yourself, add --accept-changes.`,
+    );
+  request.onChanges?.(changes);
 }
 
 function runbooksVersion(folder: string, paths: readonly string[]): number | null {

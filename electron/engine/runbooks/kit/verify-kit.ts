@@ -10,7 +10,7 @@ import type { Verifier } from '../../base/signed-note/note.ts';
 import { findKitFolder } from './find-kit-folder.ts';
 import { createProgressReporter, type KitImportHost, type KitImportRequest } from './import-kit.ts';
 import { KIT_VERIFIED, type KitPacked, readLastPacked } from './kit-events.ts';
-import { type KitReadOptions, readKitFile, requireFilesMatchList } from './kit-files.ts';
+import { compareWithList, describeModified, type KitReadOptions, readKitFile } from './kit-files.ts';
 import { existingKitNumber, openKitManifest, readKitManifestNote, refuseKit, type SignedKit } from './kit-manifest.ts';
 
 type Watch = Pick<KitImportHost, 'clock'> & Pick<KitImportRequest, 'signal' | 'onProgress'>;
@@ -35,12 +35,10 @@ export async function requireSignedFiles(
   files: readonly KitFile[],
   reading: KitReadOptions,
 ): Promise<void> {
-  await requireFilesMatchList(folder, files);
-  for (const { path, sha256 } of files) {
-    const read = await readKitFile(folder, path, reading);
-    if (read.sha256 !== sha256)
-      refuseKit(`${path} was modified after it was signed.`, 'Restore the original file, or sign the folder again.');
-  }
+  const [damaged] = await compareWithList(folder, files);
+  if (damaged !== undefined) refuseKit(damaged.why);
+  for (const { path, sha256 } of files)
+    if ((await readKitFile(folder, path, reading)).sha256 !== sha256) refuseKit(describeModified(path));
 }
 
 /**

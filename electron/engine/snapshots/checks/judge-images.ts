@@ -6,7 +6,7 @@ import { formatPlatform, ImageConfig } from '../../checks/readiness/image/image.
 import type { ProbeContext } from '../../checks/readiness/probe.ts';
 import { imageLabel, type ImageStore } from '../store/images.ts';
 import { CLAIM_PROGRAMS, findToolImage } from '../store/tool-image.ts';
-import { failed, type Statement, needsRefresh, passed } from './statement.ts';
+import { failed, type Statement, needsRefresh, notChecked, passed } from './statement.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 /** A 64-bit processor also runs the 32-bit programs of its family. */
@@ -41,7 +41,9 @@ export async function judgeImages(
   };
   const intact = images.filter((image) => !problems.some((problem) => problem.image.id === image.id));
   const findings = [
-    ...problems.map(({ text }) => needsRefresh('fail', text)),
+    ...problems.map(({ text, isEncrypted }) =>
+      isEncrypted ? notChecked('secret-missing', `${text} Run: blackstart kit open`) : needsRefresh('fail', text),
+    ),
     ...absent.map(({ name }) => needsRefresh('fail', `The snapshot has no image for ${name}.`)),
     ...intact.flatMap((image) => {
       const platform = platformOf(image);

@@ -41,5 +41,7 @@ export function findKnownCorruption(
   if (prerequisite !== 'images' && prerequisite !== 'config') return [];
   const { snapshot, sealedProblems } = inspect(store, system, id);
   if (prerequisite === 'config') return snapshot === null ? [`Snapshot ${id} is corrupt.`] : sealedProblems;
-  return snapshot === null ? [] : store.images.findKnownProblems(snapshot).map(({ text }) => text);
+  return snapshot === null
+    ? []
+    : store.images.findKnownProblems(snapshot).flatMap(({ text, isEncrypted }) => (isEncrypted ? [] : text));
 }

@@ -320,7 +320,9 @@ export class SnapshotChecks implements SnapshotProber {
     const { snapshot, servers } = await findFittingSnapshot(latest, data, host);
     const images = snapshot.images.filter((image) => !latest.images.some(({ id }) => id === image.id));
     const earlier = await this.#store.images.verify({ ...snapshot, images }, { signal: host.context.signal });
-    const lost = earlier.map(({ text }) => failed(`${text} The latest backup needs it. Make a new backup.`));
+    const lost = earlier.flatMap(({ text, isEncrypted }) =>
+      isEncrypted ? [] : failed(`${text} The latest backup needs it. Make a new backup.`),
+    );
     return [...own, ...judgeUnencrypted(this.#store, probe.system), ...lost, ...data.problems, ...servers];
   }
 }

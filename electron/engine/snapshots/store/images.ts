@@ -7,7 +7,10 @@ import { type Snapshot, type SnapshotImage, type StoredImage, hasLayers } from '
 import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { readChunks } from '../../base/files/file-access.ts';
 import { hashFile } from '../../base/files/hash-file.ts';
+import { kitRoot } from '../../base/files/kit-place.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
+import { isKitDecrypted } from '../../runbooks/kit/encrypted-files.ts';
+import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import type { Blob } from './incoming-blobs.ts';
 import { type BlobRef, blobName, indexFiles, MEDIA_TYPES, type NamedImage, OciManifest } from './oci.ts';
 import { hexOf, imagesFolder, snapshotsFolder, storedImageName } from './paths.ts';
@@ -19,6 +22,8 @@ export interface ImageProblem {
   image: SnapshotImage;
   /** A full sentence. */
   text: string;
+  /** The imported kit has it, but could not be decrypted yet. That says nothing about the image. */
+  isEncrypted?: true;
 }
 
 export interface TaggedImage {
@@ -107,6 +112,9 @@ export class ImageStore {
   }
 
   #badBlob(image: SnapshotImage, { config }: OciManifest, blob: Blob): ImageProblem {
+    const inKit = join(kitRoot(this.#dataDir), KIT_PATHS.images, `${blobName(blob.digest)}.age`);
+    if (existsSync(inKit) && !isKitDecrypted(this.#dataDir))
+      return { image, text: `${titleOf(image)} is still encrypted in the imported kit.`, isEncrypted: true };
     const state = existsSync(this.blobPath(blob.digest)) ? 'corrupt' : 'missing';
     const part = blob === config ? 'config' : 'layer';
     return { image, text: `${titleOf(image)} has a ${state} ${part} (${hexOf(blob.digest).slice(0, 12)}).` };
@@ -244,6 +252,15 @@ function missingImage({ images, system }: HasImages, id: string): EngineError {
   return new EngineError('bad', `${title} is missing or incomplete on this laptop.`, {
     hint: howToRepair(system),
   });
+}
+
+/**
+ * Returns a blob's path in a kit. An image's manifest has only digests. A whole server's layers are either unchanged
+ * packages or encrypted already.
+ */
+export function kitPathOfBlob({ images, stored_images: all }: HasImages, digest: string): string {
+  const isPlain = images.some(hasLayers) || all.some(({ manifest }) => manifest === digest);
+  return `${KIT_PATHS.images}/${blobName(digest)}${isPlain ? '' : '.age'}`;
 }
 
 const blobsOf = ({ config, layers }: OciManifest): BlobRef[] => [config, ...layers];

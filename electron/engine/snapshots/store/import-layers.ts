@@ -6,7 +6,6 @@ import { tarHeaders } from '../../backups/restore/write-tar.ts';
 import { bytesOfName } from '../../backups/transfer/exact-names.ts';
 import { addManifest } from './import-images.ts';
 import type { IncomingBlobs } from './incoming-blobs.ts';
-import { encryptStream } from './key.ts';
 import { layersOfImage, listStoredLayers } from './layer-images.ts';
 import { type BlobRef, MEDIA_TYPES } from './oci.ts';
 import type { FetchFiles, PlannedLayer, LayerLabel } from './source.ts';
@@ -55,6 +54,8 @@ async function copyLayers(layers: readonly PlannedLayer[], isSealed: boolean, re
   const { fetchFiles, recipient, blobs, signal } = request;
   const copied = new Map<string, BlobRef>();
   if (layers.length === 0) return copied;
+  // The library is large, and a refresh that finds no change does not need it.
+  const { encryptStream } = await import('./age-stream.ts');
   const files = layers.flatMap(listFetched);
   const archive = fetchFiles(files, isSealed ? 'gzip' : 'plain', signal);
   let next: IteratorResult<ArchivePiece> = await archive.next();
@@ -85,7 +86,7 @@ async function copyLayers(layers: readonly PlannedLayer[], isSealed: boolean, re
   try {
     for (const layer of layers) {
       const content = contentOf(layer);
-      for await (const chunk of isSealed ? await encryptStream(recipient, content) : content) blobs.write(chunk);
+      for await (const chunk of isSealed ? encryptStream(recipient, content) : content) blobs.write(chunk);
       copied.set(keyOfLayer(layer), { mediaType: `${MEDIA_TYPES.layer}${isSealed ? '+age' : ''}`, ...blobs.finish() });
     }
     if (next.done !== true) throw changedMeanwhile(next.value.member.name);

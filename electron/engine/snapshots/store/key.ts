@@ -79,29 +79,3 @@ export async function decryptWithKey(
   decrypter.addIdentity(identity);
   return Buffer.from(await decrypter.decrypt(ciphertext));
 }
-
-/** The library holds on to its input, while a source may reuse its buffer. */
-function toStream(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): ReadableStream<Uint8Array> {
-  const copies = async function* (): AsyncGenerator<Uint8Array> {
-    for await (const chunk of chunks) yield new Uint8Array(chunk);
-  };
-  return ReadableStream.from(copies());
-}
-
-export async function encryptStream(
-  recipient: string,
-  plaintext: AsyncIterable<Uint8Array>,
-): Promise<AsyncIterable<Uint8Array>> {
-  const encrypter = new (await loadAge()).Encrypter();
-  encrypter.addRecipient(recipient);
-  return encrypter.encrypt(toStream(plaintext));
-}
-
-export async function decryptStream(
-  identity: string,
-  ciphertext: Iterable<Uint8Array>,
-): Promise<AsyncIterable<Uint8Array>> {
-  const decrypter = new (await loadAge()).Decrypter();
-  decrypter.addIdentity(identity);
-  return decrypter.decrypt(toStream(ciphertext));
-}

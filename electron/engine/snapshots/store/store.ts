@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { type Snapshot, type SnapshotFile, hasLayers } from '../../../contract/snapshot.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
+import { isKitDecrypted } from '../../runbooks/kit/encrypted-files.ts';
 import { SnapshotCatalog } from './catalog.ts';
 import { howToRepair, ImageStore } from './images.ts';
-import { decryptStream, decryptWithKey, findIdentity } from './key.ts';
+import { decryptWithKey, findIdentity } from './key.ts';
 import { SEALED_FILES } from './paths.ts';
 import { type OpenedSnapshot, PrivateValues } from './source.ts';
 
@@ -58,18 +59,21 @@ export class SnapshotStore extends SnapshotCatalog {
     const { filesOfArchive } = await import('./files-archive.ts');
     const files = await filesOfArchive(await decrypt('files'));
     const values = PrivateValues.safeParse(parseJson((await decrypt('values')).toString('utf8'))).data;
-    await this.#adoptBaselines(snapshot.system, key);
+    await this.#adoptKit(snapshot.system, key);
     const identity = snapshot.images.some(hasLayers) ? await findIdentity(key, snapshot.sealed.recipient) : null;
     return {
-      ...(identity !== null && { decrypt: (layer) => decryptStream(identity, layer) }),
+      ...(identity !== null && {
+        decrypt: async (layer) => (await import('./age-stream.ts')).decryptStream(identity, layer),
+      }),
       // A person reviews the manifest, so nothing else may be installed.
       files: files !== null && listOf(files) === listOf(snapshot.files) ? files : corrupt('files'),
       values: values ?? corrupt('values'),
     };
   }
 
-  /** A newer kit is imported without its key, so its baselines wait until the key is next used. */
-  async #adoptBaselines(system: string, key: Uint8Array | string): Promise<void> {
+  /** A newer kit is imported without its key, so its layers and baselines may wait until the key is next used. */
+  async #adoptKit(system: string, key: Uint8Array | string): Promise<void> {
+    if (!isKitDecrypted(this.dataDir)) await (await import('./kit-cipher.ts')).decryptImportedKit(this.dataDir, key);
     const { adoptBaselines } = await import('./kit-baselines.ts');
     // A full disk must not stop a recovery, whose result is then Not compared.
     await adoptBaselines(this.dataDir, system, key).catch(() => undefined);

@@ -1,6 +1,5 @@
 /** Creates or updates a signed kit in a folder. The form, the progress and the result share one dialog. */
 import { type ReactNode, useState } from 'react';
-import { IMAGES_NOT_ENCRYPTED } from '../../../../electron/contract/kit.ts';
 import type { KitView } from '../../../../electron/contract/kit-view.ts';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import { useFocusOnMount } from '../../app/Page.tsx';
@@ -27,7 +26,7 @@ function FocusedStatus({ children }: { children: ReactNode }) {
   );
 }
 
-function Result({ packed: { kit, systems, program, has_images, gaps }, fingerprint }: MethodResult<'kit.pack'>) {
+function Result({ packed: { kit, systems, program, gaps }, fingerprint }: MethodResult<'kit.pack'>) {
   return (
     <>
       <FocusedStatus>
@@ -40,7 +39,6 @@ function Result({ packed: { kit, systems, program, has_images, gaps }, fingerpri
         </ul>
       </FocusedStatus>
       <Gaps gaps={gaps} />
-      {has_images && <p className="s13 t2">{IMAGES_NOT_ENCRYPTED}</p>}
       <details className="folded">
         <summary>{FINGERPRINT}</summary>
         <div className="stack">

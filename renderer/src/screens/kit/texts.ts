@@ -133,7 +133,7 @@ export const CONTENTS = {
 export const PACK = {
   title: (isUpdate: boolean): string => (isUpdate ? 'Update the recovery kit' : 'Create a recovery kit'),
   explanation:
-    'The kit gets your systems, their snapshots, the recovery plan and the programs that open it. Secrets, and the backups that you select here, are encrypted. Backups in a runbook’s folder are always copied as they are, without encryption.',
+    'The kit gets your systems, their snapshots, the recovery plan and the programs that open it. Secrets, images and backups are encrypted. Backups in a runbook’s folder are always included.',
   folder: { label: 'Kit folder', placeholder: '/media/usb/kit' },
   keptAt: {
     label: 'Kept at',

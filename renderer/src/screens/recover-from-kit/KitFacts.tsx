@@ -29,7 +29,7 @@ export function ImportPreview({ plan, reason }: { plan: KitImportPlan; reason: O
 export function ImportResult({ kit, overridden }: MethodResult<'kit.import'>) {
   return (
     <>
-      <Notice tone="green">{FACTS.imported(kit.sheet)}</Notice>
+      <Notice tone={kit.problem === null ? 'green' : 'amber'}>{kit.problem ?? FACTS.imported(kit.sheet)}</Notice>
       {overridden.length > 0 && <Notice tone="amber">{FACTS.overridden(overridden)}</Notice>}
       <MissingItems lacks={kit.lacks} />
       <RemovedFiles gone={kit.gone} />
@@ -37,8 +37,10 @@ export function ImportResult({ kit, overridden }: MethodResult<'kit.import'>) {
   );
 }
 
-export function OpenResult({ opened, overridden }: { opened: OpenedKit; overridden: readonly string[] }) {
+export function OpenResult({ opened, imported }: { opened: OpenedKit; imported: MethodResult<'kit.import'> | null }) {
+  const { kit, overridden = [] } = imported ?? {};
   const warnings = [
+    ...(kit?.problem == null ? [] : [kit.problem]),
     ...(opened.is_signer_on_sheets === false ? [SIGNER_MISMATCH] : []),
     ...opened.bad_shares.map(FACTS.unused),
     ...(overridden.length === 0 ? [] : [FACTS.overridden(overridden)]),

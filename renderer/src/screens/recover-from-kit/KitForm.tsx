@@ -85,7 +85,7 @@ function Actions({ form, lock, onReady }: Omit<KitFormProps, 'label'> & { form: 
     }
     const opened = step === 'open' ? await form.openKit() : null;
     if (opened === null) return;
-    const lead = <OpenResult opened={opened} overridden={imported?.overridden ?? []} />;
+    const lead = <OpenResult opened={opened} imported={imported} />;
     onReady({ systems: opened.systems, lead, takeLogin });
   });
   const task = useTask('kit');

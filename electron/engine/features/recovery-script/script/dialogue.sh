@@ -37,6 +37,7 @@ ask_for() {
   while [ ! -e "$_file" ]; do
     explain "Enter $3." >&2
     read_answer "$2"
+    [ ! -d "$COPIES/runbooks" ] || ANSWER=${ANSWER/#"$KIT/runbooks/added"/"$COPIES/runbooks"}
     ANSWER=${ANSWER//"$COPIES"/@copies@}
     [ -z "$ANSWER${4-}" ] || printf '%s\n' "${ANSWER//"$WORK"/@work@}" > "$_file"
   done

@@ -96,6 +96,7 @@ main() {
   verify_kit
   install_tools
   unlock_kit
+  decrypt_runbook_data
   if [ "$*" = --backups ]; then
     show_backups
     exit

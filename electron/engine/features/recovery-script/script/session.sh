@@ -141,6 +141,21 @@ unlock_kit() {
   echo 'The key is correct. It is only stored in memory.'
 }
 
+# The backups that belong next to the runbooks are encrypted. An answer that names such a folder gets this copy.
+decrypt_runbook_data() {
+  local _from _to
+  [ -d "$KIT/runbook-data" ] || return 0
+  echo "Decrypting the backups in the runbooks' folders to $COPIES/runbooks."
+  cp -R "$KIT/runbooks/added" "$COPIES/runbooks" || return
+  while IFS= read -r _from; do
+    _to=$COPIES/runbooks/${_from#*/}
+    _to=${_to%.age}
+    mkdir -p "${_to%/*}" && age -d -i "$KEY" < "$KIT/$_from" > "$_to" && touch -r "$KIT/$_from" "$_to" && continue
+    rm -f "$_to"
+    explain "$_from could not be decrypted, so a step cannot use it."
+  done < <(cut -c 67- "$KEYS/sums" | grep '^runbook-data/')
+}
+
 # Names on the drive are percent-encoded. Arguments: FROM TO
 decrypt_folder() (
   cd "$1" || exit

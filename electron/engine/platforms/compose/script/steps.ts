@@ -10,9 +10,17 @@ import { blobName } from '../../../snapshots/store/oci.ts';
 import { listPreparers } from '../rebuild/preparers.ts';
 import { databasesOf } from '../../../features/recovery-script/database-steps.ts';
 import { offlineContext, type Rebuild, type Recorder } from '../../../features/recovery-script/recorder.ts';
-import { ARGUMENTS, FILES, quoteAll, shellScript, failWith } from '../../../features/recovery-script/shell-syntax.ts';
+import {
+  ARGUMENTS,
+  FILES,
+  quote,
+  quoteAll,
+  shellScript,
+  failWith,
+} from '../../../features/recovery-script/shell-syntax.ts';
+import { CREATE_BLOB_FOLDER, printBlob } from '../../../features/recovery-script/print-blob.ts';
 import type { StepList } from '../../../features/recovery-script/printed-step.ts';
-import { HostSteps, type HostTexts, IMAGES } from '../../../features/recovery-script/host-steps.ts';
+import { HostSteps, type HostTexts } from '../../../features/recovery-script/host-steps.ts';
 import type { RebuildTarget } from '../../../runbooks/system-file/rebuild/rebuild-target.ts';
 import { COMPOSE } from '../rebuild/tasks.ts';
 import { archivingMark, wrappedServers } from '../rebuild/override-files.ts';
@@ -58,13 +66,17 @@ export class ComposeSteps extends HostSteps {
     const parts = () => images.archiveParts(snapshot, wanted);
     for (const name of ['oci-layout', 'index.json', 'manifest.json'])
       procedure.file(`index/${name}`, () => parts().index[name] ?? '');
-    const blobs = procedure.file('blobs.txt', () =>
-      parts()
-        .blobs.map(({ digest }) => `${blobName(digest)}\n`)
-        .join(''),
+    const load = this.on(this.#project.engine, 'load');
+    const lines = (): string[] => [
+      CREATE_BLOB_FOLDER,
+      'mkdir -p "$_folder"/blobs/sha256',
+      ...parts().blobs.map(({ digest }) => `${printBlob(this.rebuild, digest)} > "$_folder"/${blobName(digest)}`),
+      `tar -cf - -C ${quote(`${FILES}/index`)} . -C "$_folder" blobs | ${quoteAll(load)}`,
+    ];
+    list.say(
+      `load_images decrypts the images into a temporary folder, and sends them to ${this.#project.engine} load.`,
     );
-    const archive = ['tar', '-cf', '-', '-C', `${FILES}/index`, '.', '-C', IMAGES, '-T', blobs];
-    list.run(procedure.line({ pipe: [archive, this.on(this.#project.engine, 'load')] }));
+    list.run(procedure.define('load_images', lines));
   }
 
   /** A backup may have overwritten the configuration inside its folder. */

@@ -1,7 +1,6 @@
 /** The printed steps that rebuild a namespace on a new cluster. */
 import { isDeepStrictEqual } from 'node:util';
 import type { KubernetesNamespace } from '../../../../contract/snapshot.ts';
-import { KIT_PATHS } from '../../../runbooks/kit/kit-layout.ts';
 import { PUSH } from '../steps/cluster-target.ts';
 import { restoredTargetOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { listOutsideDatabases } from '../steps/outside-databases.ts';
@@ -15,7 +14,7 @@ import { inPhase, planObjects } from '../rebuild/planned-objects.ts';
 import { ownTag, repositoryOf } from '../rebuild/registry.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import { parseImageName } from '../../../snapshots/store/image-name.ts';
-import { blobName } from '../../../snapshots/store/oci.ts';
+import { CREATE_BLOB_FOLDER, printBlob } from '../../../features/recovery-script/print-blob.ts';
 import { SKOPEO_FOLDER_VERSION, skopeoFiles } from '../../../snapshots/store/registry-form.ts';
 import {
   applyObjects,
@@ -29,7 +28,7 @@ import { databasesOf } from '../../../features/recovery-script/database-steps.ts
 import { ADDRESS } from '../../../features/recovery-script/health-check.ts';
 import { CONTEXT } from '../../../features/recovery-script/procedure.ts';
 import type { Rebuild } from '../../../features/recovery-script/recorder.ts';
-import { failWith, KIT, quote, quoteAll, variable } from '../../../features/recovery-script/shell-syntax.ts';
+import { failWith, quote, quoteAll, variable } from '../../../features/recovery-script/shell-syntax.ts';
 import { releaseFile, type SiteSteps } from '../../../features/recovery-script/site-steps.ts';
 import type { StepList } from '../../../features/recovery-script/printed-step.ts';
 import { isSecretOrConfigMap } from '../rebuild/kept-objects.ts';
@@ -138,7 +137,7 @@ export class ClusterSteps implements SiteSteps {
     const registry = { host: REGISTRY_MARK, address: REGISTRY_MARK, isPlain: false };
     const lines = (): string[] => [
       ': "${REGISTRY:?}"',
-      `_folder=$(mktemp -d); trap 'rm -r "$_folder"' EXIT`,
+      CREATE_BLOB_FOLDER,
       ...snapshot.images.flatMap(({ id, names }) => {
         const repositories = names
           .flatMap((name) => parseImageName(name) ?? [])
@@ -146,7 +145,7 @@ export class ClusterSteps implements SiteSteps {
         return [
           `rm -f "$_folder"/*; echo ${quote(SKOPEO_FOLDER_VERSION)} > "$_folder"/version`,
           ...skopeoFiles(procedure.facts.store.images, snapshot, id).map(
-            ({ digest, name }) => `ln -s ${quote(`${KIT}/${KIT_PATHS.images}/${blobName(digest)}`)} "$_folder"/${name}`,
+            ({ digest, name }) => `${printBlob(this.#rebuild, digest)} > "$_folder"/${name}`,
           ),
           ...[...new Set(repositories)].map((repository) => {
             const target = `docker://${repository.replace(REGISTRY_MARK, variable('REGISTRY'))}:${ownTag(snapshot, id)}`;

@@ -3,12 +3,12 @@ import type { SystemdServices } from '../../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../../contract/wording.ts';
 import { dataFolders } from '../../../rebuild/host-facts.ts';
 import { contains } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
-import { blobName } from '../../../snapshots/store/oci.ts';
+import { printBlob } from '../../../features/recovery-script/print-blob.ts';
 import { installCommand, isPackageName } from '../../../snapshots/store/packages.ts';
 import type { Rebuild } from '../../../features/recovery-script/recorder.ts';
-import { ARGUMENTS, quote, quoteAll, shellScript } from '../../../features/recovery-script/shell-syntax.ts';
+import { ARGUMENTS, quoteAll, shellScript } from '../../../features/recovery-script/shell-syntax.ts';
 import type { StepList } from '../../../features/recovery-script/printed-step.ts';
-import { HostSteps, type HostTexts, IMAGES } from '../../../features/recovery-script/host-steps.ts';
+import { HostSteps, type HostTexts } from '../../../features/recovery-script/host-steps.ts';
 import { systemdScripts } from './scripts.ts';
 import { servicesOf, unitsOf } from '../rebuild/units.ts';
 
@@ -40,7 +40,7 @@ export class SystemdSteps extends HostSteps {
         images
           .archiveParts(snapshot, [{ id, tags: [] }])
           .blobs.slice(-1)
-          .map(({ digest }) => `${quoteAll([...extract, `.${path}`])} < ${quote(`${IMAGES}/${blobName(digest)}`)}`),
+          .map(({ digest }) => `${printBlob(this.rebuild, digest)} | ${quoteAll([...extract, `.${path}`])}`),
       );
     list.run(this.keep('keep-programs.sh', 'systemd-keep-programs'), procedure.define('install_programs', lines));
   }
