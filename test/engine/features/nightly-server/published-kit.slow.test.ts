@@ -22,10 +22,11 @@ import { generateSigner, parseSigningKey, type Signer } from '../../../../electr
 import { SetupFile } from '../../../../electron/engine/features/nightly-server/setup-file.ts';
 import { signKit } from '../../../../electron/engine/runbooks/kit/sign-kit.ts';
 import { SnapshotCatalog } from '../../../../electron/engine/snapshots/store/catalog.ts';
+import { SnapshotStore } from '../../../../electron/engine/snapshots/store/store.ts';
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';
 import { mayMount, mountSmallDisk } from '../../../support/small-disk.ts';
 import { addSmallSystem } from '../../../support/small-systems.ts';
-import { SAMPLE_KEY, sampleFile, sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
+import { SAMPLE_KEY, sampleFile, sampleImage, sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
 
 const ENV = { BLACKSTART_CREDENTIALS: 'vault', VAULT: 'a passphrase of the laptop' };
 const NOT_NEEDED = { keys: 'Static pages', tls: 'Static pages', images: 'Static pages', config: 'Static pages' };
@@ -65,11 +66,17 @@ async function uploadCopy(number: number, change: (kit: string) => void, signer?
   return () => void restic(kit, 'forget', id);
 }
 
+/** Each has its own image, which restic cannot compress. */
 async function storeSample(cli: CommandFolder, content: string, now: number): Promise<string> {
+  const images = { web: await sampleImage('shop/web:1', [{ program: randomBytes(300_000) }]) };
   return (
-    await storeSnapshot(cli.data, await sampleReading({ files: [sampleFile('/srv/shop/extra.conf', content)] }), {
-      now,
-    })
+    await storeSnapshot(
+      cli.data,
+      await sampleReading({ images, files: [sampleFile('/srv/shop/extra.conf', content)] }),
+      {
+        now,
+      },
+    )
   ).id;
 }
 
@@ -102,7 +109,8 @@ describe('the published kit', { timeout: 180_000 }, () => {
   it('brings the server’s snapshots and results to a laptop that has tested nothing, but not its reviews', async () => {
     const id = await storeSample(server, 'A=2', Date.now() - 60_000);
     new SnapshotCatalog(server.data).recordAccepted('shop', id);
-    expect((await runNight()).published).toMatchObject({ number: 2 });
+    // Only the new image is uploaded, because the laptop's keeps its ciphertext.
+    expect((await runNight()).published).toMatchObject({ number: 2, uploaded_bytes: expect.closeTo(300_000, -5.5) });
     expect((await readStatus()).systems[0]?.prerequisites.backups.state).toBe('not-checked');
 
     expect(await fetchKit()).toMatchObject({
@@ -112,7 +120,8 @@ describe('the published kit', { timeout: 180_000 }, () => {
       refused: [],
       unreviewed: [],
     });
-    expect(snapshotsOf(laptop)).toContain(id);
+    const store = new SnapshotStore(laptop.data);
+    expect(await store.images.verify(store.get('shop', id))).toEqual([]);
     expect(new SnapshotCatalog(laptop.data).history('shop').accepted).toBeNull();
     const [shop] = (await readStatus()).systems;
     expect(shop).toMatchObject({
