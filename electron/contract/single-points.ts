@@ -1,4 +1,4 @@
-/** Single points of failure are findings. This is their form in the released JSON field `single_points`. */
+/** Single points of failure are findings. This is their form in the JSON field `single_points`. */
 import { z } from 'zod';
 import { describeFinding, type Finding, mergeFindings, SINGLE_POINT_CODES } from './findings.ts';
 

@@ -11,7 +11,7 @@ import { useCheapScryptStandIn } from '../support/scrypt.ts';
 useCheapScryptStandIn();
 
 const Status = z.object({ run: z.object({ rpo: z.unknown() }) });
-const Home = z.object({ systems: z.array(z.object({ recoverable: z.string(), lost_s: z.number().nullable() })) });
+const Home = z.object({ systems: z.array(z.object({ verdict: z.string(), lost_s: z.number().nullable() })) });
 
 it('gives no verdict on the data loss in the terminal, in JSON or in the report', async () => {
   const cli = await prepareDatedCopies();
@@ -53,8 +53,8 @@ it('makes no data loss claim on the start page while the system is down', async 
     await cli.run('incident', 'close', '--by', KIM.name, '--reason', 'A test');
     return system;
   };
-  expect(await lostSince('2026-03-02T12:00:00Z')).toEqual({ recoverable: 'down', lost_s: null });
-  expect(await lostSince('2026-03-03T03:00:00Z')).toEqual({ recoverable: 'down', lost_s: 3600 });
+  expect(await lostSince('2026-03-02T12:00:00Z')).toEqual({ verdict: 'down', lost_s: null });
+  expect(await lostSince('2026-03-03T03:00:00Z')).toEqual({ verdict: 'down', lost_s: 3600 });
 });
 
 it('shows a system as down after its incident is closed, until it is marked as up', async () => {

@@ -28,7 +28,7 @@ function prepare(env: Record<string, string> = {}) {
     const { headline, systems } = z
       .object({
         headline: z.string(),
-        systems: z.tuple([SystemRow.extend({ recoverable: z.string(), state: z.string() })]),
+        systems: z.tuple([SystemRow]),
       })
       .parse(JSON.parse(stdout));
     return { exit, headline, row: systems[0] };
@@ -57,11 +57,11 @@ it('fails the nightly run, ready, prove and status on every night, until the cha
   expect((await cli.run('ready', 'shop-restore')).status).toBe(1);
   expect((await cli.run('prove', 'nas', '--no-save', '--restore-point', `shop-${day(1)}.tar.gz`)).status).toBe(0);
   const { exit, headline, row } = await status();
-  expect([exit, headline, row.state]).toEqual([1, 'Signs of ransomware in the backups of Shop', 'NOT_READY']);
+  expect([exit, headline, row.verdict]).toEqual([1, 'Signs of ransomware in the backups of Shop', 'not-ready']);
   expect(row.ransomware?.last_clean_at).toBe(backups[0]?.ransomware?.last_clean_at);
 
   await cli.run('prove', '--accept', row.ransomware?.accept_id ?? '');
-  expect(await status()).toMatchObject({ exit: 0, row: { recoverable: 'probably', state: 'READY' } });
+  expect(await status()).toMatchObject({ exit: 0, row: { verdict: 'data-only' } });
   expect((await cli.run('prove', '--all', '--older-every', '0')).status).toBe(0);
 });
 
@@ -90,10 +90,10 @@ it('does not say that the checks have passed after a test of the latest backup h
   pack(1, 0);
   shell(`truncate -s 500 nas/shop-${day(0)}.tar.gz`);
   await cli.run('prove', 'nas', '--no-save');
-  expect((await status()).row).toMatchObject({ recoverable: 'no', state: 'NOT_READY' });
+  expect((await status()).row).toMatchObject({ verdict: 'not-ready' });
   pack(0, 0);
   await cli.run('prove', 'nas', '--no-save');
-  expect((await status()).row).toMatchObject({ recoverable: 'probably', state: 'READY' });
+  expect((await status()).row).toMatchObject({ verdict: 'data-only' });
 });
 
 it.runIf(isLongRun).each([

@@ -383,16 +383,15 @@ it('excludes a managed database and a gap by the keys that their messages name',
   cli.write('project/compose.yaml', managed.replace("'uploads:", "'/home:/homes', 'uploads:"));
   const keys = ['database:DB_HOST', 'folder:/home'];
   expect(JSON.parse((await cli.add(...FROM)).stdout)).toMatchObject({
-    proposal: {
-      gaps: expect.arrayContaining([
-        expect.stringContaining('rented.invalid'),
-        expect.stringContaining('write to /home'),
-      ]),
-      notes: expect.arrayContaining([expect.stringContaining('cannot pause')]),
-    },
     server: {
-      ignored: [],
-      decisions: expect.arrayContaining([expect.objectContaining({ title: 'Shop: incomplete', exclusion: keys[1] })]),
+      findings: expect.arrayContaining([
+        expect.objectContaining({ text: expect.stringContaining('rented.invalid') }),
+        expect.objectContaining({ text: expect.stringContaining('cannot pause') }),
+        expect.objectContaining({
+          text: expect.stringContaining('write to /home'),
+          decision: expect.objectContaining({ exclusion: keys[1] }),
+        }),
+      ]),
     },
   });
   const added = await cli.add(...FROM, '--yes', ...keys.flatMap((key) => ['--exclude', `${key}=Restored elsewhere`]));

@@ -80,8 +80,12 @@ it("becomes Ready with only the backup's path, and without its application file"
   expect(added.json(), added.stdout).toMatchObject({
     proposal: {
       settings: { check: 'none' },
+    },
+    server: {
       // The application file says that jobs run inside Gitea.
-      notes: expect.arrayContaining([expect.stringContaining('No job service was found')]),
+      findings: expect.arrayContaining([
+        expect.objectContaining({ text: expect.stringContaining('No job service was found') }),
+      ]),
     },
     status: {
       verdict: 'ready',

@@ -29,13 +29,7 @@ import { sandboxOf, hasSandbox } from '../system-plan/sandbox-target.ts';
 import type { LinkedFacts } from './linked-facts.ts';
 import type { LaptopFacts } from './read-laptop-facts.ts';
 import { type Attempt, chooseRecoveryTime, listAttempts } from './rehearsals.ts';
-import {
-  compareWorstFirst,
-  distinctChecks,
-  judgeRequiredChecks,
-  type RequiredChecks,
-  withoutRepeatedChecks,
-} from './system-checks.ts';
+import { compareWorstFirst, distinctChecks, judgeRequiredChecks, withoutRepeatedChecks } from './system-checks.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { sourceKindOf, isFromLocalFile } from '../../../contract/system.ts';
 import { withoutFalseAges } from './backup-history.ts';
@@ -77,9 +71,9 @@ export interface SystemFacts extends LaptopFacts {
   now: number;
 }
 
-/** A row with two inputs of its verdict. Only the released JSON fields need them, so the window does not get them. */
+/** A row with what only the engine needs of its verdict. */
 export interface JudgedSystem extends SystemRow {
-  inputs: { required: RequiredChecks; backupProblem: BackupTests['problem'] };
+  inputs: { backupProblem: BackupTests['problem'] };
   /** Reads the rows from the audit log. A list of systems does not need them. */
   loadComparisons: () => SystemComparisons;
 }
@@ -236,7 +230,7 @@ function buildRow(
     ...(down?.isLeftDown === true ? { is_left_down: true } : {}),
     ...judged,
     findings: withFirstSeen(judged.findings, facts.firstSeen),
-    inputs: { required, backupProblem: backups.problem },
+    inputs: { backupProblem: backups.problem },
     loadComparisons() {
       const shown = findCompared({ attempts, comparisons, now }) ?? selectCompared(attempts, comparisons);
       return {
