@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { shellCommand } from '../electron/contract/quoting.ts';
 import { systemClock } from '../electron/engine/base/platform/clock.ts';
 import { findDataDir } from '../electron/engine/base/platform/data-dir.ts';
-import { demoDataDir } from '../electron/engine/features/demo/sample-data.ts';
+import { demoDataDir } from '../electron/engine/features/demo/demo-data-dir.ts';
 import { openJournalReader } from '../electron/engine/audit-log/journal/read-journal.ts';
 import { readRunSummaries } from '../electron/engine/recovery/run/manager/read-runs.ts';
 

@@ -1,7 +1,8 @@
 /**
  * The demo's web shop. It keeps its orders and their receipts in the folders beside it.
  * `shop.mjs PORT` serves them on loopback until its input ends, and with `--detached` until `shop.mjs PORT --stop`.
- * `shop.mjs PORT --read` prints the page of the running shop.
+ * `shop.mjs PORT --read` prints the page of the running shop, and `--latest` the time of its latest order.
+ * Port 0 selects a free port. A detached shop saves it for the other modes.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -26,7 +27,7 @@ function listOrders() {
 function placeOrder() {
   const id = listOrders()[0].id + 1;
   const code = crypto.randomUUID().slice(0, 6).toUpperCase();
-  writeFileSync(at('orders', `${id}.json`), JSON.stringify({ id, product: 'Teapot', is_yours: true }));
+  writeFileSync(at('orders', `${id}.json`), JSON.stringify({ id, product: 'Teapot', is_yours: true, placed_at: new Date() }));
   writeFileSync(at('receipts', `${id}.txt`), `Paid €24.00, receipt ${code}\n`);
 }
 
@@ -67,9 +68,20 @@ function answer({ method, url }, response) {
   });
 }
 
-if (mode === '--stop') await fetch(`http://127.0.0.1:${port}/stop`, { method: 'POST' }).catch(() => {});
-else if (mode === '--read') console.log(await (await fetch(`http://127.0.0.1:${port}/text`)).text());
+async function request(path, method) {
+  const listening = port === '0' ? readFileSync(at('port'), 'utf8') : port;
+  return (await fetch(`http://127.0.0.1:${listening}${path}`, { method })).text();
+}
+
+function announce(listening) {
+  if (mode === '--detached') writeFileSync(at('port'), listening);
+  console.log(listening);
+}
+
+if (mode === '--stop') await request('/stop', 'POST').catch(() => {});
+else if (mode === '--read') console.log(await request('/text', 'GET'));
+else if (mode === '--latest') console.log(listOrders()[0].placed_at);
 else {
-  const server = createServer(answer).listen(Number(port), '127.0.0.1', () => console.log(server.address().port));
+  const server = createServer(answer).listen(Number(port), '127.0.0.1', () => announce(String(server.address().port)));
   if (mode !== '--detached') process.stdin.resume().on('end', () => process.exit());
 }

@@ -1,7 +1,7 @@
 /** CLI entry point. Keep imports to a minimum, because they add to the startup time of every command. */
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { EXIT, exitStatusOf, type ExitStatus } from '../contract/exit-codes.ts';
+import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
 import { choiceFile, findProgramsDir } from '../engine/base/platform/data-dir.ts';
 import { VERSION } from '../engine/base/platform/version.ts';
 import { enableCodeCache } from '../engine/base/tool/code-cache.ts';
@@ -31,26 +31,6 @@ async function handOverToChosenVersion(argv: readonly string[]): Promise<void> {
     replaceProcess(successor.node, [...process.execArgv, commandLineOf(successor), ...argv], process.env);
 }
 
-/**
- * Fast path for the demo's helper tools. The demo calls them a dozen times, and loading the engine would take longer
- * than the tools themselves.
- */
-async function runAsDemoTool(io: ProcessContext): Promise<ExitStatus> {
-  const { runDemoTool } = await import('../engine/features/demo/demo-tool.ts');
-  try {
-    await runDemoTool(io.argv.slice(2), (text) => void io.stdout.write(text));
-    return EXIT.good;
-  } catch (thrown) {
-    const [{ toEnvelope }, { createTerminal }] = await Promise.all([
-      import('../contract/errors.ts'),
-      import('./terminal.ts'),
-    ]);
-    const error = toEnvelope(thrown);
-    createTerminal(io, false).error(error);
-    return exitStatusOf(error.code);
-  }
-}
-
 /** Exits explicitly, so processes started by the tool do not keep this one alive. */
 async function runAsIsolatedTool(io: ProcessContext): Promise<never> {
   const { runIsolatedTool } = await import('../engine/sandbox/application/isolated-tool.ts');
@@ -62,15 +42,12 @@ async function runAsIsolatedTool(io: ProcessContext): Promise<never> {
 }
 
 async function run(io: ProcessContext): Promise<ExitStatus> {
-  const line = io.argv.join(' ');
-  if (line === '--version') {
+  if (io.argv.join(' ') === '--version') {
     io.stdout.write(`${VERSION}\n`);
     printBuild(io);
     return EXIT.good;
   }
   if (io.argv[0] === 'isolated') return runAsIsolatedTool(io);
-  const hasCommonOption = / (?:-h|-V|--help|--version|--json|--data-dir|--runbooks|--(?:device|vault)-)/u.test(line);
-  if (line.startsWith('drill tool ') && !hasCommonOption) return runAsDemoTool(io);
   enableCodeCache();
   await import('../contract/no-eval.ts');
   return (await import('./command-line.ts')).runCommandLine(io);

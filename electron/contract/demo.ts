@@ -43,11 +43,11 @@ export const DEMO_CARD = {
   facts: [
     {
       label: 'Incident',
-      text: 'A small web shop is down, and its server is gone. Its encrypted backups, key shares, TLS certificate and container image are on this laptop.',
+      text: 'The tea shop is down, and its server is gone. Its encrypted backup and two of its three key shares are on this laptop.',
     },
     {
       label: 'Your task',
-      text: 'Verify the backup, restore the database, start the shop and run its health check. At the end, you get a report.',
+      text: 'Verify the backup, restore the shop, start it and run its health check. At the end, you get a report.',
     },
     { label: 'Planned failure', text: 'One step fails on purpose. You fix it and continue the same run.' },
     {

@@ -2,9 +2,8 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { RunAnswer, toResult } from '../integration/command-line.ts';
+import { RunAnswer } from '../integration/command-line.ts';
 import { spawnInTerminal, type TerminalDriver } from '../support/at-terminal.ts';
-import { callCommand } from '../support/call-command.ts';
 import { commandFolder, errorOf, type CommandFolder } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
@@ -73,23 +72,21 @@ it('has one step that fails and is fixed by changing a parameter', { timeout: 24
   await demo.at('Type yes to confirm', 'yes');
   await demo.at('Person contacted', 'Support desk');
   await demo.at('to start stage 2', '');
-  await demo.at('old-disk/SHA256SUMS does not exist');
+  await demo.at('old-disk/shop.tar.age does not exist');
   await demo.at('Select an action', '?');
   await demo.at('skip the step');
   await demo.at('Select an action', 'v');
   await demo.at('Parameter to change', 'backup_folder');
   await demo.at('New value for backup_folder', 'backup');
   await demo.at('Reason', 'The backups were moved');
-  await demo.at('Select an option', '1');
   await demo.at('Approved by', '');
   await demo.at('Passphrase for Demo Approver', 'demo1234');
-  for (const stage of [3, 4]) await demo.at(`to start stage ${stage}`, '');
+  await demo.at('to start stage 3', '');
   await demo.at('Person contacted', 'Support desk');
-  await demo.at('Type yes to confirm', 'yes');
   const { status, shown } = await demo.end();
   expect(status, shown).toBe(0);
   expect(shown).toMatch(/10 min: met[^]*Report: \S+first-drill-report\.html[^]*system add/u);
-  expect(shown).not.toMatch(/drill tool|"integrity"/u);
+  expect(shown).not.toMatch(/--key-file/u);
 });
 
 it.runIf(isLongRun)(
@@ -98,40 +95,14 @@ it.runIf(isLongRun)(
   async () => {
     const { status, stderr } = await newFolder().run('exercises', 'first', '--verbose');
     expect(status, stderr).toBe(0);
-    expect(stderr).toMatch(/answers are scripted[^]*✓ The backup is intact[^]*drill tool restore[^]*"integrity":"ok"/u);
+    expect(stderr).toMatch(/answers are scripted[^]*✓ The backup is intact[^]*--key-file[^]*12 orders/u);
   },
 );
 
-it('accepts the answers file, approver and step ids of earlier releases', { timeout: 240_000 }, async () => {
-  const cli = newFolder();
-  const env = { PATH: process.env['PATH'] ?? '', BLACKSTART_DRILL_WITNESS: 'light the north quay' };
-  const demo = async (...args: string[]) =>
-    toResult(await callCommand({ cwd: cli.folder, env }, ...args, '--data-dir', join(cli.data, 'first-drill')));
-  // Earlier releases enrolled the approver with a role that the runbook no longer has.
-  const role = ['--role', 'harbour-master', '--passphrase-env', 'BLACKSTART_DRILL_WITNESS'];
-  expect((await demo('people', 'enroll', 'Ada Keeper', ...role)).status).toBe(0);
-  expect((await cli.run('exercises', 'prepare')).status).toBe(0);
-  const answers = cli.write(
-    'answers.yaml',
-    `decisions: { choose-backup: newest }
-confirmations:
-  read-on: { note: Read., checklist: [true, true, true] }
-  look: { note: Both figures were seen., checklist: [true, true] }
-  tell-outage: { note: Told the night desk by phone. }
-  tell-restored: { note: Told the night desk by phone. }
-approvals: { approve-restore: [{ by: Ada Keeper, credential_env: BLACKSTART_DRILL_WITNESS }] }
-notes: { count-lanterns: Seen, newest-reading: Seen, start-lanterns: Seen, stop-lanterns: Seen }
-`,
-  );
-  const result = await demo('rehearse', 'first-drill', '--answers', answers, '--json');
-  expect(result.status, result.stderr).toBe(0);
-  expect(RunAnswer.parse(result.json()).run.state).toBe('succeeded');
-});
-
 it.runIf(isLongRun)('names a command that works after it has stopped', { timeout: 600_000 }, async () => {
   const cli = newFolder();
-  await cli.run('exercises', 'prepare');
-  rmSync(join(cli.data, 'first-drill', 'shop', 'image'), { recursive: true });
+  await cli.run('demo', 'prepare');
+  rmSync(join(cli.data, 'first-drill', 'demo-shop', 'backup'), { recursive: true });
   const stopped = await cli.run('exercises', 'first');
   expect(stopped).toMatchObject({ status: 1, stderr: expect.stringContaining('exercises first --fresh') });
   expect(stopped.stderr).not.toMatch(/ resume |answers\.yaml/u);

@@ -20,6 +20,9 @@ const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-broken-'));
 const pictures = join(ROOT, 'screenshots', 'broken');
 let opened: LaunchedConsole;
 let page: Page;
+let intact: Buffer;
+
+const backup = join(dataDir, 'first-drill', 'demo-shop', 'backup', 'shop.tar.age');
 
 beforeAll(async () => {
   mkdirSync(pictures, { recursive: true });
@@ -35,19 +38,17 @@ afterAll(async () => {
 describe('a corrupt backup', () => {
   it('halts the run at the failed check, and shows the likely cause and its fix', async () => {
     await startPractice(page);
-    const backup = join(dataDir, 'first-drill', 'shop', 'backup', 'shop-latest.sqlite.age');
     const bytes = readFileSync(backup);
     const at = bytes.length - 100;
     bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
+    intact = readFileSync(backup);
     writeFileSync(backup, bytes);
     await driveRun(page, { passphrase: '', stopAt: /^Retry/u }, 60_000);
     expect(await page.locator('.verdict').textContent()).not.toBe('');
     expect(await page.locator('.sus').first().textContent()).toContain(
       'The backup file was corrupted after it was written',
     );
-    expect(await page.locator('.sus .fix').first().textContent()).toContain(
-      'Restore yesterday’s backup'.replace('’', "'"),
-    );
+    expect(await page.locator('.sus .fix').first().textContent()).toContain('Get another copy of the backup');
     await page.screenshot({ path: join(pictures, 'failed.png') });
     for (const theme of ['light', 'dark']) {
       await page.evaluate(`document.documentElement.dataset.theme = ${JSON.stringify(theme)}`);
@@ -56,25 +57,26 @@ describe('a corrupt backup', () => {
   });
 
   it('stays halted, and continues only with a reason', async () => {
+    writeFileSync(backup, intact);
     await page.keyboard.press('s');
     const dialog = page.getByRole('dialog');
     await dialog.waitFor();
     expect(await primaryLabel(page)).toContain('Skip step');
     await page.keyboard.press('Enter');
     expect(await dialog.isVisible()).toBe(true);
-    await typeHere(page, 'Yesterday’s backup is taken instead');
+    await typeHere(page, 'Another copy is in place');
     await awaitEnterReady(page);
     await page.keyboard.press('Control+Enter');
     await dialog.waitFor({ state: 'hidden' });
     await more(page, TOOLS.runbook);
-    await dialog.getByRole('listitem').filter({ hasText: 'Verify the backup checksum' }).getByText('Skipped').waitFor();
+    await dialog.getByRole('listitem').filter({ hasText: 'Verify the backup' }).getByText('Skipped').waitFor();
     await page.keyboard.press('Escape');
   });
 });
 
 describe('an engine that is killed', () => {
   it('is shown as disconnected, restarts, and leaves the run ready to resume', async () => {
-    await driveRun(page, { ...DEMO_DRIVE_OPTIONS, decide: /Yesterday/u, stopAt: /^Approve/u }, 60_000);
+    await driveRun(page, { ...DEMO_DRIVE_OPTIONS, stopAt: /^Approve/u }, 60_000);
     const heading = await stepHeading(page);
     const [pid] = enginePids(dataDir);
     expect(pid).toBeDefined();
@@ -96,7 +98,7 @@ describe('an engine that is killed', () => {
   });
 
   it('still completes the run', async () => {
-    await driveRun(page, { passphrase: DEMO_DRIVE_OPTIONS.passphrase }, 120_000);
+    await driveRun(page, DEMO_DRIVE_OPTIONS, 120_000);
     await page.screenshot({ path: join(pictures, 'end.png') });
     expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).toContain(CLOCKS.recoveryTime);
     expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete with warnings');

@@ -60,7 +60,7 @@ it.runIf(process.platform === 'linux')(
     await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Resume run|Confirm)/u);
     expect(await stepHeading(second.page)).toBe(heading);
     // The demo's wrong parameter value must be fixed manually. Its answers file covers the rest.
-    await driveRun(second.page, { ...DEMO_DRIVE_OPTIONS, stopAt: /^Decide/u }, 90_000);
+    await driveRun(second.page, { ...DEMO_DRIVE_OPTIONS, stopAt: /^Approve/u }, 90_000);
     await second.close();
     await again.stop();
 

@@ -321,7 +321,7 @@ describe('a run', () => {
   it('does not run two steps while Enter is held', async () => {
     await press(page, page.getByRole('button', { name: LINES.switchPace(true) }));
     await page.getByRole('button', { name: LINES.switchPace(false) }).waitFor();
-    await driveRun(page, { ...DEMO_DRIVE_OPTIONS, stopAt: /^Run step 11/u }, 60_000);
+    await driveRun(page, { ...DEMO_DRIVE_OPTIONS, stopAt: /^Run step 7/u }, 60_000);
     await look('run-start');
     const key = {
       key: 'Enter',
@@ -336,7 +336,7 @@ describe('a run', () => {
       for (let count = 0; count < times; count += 1)
         await client.send('Input.dispatchKeyEvent', { type: 'keyDown', autoRepeat: true, ...key });
     };
-    await awaitEnterReady(page, 'Run step 11');
+    await awaitEnterReady(page, 'Run step 7');
     await client.send('Input.dispatchKeyEvent', { type: 'keyDown', ...key });
     await expect
       .poll(async () => {
@@ -344,15 +344,15 @@ describe('a run', () => {
         const label = await primaryLabel(page);
         return label === 'Retry' ? page.locator('main').innerText() : label; // Show the on-screen error if this fails.
       })
-      .toMatch(/^Run step 13/u);
+      .toMatch(/^Run step 8/u);
     await repeat(300);
-    expect(await primaryLabel(page)).toMatch(/^Run step 13/u);
+    expect(await primaryLabel(page)).toMatch(/^Run step 8/u);
     await client.send('Input.dispatchKeyEvent', { type: 'keyUp', ...key });
-    await pressEnter(page, 'Run step 13');
+    await pressEnter(page, 'Run step 8');
   }, 150_000);
 
   it('continues while the window is closed, and is shown when it reopens', async () => {
-    await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 14/u);
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 9/u);
     const heading = await stepHeading(page);
     const again = opened.app.waitForEvent('window');
     await opened.app.evaluate(({ BrowserWindow, app }) => {

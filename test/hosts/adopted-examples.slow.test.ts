@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
-import { openValue } from '../../electron/engine/features/demo/seal-value.ts';
+import { openValue } from '../support/open-value.ts';
 import { AUDIT_ENTRIES } from '../lab/kravn/kravn-data.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { BUCKET_KEYS } from '../support/hosts/bucket.ts';

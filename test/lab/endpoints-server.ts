@@ -10,7 +10,7 @@ import { globSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
 import { z } from 'zod';
-import { openValue } from '../../electron/engine/features/demo/seal-value.ts';
+import { openValue } from '../support/open-value.ts';
 import { Endpoints, type Endpoint, type Probe } from './endpoints.ts';
 
 const run = promisify(execFile);

@@ -45,15 +45,6 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
     expect(ended.stderr).toContain('nonsense');
   });
 
-  it('runs the demo through to its report, and leaves no scratch folder', async () => {
-    const drill = await laptop.blackstart('exercises', 'first');
-    expectStatus(drill, 0);
-    expect(readFileSync(laptop.path(/C:\\.+\.html/u.exec(drill.stderr)?.[0] ?? ''), 'utf8')).toContain(
-      'Demo: recover a web shop',
-    );
-    expect(leftovers()).toEqual([]);
-  });
-
   describe.each(['the shop.sqlite', 'the shop.zip', 'the shop.tar.gz'])('%s', (name) => {
     it('is verified down to its rows', async () => {
       expect(await answerOf(0, 'prove', `${WORK}\\${name}`)).toMatchObject({
@@ -102,6 +93,15 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
 
   describe.runIf(findProgramPath('micromamba', { PATH: process.env['PATH'] ?? '' }))('with 7-Zip and tar.exe', () => {
     beforeAll(() => laptop.addArchivers());
+
+    it('runs the demo through to its report, and leaves no scratch folder', async () => {
+      const drill = await laptop.blackstart('exercises', 'first');
+      expectStatus(drill, 0);
+      expect(readFileSync(laptop.path(/C:\\.+\.html/u.exec(drill.stderr)?.[0] ?? ''), 'utf8')).toContain(
+        'Demo: recover a web shop',
+      );
+      expect(leftovers()).toEqual([]);
+    });
 
     it('opens an archive whose passphrase has accents', async () => {
       expect(await answerOf(0, 'prove', 'locked.7z', '--passphrase-file', 'passphrase.txt')).toMatchObject({

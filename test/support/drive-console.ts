@@ -188,7 +188,7 @@ async function changeValue(page: Page, value: string): Promise<void> {
 }
 
 /** Options that complete the demo the way a user would. */
-export const DEMO_DRIVE_OPTIONS = { passphrase: DEMO_PASSPHRASE, decide: /Latest backup/u, mend: 'backup' };
+export const DEMO_DRIVE_OPTIONS = { passphrase: DEMO_PASSPHRASE, mend: 'backup' };
 
 async function tickAll(page: Page): Promise<void> {
   const boxes = page.locator('.ask input[type=checkbox]');

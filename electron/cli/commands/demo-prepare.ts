@@ -1,9 +1,8 @@
 import type { Command } from 'commander';
-import { enrollReleasedApprover, openDemo } from '../../engine/features/demo/open-demo.ts';
+import { openDemo } from '../../engine/features/demo/open-demo.ts';
 import { CliCommand } from '../cli-command.ts';
 
-/** @param isReleased Set for `drill prepare`, which scripts use together with answers files from earlier releases. */
-export function demoPrepareCommand({ isReleased }: { isReleased: boolean }): CliCommand {
+export function demoPrepareCommand(): CliCommand {
   return new CliCommand('prepare')
     .description('create the sample data of the practice run (exercises first) without running it')
     .option('--fresh', 'recreate the sample data')
@@ -11,11 +10,7 @@ export function demoPrepareCommand({ isReleased }: { isReleased: boolean }): Cli
     .handle(async ({ terminal, folderOptions }, _options: unknown, command: Command) => {
       // `demo` also has --fresh, and commander assigns an option to the parent command first.
       const { folder, made } = await openDemo(folderOptions, command.optsWithGlobals<{ fresh?: boolean }>().fresh);
-      try {
-        if (isReleased) await enrollReleasedApprover(folder);
-      } finally {
-        await folder.close();
-      }
+      await folder.close();
       terminal.document({ made, data_dir: folder.dataDir });
       terminal.line(`${made ? 'Created' : 'Already exists'}: ${folder.dataDir}`);
     });

@@ -14,12 +14,7 @@ import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { Prerequisite } from '../../contract/prerequisites.ts';
 import { type DataFolder, openDataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { runReadinessChecks } from '../../engine/data-folder/open/run-readiness-checks.ts';
-import {
-  DEMO_ENVIRONMENT,
-  demoFolderOptions,
-  enrollReleasedApprover,
-  prepareDemo,
-} from '../../engine/features/demo/open-demo.ts';
+import { DEMO_ENVIRONMENT, demoFolderOptions, prepareDemo } from '../../engine/features/demo/open-demo.ts';
 import { exportReport } from '../../engine/features/after-incident/export-report.ts';
 import { type Answers, parseAnswers } from '../../engine/recovery/run/manager/answers.ts';
 import { CliCommand } from '../cli-command.ts';
@@ -46,8 +41,6 @@ interface DemoRequest extends Options {
   /** Without an example, it runs the practice runbook. */
   example?: Example | undefined;
   isInteractive: boolean;
-  /** Set for an unattended `drill first`, which existing scripts depend on. */
-  isReleased?: boolean;
 }
 
 export function demoCommand(): CliCommand {
@@ -59,7 +52,7 @@ export function demoCommand(): CliCommand {
       'first break this prerequisite of the example, show the failure and repair it',
       Prerequisite.options,
     )
-    .addCommand(demoPrepareCommand({ isReleased: false }))
+    .addCommand(demoPrepareCommand())
     .example('blackstart demo kravn --break keys')
     .handle(async (session, name: string | undefined, options: Options) => {
       const example =
@@ -75,7 +68,6 @@ export function demoCommand(): CliCommand {
     });
 }
 
-/** `drill first` runs the practice runbook, which was the demo up to 0.3.0. */
 export function drillFirstCommand(): CliCommand {
   return withDemoOptions(new CliCommand('first'))
     .description('practise a recovery with an approval and a failed step')
@@ -87,7 +79,7 @@ export function drillFirstCommand(): CliCommand {
           hint: 'Run the command in a terminal without --json, or omit --by-hand.',
         });
       const isInteractive = byHand || (isInteractiveSession(session) && options.jsonLines !== true);
-      return runDemo(session, { ...options, isInteractive, isReleased: !isInteractive });
+      return runDemo(session, { ...options, isInteractive });
     });
 }
 
@@ -119,15 +111,14 @@ async function showShop(session: Session, options: Options, isInteractive: boole
 
 async function runDemo(session: Session, request: DemoRequest): Promise<ExitStatus> {
   const { terminal } = session;
-  const { example, isInteractive, isReleased = false, jsonLines = false, verbose: isVerbose = false } = request;
-  const isBrief = !isVerbose && !isReleased;
+  const { example, isInteractive, jsonLines = false, verbose: isVerbose = false } = request;
   if (!isInteractive)
     terminal.progress('Running the demo unattended. The answers are scripted, and no step fails on purpose.');
   else if (example === undefined) await showOpeningCard(session);
   terminal.progress('Preparing the sample data…');
   const folder = openDataFolder(demoFolderOptions(session.folderOptions));
   try {
-    if (example === undefined) await prepareShop(session, folder, { ...request, isBrief });
+    if (example === undefined) await prepareShop(session, folder, request);
     else await introduceExample(session, folder, { ...request, example });
     const id = example === undefined ? DEMO_ID : demoIdOf(example);
     const status = await runInTerminal(
@@ -136,7 +127,7 @@ async function runDemo(session: Session, request: DemoRequest): Promise<ExitStat
       {
         startAgain: [...(example === undefined ? ['exercises', 'first'] : ['demo', example]), '--fresh'],
         jsonLines,
-        isBrief,
+        isBrief: !isVerbose,
         verbose: isVerbose,
         ...(isInteractive ? {} : { scripted: scriptedAnswers(session, id) }),
       },
@@ -179,13 +170,12 @@ function scriptedAnswers(session: Session, id: string): Answers {
 async function prepareShop(
   { terminal }: Session,
   folder: DataFolder,
-  { fresh, isReleased = false, isBrief }: DemoRequest & { isBrief: boolean },
+  { fresh, verbose = false }: DemoRequest,
 ): Promise<void> {
   await prepareDemo(folder, fresh);
-  if (isReleased) await enrollReleasedApprover(folder);
   const { checks, state } = await runReadinessChecks(folder, folder.library.find(DEMO_ID).runbook);
   for (const { outcome, title, summary } of checks)
-    if (!isBrief || outcome !== 'pass') terminal.progress(`  ${outcome === 'pass' ? '✓' : '✕'} ${title}: ${summary}`);
+    if (verbose || outcome !== 'pass') terminal.progress(`  ${outcome === 'pass' ? '✓' : '✕'} ${title}: ${summary}`);
   terminal.progress(`Readiness: ${state.toLowerCase().replaceAll('_', ' ')}`);
 }
 

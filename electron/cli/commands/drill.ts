@@ -1,5 +1,4 @@
 import { describeEmulation } from '../../contract/drill.ts';
-import { DEMO_TOOLS, runDemoTool } from '../../engine/features/demo/demo-tool.ts';
 import { createExerciseCalendar, listExerciseDates } from '../../engine/data-folder/exercises/calendar.ts';
 import { renderExerciseCalendar } from '../../engine/data-folder/exercises/calendar-file.ts';
 import { listDueExercises } from '../../engine/data-folder/exercises/due-drills.ts';
@@ -11,19 +10,16 @@ import { wholeNumber } from '../option-values.ts';
 import { paperSourceOf } from '../../engine/recovery/tabletop/exercise-papers.ts';
 import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../write-papers.ts';
 import { drillFirstCommand } from './demo.ts';
-import { demoPrepareCommand } from './demo-prepare.ts';
 import { drillScoreCommand } from './drill-score.ts';
 
 export function drillCommand(): CliCommand {
   return new CliCommand('exercises')
     .description('show the exercise schedule, and print or score tabletop exercises')
     .addCommand(drillFirstCommand())
-    .addCommand(demoPrepareCommand({ isReleased: true }))
     .addCommand(dueCommand())
     .addCommand(scheduleCommand())
     .addCommand(drillPrintCommand())
-    .addCommand(drillScoreCommand())
-    .addCommand(toolCommand(), { hidden: true });
+    .addCommand(drillScoreCommand());
 }
 
 function dueCommand(): CliCommand {
@@ -89,18 +85,6 @@ function scheduleCommand(): CliCommand {
         terminal.line(`after ${drill.after}  ${drill.kind}  ${drill.runbook}: ${drill.title}`);
       for (const note of emulationNotes([...dates.map(({ drill }) => drill), ...after_events])) terminal.line(note);
       if (ics !== undefined) terminal.line(`Wrote ${path(ics)}`);
-    });
-}
-
-/** Helper tools called by the demo's steps. They do not open a data folder. */
-function toolCommand(): CliCommand {
-  return new CliCommand('tool')
-    .description(`run a helper tool of the demo: ${Object.keys(DEMO_TOOLS).join(', ')}`)
-    .argument('<argv...>', 'tool name and arguments')
-    .allowUnknownOption()
-    .example('blackstart exercises tool query --database shop.sqlite --sql "SELECT count(*) FROM orders"')
-    .action(async (argv: string[]) => {
-      await runDemoTool(argv, (text) => void process.stdout.write(text));
     });
 }
 

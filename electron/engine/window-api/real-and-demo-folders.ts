@@ -10,7 +10,8 @@ import { compareCodeUnits } from '../../contract/compare-code-units.ts';
 import type { RunSummary } from '../../contract/run/summary.ts';
 import type { DataFolderOptions } from '../data-folder/open/folder-options.ts';
 import { openDataFolder, type DataFolder } from '../data-folder/open/open-data-folder.ts';
-import { demoDataDir, needsSampleData, sampleDataDir } from '../features/demo/sample-data.ts';
+import { demoDataDir } from '../features/demo/demo-data-dir.ts';
+import { findPracticeDataTime, needsPracticeData } from '../features/demo/practice-data.ts';
 import { DEMO_ID, isDemoId } from '../../contract/demo.ts';
 import { demoFolderOptions, prepareDemo } from '../features/demo/open-demo.ts';
 import type { LiveRun } from '../recovery/run/manager/live-run.ts';
@@ -121,8 +122,8 @@ export class RealAndDemoFolders {
 
   /** Stale sample data would miss the RPO, but it must not be replaced while a run is using it. */
   #needsPreparing({ dataDir, runs }: DataFolder): boolean {
-    const isInUse = runs.liveRuns().length > 0 && existsSync(sampleDataDir(dataDir));
-    return !isInUse && needsSampleData(dataDir, this.#options.clock.now());
+    const isInUse = runs.liveRuns().length > 0 && findPracticeDataTime(dataDir) !== null;
+    return !isInUse && needsPracticeData(dataDir, this.#options.clock.now());
   }
 
   async #prepareDemo(): Promise<DataFolder> {

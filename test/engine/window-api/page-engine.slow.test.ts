@@ -73,11 +73,11 @@ describe('the demo', () => {
 
   it('replaces sample data that would miss the RPO, unless a run is using it', async () => {
     const request = { id: 'first-drill', mode: 'rehearsal', params: {} } as const;
-    const sums = join(dataDir, 'first-drill', 'shop', 'SHA256SUMS');
+    const sheet = join(dataDir, 'first-drill', 'demo-shop', 'sheets', 'sheet-2.share');
     const age = (): string => {
       const twoDaysAgo = new Date(Date.now() - 48 * 3_600_000);
-      utimesSync(sums, twoDaysAgo, twoDaysAgo);
-      return readFileSync(sums, 'utf8');
+      utimesSync(sheet, twoDaysAgo, twoDaysAgo);
+      return readFileSync(sheet, 'utf8');
     };
     await call('run.prepare', request);
     const stale = age();
@@ -85,7 +85,7 @@ describe('the demo', () => {
     const inUse = age();
     expect(inUse).not.toBe(stale);
     await call('run.prepare', request);
-    expect(readFileSync(sums, 'utf8')).toBe(inUse);
+    expect(readFileSync(sheet, 'utf8')).toBe(inUse);
   });
 });
 

@@ -1,17 +1,11 @@
-/** Writes and unpacks OCI image layouts. Every digest is verified before anything is unpacked. */
+/** Writes the OCI image layout of an example's sample data. */
 import { buffer } from 'node:stream/consumers';
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, normalize } from 'node:path';
-import { Readable } from 'node:stream';
-import { gunzipSync, gzipSync } from 'node:zlib';
-import { extract, pack } from 'tar-stream';
-import { EngineError } from '../../../contract/errors.ts';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { pack } from 'tar-stream';
 import { blobName, type BlobRef, MEDIA_TYPES } from '../../snapshots/store/oci.ts';
-import { readOciLayout } from '../../checks/readiness/image/oci-layout.ts';
-import { ImageFault } from '../../checks/readiness/image/image.ts';
-
-const ANOTHER_COPY = { hint: 'Use the image from another copy of the recovery kit.' };
 
 /** `files` is keyed by the path inside the image. */
 export interface ImageContent {
@@ -60,47 +54,4 @@ export async function writeOciLayout(layout: string, content: ImageContent): Pro
   writeFileSync(join(layout, 'index.json'), JSON.stringify({ schemaVersion: 2, manifests: [entry] }));
   writeFileSync(join(layout, 'oci-layout'), JSON.stringify({ imageLayoutVersion: '1.0.0' }));
   return manifest.digest;
-}
-
-async function unpackLayer(bytes: Uint8Array, folder: string): Promise<number> {
-  let files = 0;
-  const entries = Readable.from([gunzipSync(bytes)]).pipe(extract());
-  for await (const entry of entries) {
-    const name = normalize(entry.header.name);
-    if (name.startsWith('..') || name.startsWith('/'))
-      throw new EngineError(
-        'refused',
-        `The image contains a path outside its root: ${entry.header.name}.`,
-        ANOTHER_COPY,
-      );
-    const content = await buffer(entry);
-    if (entry.header.type !== 'file') continue;
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), content);
-    files += 1;
-  }
-  return files;
-}
-
-/** Verifies every blob against its digest and unpacks the layers into `folder` in order. */
-export async function unpackImage(
-  layout: string,
-  folder: string,
-): Promise<{ digest: string; layers: number; files: number }> {
-  const context = { progress: () => undefined, signal: new AbortController().signal };
-  const { images } = await readOciLayout(layout, { platform: undefined, tag: undefined }, context).catch(
-    rethrowAsCorrupt,
-  );
-  const [image] = images;
-  if (image === undefined || image.absent > 0)
-    throw new EngineError('refused', 'The OCI layout does not contain a complete image.', ANOTHER_COPY);
-  let files = 0;
-  for (const path of image.layerPaths) files += await unpackLayer(readFileSync(path), folder);
-  return { digest: `sha256:${image.manifest}`, layers: image.layers, files };
-}
-
-function rethrowAsCorrupt(thrown: unknown): never {
-  throw thrown instanceof ImageFault
-    ? new EngineError('bad', `The image is corrupt: ${thrown.message}.`, ANOTHER_COPY)
-    : thrown;
 }

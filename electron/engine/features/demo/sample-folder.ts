@@ -1,4 +1,4 @@
-/** What the sample data of all demos has in common: a folder that is replaced atomically, keys and certificates. */
+/** What the sample data of all examples has in common: a folder that is replaced atomically, keys and certificates. */
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -21,7 +21,7 @@ export async function replaceSampleFolder(folder: string, fill: (empty: string) 
 }
 
 /** Removes what an interrupted `replaceSampleFolder` has left. */
-export function removeLeftovers(folder: string): void {
+function removeLeftovers(folder: string): void {
   for (const name of namesInFolder(dirname(folder))) {
     if (name.startsWith(`${basename(folder)}.new-`) || name.startsWith(`${basename(folder)}.old-`))
       rmSync(join(dirname(folder), name), { recursive: true, force: true });

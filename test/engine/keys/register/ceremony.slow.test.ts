@@ -162,7 +162,7 @@ describe('a ceremony', { timeout: LONG }, () => {
     await enter(id, 0);
     await enter(id, 1);
     await call('escrow.ceremony.prove', { ceremony: id });
-    const to = { runbook: 'first-drill', secret: 'master_key' };
+    const to = { runbook: 'first-drill', secret: 'backup_key' };
     await expect(call('escrow.ceremony.deliver', { ceremony: id, to })).rejects.toThrow('all participants have signed');
     await call('escrow.ceremony.finish', { ceremony: id });
     for (const [person, role] of [

@@ -111,7 +111,7 @@ describe('an unsplit key', { timeout: LONG }, () => {
     await call('escrow.ceremony.new-bag', { ceremony: id, x: 1, bag: 'T-2', seal: null });
     expect((await call('escrow.ceremony.finish', { ceremony: id })).state).toBe('finished');
     await expect(
-      call('escrow.ceremony.deliver', { ceremony: id, to: { runbook: 'first-drill', secret: 'master_key' } }),
+      call('escrow.ceremony.deliver', { ceremony: id, to: { runbook: 'first-drill', secret: 'backup_key' } }),
     ).rejects.toThrow('cannot release it to the run');
     expect(await call('escrow.record', { id })).toMatchObject({
       level: 'L4',

@@ -6,8 +6,7 @@ import { Encrypter, identityToRecipient } from 'age-encryption';
 import { pack } from 'tar-stream';
 import { iso } from '../../../../contract/wording.ts';
 import type { BackupPeriod } from '../../../baselines/occasion.ts';
-import type { ShopFolders } from './shop-files.ts';
-import { keyFileOf } from './shop-key.ts';
+import { keyFileOf, type ShopFolders } from './shop-files.ts';
 
 /** Lists a path and everything below it, each folder before its entries. */
 export function listTree(top: string, path: string): string[] {
@@ -17,7 +16,7 @@ export function listTree(top: string, path: string): string[] {
 }
 
 /** It keeps only its latest backup. */
-export async function runBackupJob(folders: ShopFolders, paths: readonly string[]): Promise<BackupPeriod> {
+export async function runBackupJob(folders: ShopFolders, paths: readonly string[], fileName?: string): Promise<BackupPeriod> {
   const { server, backups } = folders;
   const encrypter = new Encrypter();
   encrypter.addRecipient(await identityToRecipient(readFileSync(keyFileOf(folders), 'utf8')));
@@ -32,6 +31,7 @@ export async function runBackupJob(folders: ShopFolders, paths: readonly string[
   archive.finalize();
   const encrypted = await encrypter.encrypt(new Uint8Array(await buffer(archive)));
   for (const earlier of readdirSync(backups)) rmSync(join(backups, earlier));
-  writeFileSync(join(backups, `shop-${iso(startedMs).replace(/[-:]|\.\d+/gu, '')}.tar.age`), encrypted);
+  const datedName = `shop-${iso(startedMs).replace(/[-:]|\.\d+/gu, '')}.tar.age`;
+  writeFileSync(join(backups, fileName ?? datedName), encrypted);
   return { startedMs, endedMs: Date.now() };
 }

@@ -19,8 +19,7 @@ import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
 import { backupOccasion } from '../../../snapshots/checks/comparison/compare-backups.ts';
 import { measureSources, type TreeSource } from '../../../snapshots/sources/measure/files/measure-trees.ts';
 import { listTree } from './backup-job.ts';
-import type { ShopFolders } from './shop-files.ts';
-import { keyFileOf } from './shop-key.ts';
+import { keyFileOf, type ShopFolders } from './shop-files.ts';
 
 const ITEM: DataItem = {
   id: 'folder:shop',

@@ -1,5 +1,5 @@
 /** The demo's story, stage by stage. The caller must hold the lock of the demo's folder during each call. */
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { DEMO_OPERATOR, SHOP_DEMO_ID } from '../../../../contract/demo.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import { effectOf } from '../../../../contract/production-comparison.ts';
@@ -14,8 +14,16 @@ import { loadHome } from '../../status/collect-home.ts';
 import { enrollDemoUsers } from '../open-demo.ts';
 import { runBackupJob } from './backup-job.ts';
 import { testShopBackup } from './compare-shop.ts';
-import { createShopFolders, type ShopFolders, writeShopRunbook } from './shop-files.ts';
-import { bringSheet, createShopKey, keyFileOf, type Sheet } from './shop-key.ts';
+import {
+  createShopFolders,
+  destroyServer,
+  keyFileOf,
+  SHOP_SYSTEM,
+  shopFoldersOf,
+  type ShopFolders,
+  writeShopRunbook,
+} from './shop-files.ts';
+import { bringSheet, createShopKey, type Sheet } from './shop-key.ts';
 import { addressOf, placeOrder, readShopPage, type RunningShop, startShop } from './shop-server.ts';
 
 const FORGOTTEN_FOLDER = 'receipts';
@@ -43,7 +51,9 @@ export class ShopStory {
   static async begin(folder: DataFolder): Promise<ShopStory> {
     const { dataDir, options } = folder;
     const now = options.clock.now();
-    const folders = createShopFolders(dataDir, now);
+    // A restore test compares a backup with the earlier ones at its location, which were of another demo.
+    const folders = shopFoldersOf(dataDir, SHOP_SYSTEM, `backups-${now.toString(36)}`);
+    createShopFolders(folders, now);
     await enrollDemoUsers(folder);
     const sheets = await createShopKey(folder.escrow.host, folders);
     const shop = await startShop(options, folders.server, 0);
@@ -90,8 +100,7 @@ export class ShopStory {
 
   async destroy(): Promise<void> {
     await this.#shop.stop();
-    rmSync(this.#folders.server, { recursive: true });
-    rmSync(keyFileOf(this.#folders));
+    destroyServer(this.#folders);
     this.#destroyedAt = this.#folder.options.clock.now();
     this.#stage = 'destroyed';
   }

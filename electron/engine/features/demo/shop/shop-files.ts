@@ -14,6 +14,9 @@ const EARLIER_ORDERS = 12;
 export const SHOP_SYSTEM = 'tea-shop';
 
 export interface ShopFolders {
+  /** The name of the top folder, and the id of the key. */
+  system: string;
+  top: string;
   server: string;
   newServer: string;
   backups: string;
@@ -22,23 +25,34 @@ export interface ShopFolders {
   runbook: string;
 }
 
-const topOf = (dataDir: string): string => join(dataDir, SHOP_SYSTEM);
-
-/** Replaces what an earlier demo has left. */
-export function createShopFolders(dataDir: string, now: number): ShopFolders {
-  const top = topOf(dataDir);
-  rmSync(top, { recursive: true, force: true });
-  const folders = {
+export function shopFoldersOf(dataDir: string, system: string, backups: string): ShopFolders {
+  const top = join(dataDir, system);
+  return {
+    system,
+    top,
     server: join(top, 'server'),
     newServer: join(top, 'new-server'),
-    // A restore test compares a backup with the earlier ones at its location, which were of another demo.
-    backups: join(top, `backups-${now.toString(36)}`),
+    backups: join(top, backups),
     sheets: join(top, 'sheets'),
     runbook: join(top, 'runbook'),
   };
-  for (const folder of [folders.backups, folders.sheets, folders.runbook]) mkdirSync(folder, { recursive: true });
+}
+
+/** The backup job reads it there. It is lost with the server. */
+export const keyFileOf = ({ server }: ShopFolders): string => `${server}.key`;
+
+export const sheetFileOf = ({ sheets }: ShopFolders, number: number): string => join(sheets, `sheet-${number}.share`);
+
+/** Replaces what an earlier demo has left. */
+export function createShopFolders(folders: ShopFolders, now: number): void {
+  rmSync(folders.top, { recursive: true, force: true });
+  for (const folder of [folders.backups, folders.sheets]) mkdirSync(folder, { recursive: true });
   fillServer(folders.server, now);
-  return folders;
+}
+
+export function destroyServer(folders: ShopFolders): void {
+  rmSync(folders.server, { recursive: true });
+  rmSync(keyFileOf(folders));
 }
 
 function fillServer(server: string, now: number): void {
@@ -47,7 +61,7 @@ function fillServer(server: string, now: number): void {
   for (let id = 1; id <= EARLIER_ORDERS; id += 1) {
     const placed = new Date(now - (EARLIER_ORDERS + 1 - id) * HOUR_MS);
     const files = {
-      [`orders/${id}.json`]: JSON.stringify({ id, product: PRODUCTS[id % PRODUCTS.length] }),
+      [`orders/${id}.json`]: JSON.stringify({ id, product: PRODUCTS[id % PRODUCTS.length], placed_at: placed }),
       [`receipts/${id}.txt`]: `Paid €${6 + (id % 5) * 3}.50, receipt ${(id * 987_643).toString(16).toUpperCase()}\n`,
     };
     for (const [name, text] of Object.entries(files)) {
@@ -63,12 +77,13 @@ export function writeShopRunbook(
   now: number,
 ): void {
   const known = stringify({ reviewed: iso(now).slice(0, 10), values: { ...values, backups } });
+  mkdirSync(runbook);
   writeFileSync(join(runbook, 'system.yaml'), readFileSync(join(ASSETS, 'system.yaml'), 'utf8') + known);
   copyFileSync(join(ASSETS, 'rebuild.runbook.md'), join(runbook, 'rebuild.runbook.md'));
 }
 
 /** Returns null for any other id, and before the first demo. */
 export function findShopRunbook(dataDir: string, id: string): ReturnType<typeof findRunbook> | null {
-  const folder = join(topOf(dataDir), 'runbook');
+  const folder = join(dataDir, SHOP_SYSTEM, 'runbook');
   return id === SHOP_DEMO_ID && existsSync(folder) ? findRunbook(id, [folder]) : null;
 }

@@ -1,6 +1,5 @@
 /** Creates the key of the shop's backups, and splits it across three share sheets. */
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { generateX25519Identity } from 'age-encryption';
 import { split } from 'shamir-secret-sharing';
 import { DEMO_OPERATOR } from '../../../../contract/demo.ts';
@@ -10,16 +9,16 @@ import { enrollFromShares } from '../../../keys/register/enroll.ts';
 import { currentVersion } from '../../../keys/register/register-state.ts';
 import type { EscrowRegisterHost } from '../../../keys/register/register.ts';
 import { verifyKey } from '../../../keys/register/verify.ts';
-import { CUSTODIANS } from '../sample-data.ts';
-import { SHOP_SYSTEM as KEY, type ShopFolders } from './shop-files.ts';
+import { keyFileOf, sheetFileOf, type ShopFolders } from './shop-files.ts';
 
 export type Sheet = ShopDemo['sheets'][number];
 
-const HOLDERS = CUSTODIANS.slice(0, 3);
+const HOLDERS = [
+  { name: 'Operations lead', place: 'Office safe' },
+  { name: 'Security officer', place: 'Home safe' },
+  { name: 'Lead developer', place: 'Home safe' },
+];
 const BY = DEMO_OPERATOR.name;
-
-/** The backup job reads it there. It is lost with the server. */
-export const keyFileOf = ({ server }: ShopFolders): string => `${server}.key`;
 
 const toShares = (sheets: readonly Sheet[]) =>
   sheets.map(({ number, share }) => ({ label: `sheet ${number}`, bytes: Buffer.from(share) }));
@@ -32,19 +31,19 @@ export async function createShopKey(host: EscrowRegisterHost, folders: ShopFolde
     const share = Buffer.from(shares[index] ?? []).toString('hex');
     return { number: index + 1, custodian: name, share, is_used: false };
   });
-  await enroll(host, sheets);
-  setShareFolder(host, KEY, folders.sheets, BY);
+  await enroll(host, folders.system, sheets);
+  setShareFolder(host, folders.system, folders.sheets, BY);
   const ceremony = { trials: [], purpose: 'routine', operator: BY, network: null } as const;
-  await verifyKey(host, { ...ceremony, key: KEY, brought: { shares: toShares(sheets) } });
+  await verifyKey(host, { ...ceremony, key: folders.system, brought: { shares: toShares(sheets) } });
   return sheets;
 }
 
-async function enroll(host: EscrowRegisterHost, sheets: readonly Sheet[]): Promise<void> {
-  const known = host.registerState().keys.get(KEY);
+async function enroll(host: EscrowRegisterHost, key: string, sheets: readonly Sheet[]): Promise<void> {
+  const known = host.registerState().keys.get(key);
   const earlier = known === undefined ? null : currentVersion(known).version;
   const enrolled = await enrollFromShares(
     host,
-    { key: KEY, title: 'Backups of the tea shop', by: BY, as: earlier === null ? 'new' : 'rotate' },
+    { key, title: 'Backups of the tea shop', by: BY, as: earlier === null ? 'new' : 'rotate' },
     {
       set: { scheme: 'vault', shares: toShares(sheets), threshold: SHEETS_NEEDED },
       total: sheets.length,
@@ -53,12 +52,12 @@ async function enroll(host: EscrowRegisterHost, sheets: readonly Sheet[]): Promi
   );
   for (const { x, file } of enrolled.shares) {
     const holder = HOLDERS[sheets.findIndex(({ number }) => file === `sheet ${number}`)];
-    if (holder !== undefined) setCustody(host, { key: KEY, x }, { custodian: holder.name, place: holder.place }, BY);
+    if (holder !== undefined) setCustody(host, { key, x }, { custodian: holder.name, place: holder.place }, BY);
   }
-  if (earlier !== null) retireKeyVersion(host, KEY, earlier, 'the demo was started again', BY);
+  if (earlier !== null) retireKeyVersion(host, key, earlier, 'the demo was started again', BY);
 }
 
 /** The run finds the sheet in the folder that the register names. */
-export function bringSheet({ sheets }: ShopFolders, { number, share }: Sheet): void {
-  writeFileSync(join(sheets, `sheet-${number}.share`), share, { mode: 0o600 });
+export function bringSheet(folders: ShopFolders, { number, share }: Sheet): void {
+  writeFileSync(sheetFileOf(folders, number), share, { mode: 0o600 });
 }
