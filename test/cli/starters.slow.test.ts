@@ -48,23 +48,6 @@ it.each(listTemplates())(
   },
 );
 
-const Words = z.string().transform((words) => words.split(' '));
-const RELEASED = z
-  .record(z.string(), z.object({ id: z.string(), params: Words, checks: Words, steps: Words, asked: Words }))
-  .parse(JSON.parse(readFileSync(join(import.meta.dirname, '../released/starters.json'), 'utf8')));
-
-it.each(Object.entries(RELEASED))('%s accepts its released names, and needs no new input', async (name, released) => {
-  const { front, steps, checks, former, system } = read(await copy(name));
-  const today = (id: string): string => former?.renamed?.[id] ?? former?.checks?.[id] ?? id;
-  const known = [...[...steps, ...checks].map(({ id }) => id), ...(former?.removed ?? [])];
-  const asking = steps.filter(({ block }) => block.kind === 'manual' || block.point_of_no_return === true);
-  expect(front.id).toBe(released.id);
-  expect(globSync(join(here.folder, '*former.yaml'))).toEqual([]);
-  expect(released.params.filter((one) => front.params?.[one] === undefined || system?.unasked[one])).toEqual([]);
-  expect([...released.steps, ...released.checks].map(today).filter((id) => !known.includes(id))).toEqual([]);
-  expect(asking.map(({ id }) => id)).toEqual(released.asked.map(today));
-});
-
 it('creates a separate system for a second copy, and leaves existing files unchanged', async () => {
   here.write('old.runbook.md', '---\nsystem: mariadb\n---\n');
   here.write('mariadb-2.former.yaml', 'mine');

@@ -12,7 +12,6 @@ import { actionsOf, type StepBlock } from '../../../contract/step.ts';
 import type { SystemAnswers } from '../../../contract/system-answers.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
 import { formatStockCommand } from '../../backups/commands/stock-command.ts';
-import { SAVED_CHECK } from '../../runbooks/system-file/released-names.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { chooseParts, isPartOf } from '../system-plan/choose-parts.ts';
 import {
@@ -35,6 +34,9 @@ import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.
 import { requireDependencies } from '../../data-folder/open/system-dependencies.ts';
 import { findSessionCredentials, saveLogins } from './nightly-access.ts';
 import { report } from './report-progress.ts';
+
+/** The id of the first backup's check in a system that `prove --save` writes. */
+const SAVED_CHECK = 'backup-restores';
 
 type Note = NonNullable<AddedSystem['notes']>[number];
 

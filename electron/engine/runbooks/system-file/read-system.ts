@@ -11,7 +11,6 @@ import { validateBlock, withStandardForms } from '../../base/files/validate.ts';
 import { parseBlock } from '../../base/files/yaml-block.ts';
 import type { FieldLocator } from '../format/draft.ts';
 import { digestOf, type ReadBeside } from '../format/includes.ts';
-import { releasedNamesOf } from './released-names.ts';
 import { checkSystem } from './system-rules.ts';
 import type { System } from './system.ts';
 import { isBlankYaml } from '../../base/files/read-yaml.ts';
@@ -65,7 +64,7 @@ export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup 
       file,
       definition: read.value,
       values,
-      former: names?.value ?? releasedNamesOf(read.value),
+      former: names?.value ?? {},
       formerFile,
     };
     const { application } = read.value;

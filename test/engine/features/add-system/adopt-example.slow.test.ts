@@ -87,7 +87,6 @@ it("keeps Ampora's stages, commands, objectives and ids", async () => {
   expect(JSON.stringify(stepOf(rebuild, 'live').block)).toContain('{{site_url}}/health/live');
   expect(rebuild.former?.renamed).toMatchObject({
     'build-cluster': 'fence',
-    'build-vm': 'fence',
     cutover: 'point-dns',
   });
   expect(rebuild.former?.removed).toEqual(expect.arrayContaining(['choose-tls', 'load-tls']));

@@ -101,14 +101,8 @@ function frontOf(names: ExampleNames, source: Runbook, { steps }: Procedure, blo
 
 /** Answers files of the example and of a generated rebuild both keep working. */
 function formerIdsOf(source: Runbook, { steps, renamed }: Procedure) {
-  const current = (id: string): string | undefined => renamed[id] ?? steps.find(({ step }) => step.id === id)?.step.id;
-  const { renamed: earlier = {}, removed = [] } = source.former ?? {};
-  const followed = Object.entries(earlier).map(([old, id]) => [old, current(id)] as const);
-  const all = [...source.steps.map(({ id }) => id), ...removed, ...followed.flatMap(([old, id]) => (id ? [] : old))];
-  return {
-    renamed: { ...Object.fromEntries(followed.filter(([, id]) => id !== undefined)), ...renamed },
-    removed: [...new Set(all)].filter((id) => current(id) === undefined),
-  };
+  const isKept = (id: string): boolean => id in renamed || steps.some(({ step }) => step.id === id);
+  return { renamed, removed: source.steps.map(({ id }) => id).filter((id) => !isKept(id)) };
 }
 
 export function writeAdopted(
