@@ -1,46 +1,27 @@
 /**
- * Tests answers files written for a release's runbooks: every step they refer to must still exist, and no new input may
+ * Tests answers files written for the latest release's runbooks: every step they refer to must still exist, and no new input may
  * be required.
  */
-import { globSync, readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { checkAnswers } from '../../electron/engine/recovery/run/manager/answers.ts';
 import { currentStepPath } from '../../electron/engine/recovery/run/manager/former-ids.ts';
 import { SHIPPED } from '../support/shipped-runbooks.ts';
+import { readRecorded, releasesWith } from './archives.ts';
 import { plansIn, questionsOf } from './questions.ts';
-
-/**
- * Steps where a run with answers for f91b718 now waits for input, because continuing was unsafe or could not work. They
- * are listed in CHANGELOG.md.
- */
-const NEWLY_ASKED: Readonly<Record<string, readonly string[]>> = {
-  // promote-aurora is only reached through a new option, which old answers never select.
-  'kredete-database-failover': ['promote-aurora: typed'],
-  'kredete-region-failover': ['promote-aurora: approvals=1'],
-  'kredete-full-recovery': ['protect-mongo-backups: confirmation', 'restore-other-stores: confirmation evidence=note'],
-};
-
-/** The same list for answers written for f91b718 or 85f2703. */
-const ASKED_SINCE: Readonly<Record<string, readonly string[]>> = {
-  // Only asked when the primary's node is down, in which case the run could not continue before.
-  'veza-database-failover': ['node-is-off: confirmation'],
-};
+import { REWRITTEN } from './shipped.ts';
 
 const plans = plansIn(SHIPPED);
 const Questions = z.record(z.string(), z.record(z.string(), z.string()));
-const released = globSync(join(import.meta.dirname, '*/questions.json')).flatMap((file) =>
-  Object.entries(Questions.parse(JSON.parse(readFileSync(file, 'utf8')))).map(
-    ([id, steps]) => [basename(dirname(file)), id, steps] as const,
-  ),
-);
+const released = releasesWith('questions.json')
+  .flatMap((release) => Object.entries(Questions.parse(readRecorded(release, 'questions.json'))))
+  .filter(([id]) => !REWRITTEN.includes(id));
 
 it('has the runbooks of a release to compare with', () => {
   expect(released.length).toBeGreaterThanOrEqual(26);
 });
 
-describe.each(released)('answers of %s for %s', (release, id, steps) => {
+describe.each(released)('answers for %s', (id, steps) => {
   const then = Object.entries(steps).map(([path, words]) => ({ path, words: words.split(' ') }));
   const planOf = () => plans.get(id) ?? expect.fail(`${id} is gone`);
 
@@ -63,7 +44,6 @@ describe.each(released)('answers of %s for %s', (release, id, steps) => {
       const asked = questionsOf(plan, step).filter((word) => !word.startsWith('option=') && !given.includes(word));
       return asked.length === 0 ? [] : [`${step.path}: ${asked.join(' ')}`];
     });
-    const known = { f91b718: [NEWLY_ASKED, ASKED_SINCE], '85f2703': [ASKED_SINCE] }[release] ?? [];
-    expect(open).toEqual(known.flatMap((asked) => asked[id] ?? []));
+    expect(open).toEqual([]);
   });
 });

@@ -18,7 +18,7 @@ import {
   SAVED_FROM,
   SIGNED_FILES,
 } from './company-home.ts';
-import { missingIn, readFormerChecks, readShown, Shipped } from './shipped.ts';
+import { missingIn, readShown, Shipped } from './shipped.ts';
 import { whatIsGone } from './what-is-gone.ts';
 
 const RELEASES = releasesWith('company.json');
@@ -79,7 +79,7 @@ describe.each(RELEASES)('the company of release %s', (release) => {
     const shown = await good('runbook', 'show', runbookOf(system), '--json');
     const now = readShown(shown);
     const then = saved.find(({ id }) => id === now.id) ?? expect.fail(`${now.id} was not recorded`);
-    expect(missingIn(then, { ...now, checks: [...now.checks, ...readFormerChecks(shown)] })).toEqual([]);
+    expect(missingIn(then, now)).toEqual([]);
     expect(now.steps).toEqual(then.steps);
   });
 

@@ -5,6 +5,7 @@ import type { Command, Option } from 'commander';
 import { z } from 'zod';
 import { findSubcommand } from '../../electron/cli/cli-command.ts';
 import type * as CommandLine from '../../electron/cli/command-line.ts';
+import { listCommands } from '../../electron/cli/command-tree.ts';
 import { isBuilt } from '../../scripts/build.mjs';
 import { BUILD } from '../../scripts/places.mjs';
 
@@ -19,7 +20,6 @@ const OptionShape = z.object({
 
 export const CommandShape = z.object({
   words: z.string(),
-  aliases: z.array(z.string()),
   arguments: z.array(z.object({ required: z.boolean(), many: z.boolean() })),
   options: z.array(OptionShape),
 });
@@ -34,17 +34,12 @@ function importCommandLine(): Promise<typeof CommandLine> {
 const { loadProgram } = await importCommandLine();
 const program = await loadProgram(() => Promise.resolve());
 
-/** Commander matches flags with `is`, which its types omit. */
-const accepts = (option: Option & { is?(flag: string): boolean }, flag: string): boolean => option.is?.(flag) === true;
-
-/** @param flags the flags of a release; an option that accepts one of them is described under that name */
-function shapeOf(command: Command, words: string, flags: readonly string[] = []): CommandShape {
+function shapeOf(command: Command, words: string, options: readonly Option[]): CommandShape {
   return {
     words,
-    aliases: command.aliases(),
     arguments: command.registeredArguments.map(({ required, variadic }) => ({ required, many: variadic })),
-    options: command.options.map((option) => ({
-      long: flags.find((flag) => accepts(option, flag)) ?? option.long ?? '',
+    options: options.map((option) => ({
+      long: option.long ?? '',
       short: option.short ?? null,
       value: option.required ? 'required' : option.optional ? 'optional' : 'none',
       many: option.variadic,
@@ -54,18 +49,14 @@ function shapeOf(command: Command, words: string, flags: readonly string[] = [])
   };
 }
 
-export function describeCommands(): CommandShape[] {
-  const walk = (command: Command, words: string): CommandShape[] => [
-    shapeOf(command, words),
-    ...command.commands.flatMap((one) => walk(one, `${words} ${one.name()}`)),
-  ];
-  return walk(program, 'blackstart');
+/** Leaves out hidden commands and options. */
+export function describeOffered(): CommandShape[] {
+  return listCommands(program).map(({ command, path, options }) => shapeOf(command, path, options));
 }
 
-/** Describes the command that a release's command line leads to today, under the names that it used. */
-export function describeReleased({ words, options }: CommandShape): CommandShape | undefined {
+/** Includes hidden options. */
+export function describeCommand(words: string): CommandShape | undefined {
   let command: Command | undefined = program;
   for (const word of words.split(' ').slice(1)) command &&= findSubcommand(command, word);
-  const flags = options.map(({ long }) => long);
-  return command && shapeOf(command, words, flags);
+  return command && shapeOf(command, words, command.options);
 }

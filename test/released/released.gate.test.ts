@@ -1,6 +1,6 @@
 /**
- * Backward compatibility tests for commands and options, exit codes, JSON output, runbooks, answers files and data
- * folders. Each folder next to this file was written by `record-release.ts` in the release that it is named after.
+ * The data folder, runbooks and answers files of every release must still open, with the same JSON output.
+ * Each folder next to this file was written by `record-release.ts` in the release that it is named after.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -3,16 +3,8 @@ import { z } from 'zod';
 
 const named = z.array(z.looseObject({ id: z.string() })).transform((all) => all.map(({ id }) => id));
 
-/** Extracts the runbooks' known issues from `action-items list --json`, preserving their order. */
-export function readGaps(listed: string): object[] {
-  const text = z.string().nullable();
-  const gap = z.object({ runbook: text, id: text, title: text, severity: text, owner: text, description: text });
-  return z
-    .object({ findings: z.array(gap.extend({ source: z.string() })) })
-    .parse(JSON.parse(listed))
-    .findings.filter(({ source }) => source === 'runbook')
-    .map((one) => gap.parse(one));
-}
+/** The built-in runbooks whose steps the changelog says have been replaced since the latest release. */
+export const REWRITTEN: readonly string[] = ['first-drill'];
 
 /** Output of `runbook show --json`. */
 const Shown = z.object({
@@ -33,7 +25,6 @@ const Shown = z.object({
       secrets: z.record(z.string(), z.unknown()).default({}),
     }),
     checks: named,
-    former: z.looseObject({ checks: z.record(z.string(), z.string()).optional() }).optional(),
     injects: named,
     steps: z.array(
       z.looseObject({
@@ -54,12 +45,6 @@ export const Shipped = z.object({
   steps: z.record(z.string(), z.string()),
 });
 export type Shipped = z.infer<typeof Shipped>;
-
-/** Returns the former check IDs that map to an existing check. */
-export function readFormerChecks(document: string): string[] {
-  const { checks, former } = Shown.parse(JSON.parse(document)).runbook;
-  return Object.entries(former?.checks ?? {}).flatMap(([old, now]) => (checks.includes(now) ? [old] : []));
-}
 
 export function readShown(document: string): Shipped {
   const { front, checks, injects, steps } = Shown.parse(JSON.parse(document)).runbook;

@@ -11,7 +11,7 @@ import { takeLock } from '../../scripts/lock.mjs';
 import { flipped } from '../support/damage.ts';
 import { flatSteps, shellCheck, stepsIn, writeStepFiles } from '../support/printed-steps.ts';
 import { readRecorded, releasesWith, unpackHome } from './archives.ts';
-import { missingIn, readFormerChecks, readShown } from './shipped.ts';
+import { missingIn, readShown } from './shipped.ts';
 import { readLatestBaseline, readSnapshotContents } from './snapshot-contents.ts';
 import {
   inSystems,
@@ -55,10 +55,17 @@ function withoutChangedSteps(plan: z.infer<typeof PlanStatus>): object {
   return areOnlySteps ? { ...plan, state: 'current', changes: [] } : plan;
 }
 
+/** Fields of a system that its verdict has replaced. They were computed on output, and never stored. */
+const REPLACED_FIELDS = new Set(['recoverable', 'state', 'why', 'takes_s']);
+const WithReplacedFields = z.looseObject({ recoverable: z.string() });
+
 function comparable(document: string): unknown {
   return JSON.parse(document, (key, value: unknown) => {
     const plan = PlanStatus.safeParse(value).data;
     if (plan !== undefined) return withoutChangedSteps(plan);
+    const system = WithReplacedFields.safeParse(value).data;
+    if (system !== undefined)
+      return Object.fromEntries(Object.entries(system).filter(([name]) => !REPLACED_FIELDS.has(name)));
     return FREE_FIELDS.has(key) && typeof value !== 'object' ? typeof value : value;
   });
 }
@@ -143,7 +150,7 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
     const shown = await good('runbook', 'show', then.id, '--json');
     const now = readShown(shown);
     expect(JSON.parse(shown)).toMatchObject({ signature: { state: 'signed' } });
-    expect(missingIn(then, { ...now, checks: [...now.checks, ...readFormerChecks(shown)] })).toEqual([]);
+    expect(missingIn(then, now)).toEqual([]);
     expect(now.steps).toMatchObject(then.steps);
   });
 

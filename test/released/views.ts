@@ -30,25 +30,3 @@ export const VIEWS: Readonly<Record<string, readonly string[]>> = {
   csv: ['report', 'verify', 'report.csv'],
   runbook: ['runbook', 'show', 'ferry-bookings'],
 };
-
-/** Read-only command lines whose exit codes scripts rely on. */
-export const LINES: readonly string[] = [
-  '--version',
-  '--help',
-  'recover --help',
-  'no-such-command',
-  'runs --no-such-option',
-  'status no-such-run',
-  'tabletop no-such.runbook.md',
-  'runbook lint ferry.runbook.md --at 2026-12-19',
-  'runbook lint bookings.csv',
-  'report sign last --as mara-lind',
-  'report verify answers.yaml',
-  'report verify no-such.html',
-  'audit-log verify-bundle bookings.csv',
-  'audit-log match',
-  'kit verify shares',
-  'exercises due --runbooks .',
-  'action-items show no-such-finding',
-  'keys verify-share --key no-such-key --share shares/1.share',
-];
