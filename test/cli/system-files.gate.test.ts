@@ -55,6 +55,16 @@ it('accepts a check\'s former ID in the options and answers of "ready", and in t
   expect((await ready('--only', 'lost')).stderr).toContain('has no check \\"lost\\"');
   const night = await cli.run('prove', '--all', '--skip', 'whole/dump-whole', '--runbooks', shop, '--json');
   expect(night.stdout).toContain('whole/dump (skipped with --skip)');
+  expect(night.stdout).not.toContain('timer set');
+});
+
+it('tells how to replace a schedule that skips a check or runbook that no longer exists', async () => {
+  writeRenamedChecks();
+  const skips = ['whole', 'whole/dump', 'whole/old-dump', 'gone'].flatMap((name) => ['--skip', name]);
+  await cli.run('prove', '--all', ...skips, '--runbooks', shop);
+  expect((await cli.run('timer', 'status')).stdout).toMatch(
+    /no runbook or check: whole\/old-dump, gone\. .* timer set/u,
+  );
 });
 
 it('overrides a step of a run by the former id of its check', async () => {

@@ -1,6 +1,7 @@
 /** The backups that the user's runbooks check. Built-in examples are always excluded, even when shown. */
 import { existsSync } from 'node:fs';
 import { posix, resolve, sep } from 'node:path';
+import { HEALTH_CHECK } from '../../../contract/application.ts';
 import type { CheckBlock } from '../../../contract/check.ts';
 import { allIdsOfCheck } from '../../checks/readiness/current-check-id.ts';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
@@ -47,6 +48,18 @@ export function backupsOf(folder: DataFolder, runbook: Runbook | null): OwnBacku
 export function isSkipped({ runbook, check }: OwnBackup, skip: readonly string[]): boolean {
   const { id } = runbook.front;
   return [id, ...allIdsOfCheck(runbook, check.id).map((one) => `${id}/${one}`)].some((name) => skip.includes(name));
+}
+
+/** A schedule outlives the runbooks and checks that it names. Returns null if every name still exists. */
+export function warnOfUnknownSkips(folder: DataFolder, skip: readonly string[]): string | null {
+  if (skip.length === 0) return null;
+  const known = folder.library.list().flatMap(({ id, runbook }) => {
+    const checks = runbook?.checks.flatMap((check) => allIdsOfCheck(runbook, check.id)) ?? [];
+    return [id, ...[...checks, HEALTH_CHECK].map((check) => `${id}/${check}`)];
+  });
+  const unknown = skip.filter((name) => !known.includes(name));
+  if (unknown.length === 0) return null;
+  return `--skip names no runbook or check: ${unknown.join(', ')}. To replace an outdated schedule, run: blackstart timer set`;
 }
 
 /** Does not suggest the keyring, which stays locked until the user logs in. */

@@ -19,6 +19,7 @@ import {
   listOwnEntries,
   type OwnBackup,
   howToProvideSecret,
+  warnOfUnknownSkips,
 } from './own-backups.ts';
 import { proveCopy } from './prove-copy.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -183,7 +184,8 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
   const scanned = withWarning(result, await scanServers(folder, refreshed, request.signal));
   const complete = withEscrowedKeys(await withFindings(scanned, folder, work, earlierScans), folder, unwatched);
   const { wrong } = judgeClock(folder.journal, folder.options.clock);
-  return withWarning(complete, wrong && warnOfClock(wrong));
+  const dated = withWarning(complete, wrong && warnOfClock(wrong));
+  return withWarning(dated, warnOfUnknownSkips(folder, skip));
 }
 
 function withWarning(result: NightlyResult, warning: string | null): NightlyResult {
