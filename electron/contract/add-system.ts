@@ -239,9 +239,6 @@ export function describeWithoutSandbox(proposal: SystemProposal, settings: AddSe
 export const lacksSandbox = (proposal: SystemProposal, settings: AddSettings): boolean =>
   proposal.source === 'kubernetes' && settings.sandbox === '' && fitsSandbox(proposal, settings);
 
-export const nightlyAccessOf = ({ source }: Pick<SystemProposal, 'source'>): string =>
-  source === 'kubernetes' ? 'a read-only role' : 'a read-only SSH key';
-
 /** Data that only excluded services use is not part of the system. */
 export function neededData({ data }: SystemProposal, { exclude, covers }: AddSettings): ProposedData[] {
   const areExcluded = (keys: readonly string[]): boolean =>

@@ -12,7 +12,6 @@ import {
   BackupLocationOptions,
   SealState,
   VerificationPurpose,
-  VerificationRecord,
 } from './escrow-register.ts';
 import { StepPath } from './run/step-path.ts';
 import { none, id } from './method-shapes.ts';
@@ -26,8 +25,6 @@ const setPlace = {
 
 export const ESCROW_METHODS = {
   'escrow.view': { params: none, result: EscrowView },
-  /** Returns the full record of a verification. The id `last` selects the latest one. */
-  'escrow.record': { params: id, result: VerificationRecord },
   /** Inspects network interfaces and routes without sending any traffic. */
   'escrow.network': { params: none, result: NetworkStatus },
   /** Enrolls a key from its shares. The share bytes are overwritten afterwards, and only public hashes are stored. */

@@ -60,7 +60,6 @@ export type RunbookRow = z.infer<typeof RunbookRow>;
 const givenValues = z.record(z.string(), z.string()).optional();
 
 export const METHODS = {
-  'app.echo': { params: z.object({ text: z.string() }), result: z.object({ text: z.string() }) },
   'home.view': { params: none, result: HomeView },
   'drill.calendar': { params: none, result: ExerciseCalendar },
   'finding.plan': { params: none, result: ImprovementPlan },

@@ -78,7 +78,7 @@ const IN_THE_PAGE = `(async () => {
     const from = performance.now();
     await new Promise((resolve) => {
       waiting.set(id, resolve);
-      window.blackstart.post({ id, method: 'app.echo', params: { text: 'x'.repeat(100) } });
+      window.blackstart.post({ id, method: 'task.list', params: {} });
     });
     times.push(performance.now() - from);
   }

@@ -8,7 +8,6 @@ import { RecordVerification } from '../../electron/contract/record.ts';
 import { Report } from '../../electron/contract/report.ts';
 import { ReportVerification } from '../../electron/contract/report-signature.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { generateSigner } from '../../electron/engine/base/signed-note/note.ts';
 import type { EventData, Journal } from '../../electron/engine/audit-log/journal/journal.ts';
 import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
 import { createPeople, signApproval, type ApprovalStatement } from '../../electron/engine/audit-log/people/people.ts';
@@ -18,6 +17,7 @@ import { PYTHON } from '../support/python.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { START_COMMAND } from '../support/start-command.ts';
 import type { Mode } from '../../electron/contract/vocabulary.ts';
+import { generateSigner } from '../support/generate-signer.ts';
 
 useCheapScryptStandIn();
 

@@ -7,7 +7,6 @@ import { z } from 'zod';
 import { DeviceKeyView } from '../../electron/contract/credentials.ts';
 import { ReportVerification } from '../../electron/contract/report-signature.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { generateSigner } from '../../electron/engine/base/signed-note/note.ts';
 import { keyFingerprint } from '../../electron/engine/audit-log/journal/hash-to-words.ts';
 import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
 import { inspectFile } from '../../electron/verifier/inspect-file.ts';
@@ -17,6 +16,7 @@ import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../sup
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { START_COMMAND } from '../support/start-command.ts';
 import type { Mode } from '../../electron/contract/vocabulary.ts';
+import { generateSigner } from '../support/generate-signer.ts';
 
 useCheapScryptStandIn();
 

@@ -35,15 +35,15 @@ describe('the engine client', () => {
       held.push(frame);
       if (held.length === 2)
         for (const call of held.reverse())
-          far.postMessage({ id: call.id, result: { text: `echo ${JSON.stringify(call.params)}` } });
+          far.postMessage({ id: call.id, result: { held: [JSON.stringify(call.params)] } });
       return undefined;
     });
     const [first, second] = await Promise.all([
-      client.call('app.echo', { text: 'a' }),
-      client.call('app.echo', { text: 'b' }),
+      client.call('readiness.secrets', { id: 'a' }),
+      client.call('readiness.secrets', { id: 'b' }),
     ]);
-    expect(first.text).toContain('"a"');
-    expect(second.text).toContain('"b"');
+    expect(first.held.join()).toContain('"a"');
+    expect(second.held.join()).toContain('"b"');
   });
 
   it('preserves binary data', async () => {
@@ -67,8 +67,8 @@ describe('the engine client', () => {
 
   it('rejects a response that violates the contract instead of showing it', async () => {
     const { client, far } = pair();
-    answering(far, ({ id }) => ({ id, result: { text: 42 } }));
-    await expect(client.call('app.echo', { text: 'a' })).rejects.toThrow('sent an invalid response');
+    answering(far, ({ id }) => ({ id, result: { held: 42 } }));
+    await expect(client.call('readiness.secrets', { id: 'a' })).rejects.toThrow('sent an invalid response');
   });
 
   it('fails calls with a clear error if part of the page cannot be loaded', async () => {
@@ -83,8 +83,8 @@ describe('the engine client', () => {
       },
     };
     const client = new EngineClient(door, () => Promise.reject(new Error('no such file')));
-    await expect(client.call('app.echo', { text: 'a' })).rejects.toThrow(TEXTS.partMissing);
-    await expect(client.call('app.echo', { text: 'later' })).rejects.toThrow(TEXTS.partMissing);
+    await expect(client.call('readiness.secrets', { id: 'a' })).rejects.toThrow(TEXTS.partMissing);
+    await expect(client.call('readiness.secrets', { id: 'later' })).rejects.toThrow(TEXTS.partMissing);
     port1.close();
   });
 
@@ -107,8 +107,8 @@ describe('the engine client', () => {
       { events: [null, { event: 'unknown' }, { event: 'run.changed', run: 3 }] },
     ];
     for (const frame of garbage) far.postMessage(frame);
-    answering(far, ({ id, params }) => ({ id, result: params }));
-    await expect(client.call('app.echo', { text: 'still here' })).resolves.toEqual({ text: 'still here' });
+    answering(far, ({ id }) => ({ id, result: { held: ['still here'] } }));
+    await expect(client.call('readiness.secrets', { id: 'still here' })).resolves.toEqual({ held: ['still here'] });
     expect(client.refusedFrames).toBe(garbage.length - 1 + 3);
     expect(events).toEqual([]);
   });
@@ -138,8 +138,8 @@ describe('the engine client', () => {
     await expect(lost).rejects.toThrow('stopped before responding');
     await expect(client.call('home.view', {})).rejects.toBeInstanceOf(EngineError);
     become('connected');
-    answering(far, ({ id, params }) => ({ id, result: params }));
-    await expect(client.call('app.echo', { text: 'back' })).resolves.toEqual({ text: 'back' });
+    answering(far, ({ id }) => ({ id, result: { held: ['back'] } }));
+    await expect(client.call('readiness.secrets', { id: 'back' })).resolves.toEqual({ held: ['back'] });
     expect(states).toEqual(['lost', 'connected']);
   });
 
@@ -150,14 +150,14 @@ describe('the engine client', () => {
         resolve(data);
       };
     });
-    const call = client.call('app.echo', { text: 'a' });
+    const call = client.call('readiness.secrets', { id: 'a' });
     const { id } = await asked;
     become('lost');
     await expect(call).rejects.toThrow();
     become('connected');
-    far.postMessage({ id, result: { text: 'too late' } });
-    answering(far, (frame) => ({ id: frame.id, result: frame.params }));
-    await client.call('app.echo', { text: 'next' });
+    far.postMessage({ id, result: { held: ['too late'] } });
+    answering(far, (frame) => ({ id: frame.id, result: { held: [] } }));
+    await client.call('readiness.secrets', { id: 'next' });
     expect(client.refusedFrames).toBe(1);
   });
 });

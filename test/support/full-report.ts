@@ -4,11 +4,11 @@ import type { CheckResult, ReadinessReport } from '../../electron/contract/readi
 import type { EscrowedKey, Report } from '../../electron/contract/report.ts';
 import type { ReportFacts } from '../../electron/contract/report-facts.ts';
 import type { JournalEvent } from '../../electron/engine/audit-log/journal/journal.ts';
-import { generateSigner } from '../../electron/engine/base/signed-note/note.ts';
 import { signApproval } from '../../electron/engine/audit-log/people/people.ts';
 import { withSignatures } from '../../electron/engine/reports/run-report/read-report.ts';
 import { runView, smallRunbook, stepView } from './run-view.ts';
 import { buildReport, type ReportSources } from '../../electron/engine/reports/run-report/build-report.ts';
+import { generateSigner } from './generate-signer.ts';
 
 export const AT = (minute: number, second = 0): string =>
   new Date(Date.UTC(2026, 8, 15, 1, 12 + minute, second)).toISOString();

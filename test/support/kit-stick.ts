@@ -1,11 +1,12 @@
 /** Simulates a USB drive with a kit, and a data folder to import it into, using real files and signatures. */
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { generateSigner, signNote, type Signer } from '../../electron/engine/base/signed-note/note.ts';
+import { signNote, type Signer } from '../../electron/engine/base/signed-note/note.ts';
 import { signKit } from '../../electron/engine/runbooks/kit/sign-kit.ts';
 import { kitRoot, kitsFolder } from '../../electron/engine/base/files/kit-place.ts';
 import { diskFolder } from './record/disk-folder.ts';
 import { wikiRunbook, wikiStep } from './command-folder.ts';
+import { generateSigner } from './generate-signer.ts';
 
 export const NEEDY_RUNBOOK = wikiRunbook(
   `\`\`\`yaml check

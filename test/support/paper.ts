@@ -1,5 +1,6 @@
 import { type Paper, renderPaper } from '../../electron/engine/base/document/paper.ts';
-import { generateSigner, signNote } from '../../electron/engine/base/signed-note/note.ts';
+import { signNote } from '../../electron/engine/base/signed-note/note.ts';
+import { generateSigner } from './generate-signer.ts';
 
 /** The longest words of the list, so that a layout test gets the tallest footer. */
 const WORDS =

@@ -15,7 +15,7 @@ import {
 import { parseKnownAnswer } from '../keys/register/known-answer-file.ts';
 import { inspectNetwork } from '../keys/register/network.ts';
 import { custodianCardsPaper, renderEscrowDocument, verificationPaper } from '../keys/register/escrow-documents.ts';
-import { readVerificationRecord, viewEscrowRegister, type EscrowRegisterHost } from '../keys/register/register.ts';
+import { viewEscrowRegister, type EscrowRegisterHost } from '../keys/register/register.ts';
 import { findBackupsOfSet } from '../keys/register/backup-locations.ts';
 import { defineBackupSet, removeBackupSet, withSystemSets } from '../keys/register/backup-sets.ts';
 import { viewBackupSet } from '../keys/register/coverage-matrix.ts';
@@ -86,7 +86,6 @@ export class EscrowHandlers {
       };
     return {
       'escrow.view': () => this.view(),
-      'escrow.record': ({ id }) => readVerificationRecord(host.registerState(), host.journal, id),
       'escrow.network': () => inspectNetwork(host.clock.now()),
       'escrow.enroll': async ({ no_diffusion, public_key: publicKey, ...request }) => {
         const { notes } = await enrollEscrowKey(host, { ...request, publicKey, diffusion: no_diffusion !== true });

@@ -291,7 +291,6 @@ export class ConsoleEngine implements PageEngine {
   #createReadHandlers() {
     const { real } = this.#folders;
     return {
-      'app.echo': ({ text }) => ({ text }),
       'drill.calendar': () =>
         createExerciseCalendar(
           real.library.inUse.runbooks(),

@@ -55,22 +55,22 @@ function connect(given: Partial<Handlers> = {}, greeting: () => Promise<Greeting
   };
 }
 
-const echo: Partial<Handlers> = { 'app.echo': ({ text }) => ({ text }) };
+const echo: Partial<Handlers> = { 'readiness.secrets': ({ id }) => ({ held: [id] }) };
 
 describe('a page calls the engine', () => {
   it('gets the response with its request ID', async () => {
     const page = connect(echo);
-    page.send({ id: 7, method: 'app.echo', params: { text: 'hello' } });
-    await expect.poll(() => page.posted).toEqual([{ id: 7, result: { text: 'hello' } }]);
+    page.send({ id: 7, method: 'readiness.secrets', params: { id: 'hello' } });
+    await expect.poll(() => page.posted).toEqual([{ id: 7, result: { held: ['hello'] } }]);
   });
 
   it.each([
-    ['a number for a text', { text: 1 }],
+    ['a number for a text', { id: 1 }],
     ['nothing', undefined],
     ['a text', 'hello'],
   ])('is refused when it sends %s as parameters', async (_, params) => {
     const page = connect(echo);
-    page.send({ id: 1, method: 'app.echo', params });
+    page.send({ id: 1, method: 'readiness.secrets', params });
     await expect.poll(() => page.posted).toMatchObject([{ id: 1, error: { code: 'usage' } }]);
   });
 
@@ -80,13 +80,13 @@ describe('a page calls the engine', () => {
     await expect.poll(() => page.posted).toMatchObject([{ id: 1, error: { code: 'not-found' } }]);
   });
 
-  it.each([null, 7, 'x', [], { id: '1', method: 'app.echo' }, { method: 'app.echo' }])(
+  it.each([null, 7, 'x', [], { id: '1', method: 'readiness.secrets' }, { method: 'readiness.secrets' }])(
     'is ignored if its frame is %j',
     async (frame) => {
       const page = connect(echo);
       page.send(frame);
-      page.send({ id: 2, method: 'app.echo', params: { text: 'still here' } });
-      await expect.poll(() => page.posted).toEqual([{ id: 2, result: { text: 'still here' } }]);
+      page.send({ id: 2, method: 'readiness.secrets', params: { id: 'still here' } });
+      await expect.poll(() => page.posted).toEqual([{ id: 2, result: { held: ['still here'] } }]);
     },
   );
 
@@ -96,17 +96,17 @@ describe('a page calls the engine', () => {
       finish = resolve;
     });
     const page = connect({
-      'app.echo': async ({ text }) => {
+      'readiness.secrets': async ({ id }) => {
         await held;
-        return { text };
+        return { held: [id] };
       },
     });
-    for (let id = 0; id < 1_000_000; id += 1) page.send({ id, method: 'app.echo', params: { text: '' } });
+    for (let id = 0; id < 1_000_000; id += 1) page.send({ id, method: 'readiness.secrets', params: { id: 'shop' } });
     expect(page.posted).toHaveLength(1_000_000 - 256);
     finish();
     await expect.poll(() => page.posted.length).toBe(1_000_000);
-    page.send({ id: 1_000_001, method: 'app.echo', params: { text: 'again' } });
-    await expect.poll(() => page.posted.at(-1)).toEqual({ id: 1_000_001, result: { text: 'again' } });
+    page.send({ id: 1_000_001, method: 'readiness.secrets', params: { id: 'again' } });
+    await expect.poll(() => page.posted.at(-1)).toEqual({ id: 1_000_001, result: { held: ['again'] } });
   });
 });
 

@@ -134,10 +134,6 @@ export function signerFromSeed(name: string, seed: Uint8Array): Signer {
   };
 }
 
-export function generateSigner(name: string): Signer {
-  return signerFromSeed(name, generateSeed());
-}
-
 /** Uses the key file format of Go's `note` package: `PRIVATE+KEY+name+keyid+base64(0x01‖seed)`. */
 export function formatSigningKey(name: string, seed: Uint8Array): string {
   const { keyId } = signerFromSeed(name, seed);

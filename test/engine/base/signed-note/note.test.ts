@@ -4,7 +4,6 @@ import {
   cosignNote,
   formatSigningKey,
   generateSeed,
-  generateSigner,
   openNote,
   parseSigningKey,
   parseVerifier,
@@ -12,6 +11,7 @@ import {
   signerFromSeed,
 } from '../../../../electron/engine/base/signed-note/note.ts';
 import { TEXTS } from '../../../support/texts.ts';
+import { generateSigner } from '../../../support/generate-signer.ts';
 
 /** Published test vectors from golang.org/x/mod/sumdb/note, note_test.go. */
 const PETER_VKEY = 'PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW';

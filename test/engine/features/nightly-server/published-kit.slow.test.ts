@@ -18,7 +18,7 @@ import { z } from 'zod';
 import { SystemRow } from '../../../../electron/contract/home.ts';
 import { FetchedKit, NightlyServerStatus } from '../../../../electron/contract/nightly-server.ts';
 import { NightlyResult } from '../../../../electron/contract/nightly.ts';
-import { generateSigner, parseSigningKey, type Signer } from '../../../../electron/engine/base/signed-note/note.ts';
+import { parseSigningKey, type Signer } from '../../../../electron/engine/base/signed-note/note.ts';
 import { SetupFile } from '../../../../electron/engine/features/nightly-server/setup-file.ts';
 import { signKit } from '../../../../electron/engine/runbooks/kit/sign-kit.ts';
 import { SnapshotCatalog } from '../../../../electron/engine/snapshots/store/catalog.ts';
@@ -27,6 +27,7 @@ import { commandFolder, type CommandFolder } from '../../../support/command-fold
 import { mayMount, mountSmallDisk } from '../../../support/small-disk.ts';
 import { addSmallSystem } from '../../../support/small-systems.ts';
 import { SAMPLE_KEY, sampleFile, sampleImage, sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
+import { generateSigner } from '../../../support/generate-signer.ts';
 
 const ENV = { BLACKSTART_CREDENTIALS: 'vault', VAULT: 'a passphrase of the laptop' };
 const NOT_NEEDED = { keys: 'Static pages', tls: 'Static pages', images: 'Static pages', config: 'Static pages' };

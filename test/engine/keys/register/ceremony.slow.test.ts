@@ -12,6 +12,7 @@ import { callEngine } from '../../../support/call-engine.ts';
 import { vaultShares } from '../../../support/escrow-material.ts';
 import { filesWith } from '../../../support/secret-traces.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { readCeremonyRecord } from '../../../support/ceremony-record.ts';
 
 useCheapScryptStandIn();
 
@@ -82,7 +83,7 @@ describe('a ceremony', { timeout: LONG }, () => {
     const { id } = await start('L1');
     await enter(id, 2, 1);
     await call('escrow.ceremony.finish', { ceremony: id });
-    const record = await call('escrow.record', { id });
+    const record = await readCeremonyRecord(join(folder, 'data'), id);
     expect(record.shares.find(({ x }) => x === numbers[1])?.result).toBe('not-entered');
     expect(record.deviations.at(-1)).toContain('another share was entered');
   });
@@ -140,7 +141,7 @@ describe('a ceremony', { timeout: LONG }, () => {
       role: 'operator',
     });
     expect(signed).toMatchObject({ state: 'finished', verification: id });
-    const record = await call('escrow.record', { id });
+    const record = await readCeremonyRecord(join(folder, 'data'), id);
     expect(record).toMatchObject({ level: 'L3', ok: true, operator: 'kim-lee', witnesses: [{ name: 'Ruth Adeyemi' }] });
     expect(record.shares.find(({ x }) => x === numbers[0])).toMatchObject({
       bag_found: 'B-1',
@@ -187,7 +188,7 @@ describe('a ceremony', { timeout: LONG }, () => {
     expect(filesWith(join(folder, 'data'), pasted.toString())).toEqual([]);
     expect((await enter(id, 0)).entered).toBe(0);
     expect((await call('escrow.ceremony.finish', { ceremony: id })).state).toBe('signing');
-    expect(await call('escrow.record', { id })).toMatchObject({ level: 'L1', quorum: null });
+    expect(await readCeremonyRecord(join(folder, 'data'), id)).toMatchObject({ level: 'L1', quorum: null });
   });
 
   it('is refused without the witnesses that the key’s policy requires, or with the operator as one', async () => {

@@ -15,6 +15,7 @@ import { callEngine } from '../../../support/call-engine.ts';
 import { blackstart } from '../../../integration/command-line.ts';
 import { filesWith } from '../../../support/secret-traces.ts';
 import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { readCeremonyRecord } from '../../../support/ceremony-record.ts';
 
 useCheapCommitmentsStandIn();
 useCheapScryptStandIn();
@@ -113,7 +114,7 @@ describe('an unsplit key', { timeout: LONG }, () => {
     await expect(
       call('escrow.ceremony.deliver', { ceremony: id, to: { runbook: 'first-drill', secret: 'backup_key' } }),
     ).rejects.toThrow('cannot release it to the run');
-    expect(await call('escrow.record', { id })).toMatchObject({
+    expect(await readCeremonyRecord(join(folder, 'data'), id)).toMatchObject({
       level: 'L4',
       ok: true,
       deviations: expect.arrayContaining(['The whole key matched on the second attempt']),

@@ -16,12 +16,13 @@ import { parseYamlOrThrow } from '../../../../electron/engine/base/files/read-ya
 import { readReport } from '../../../../electron/engine/reports/run-report/read-report.ts';
 import { renderReport } from '../../../../electron/engine/reports/run-report/render-report.ts';
 import { createReportReader, type ReportReader } from '../../../../electron/engine/data-folder/open/read-reports.ts';
-import { generateSigner, signNote, type Signer } from '../../../../electron/engine/base/signed-note/note.ts';
+import { signNote, type Signer } from '../../../../electron/engine/base/signed-note/note.ts';
 import { addFileSignature, splitSignedFile } from '../../../../electron/engine/reports/run-report/file-signature.ts';
 import { ReportManager } from '../../../../electron/engine/reports/run-report/reports.ts';
 import { verifyReport, type LocalKnowledge } from '../../../../electron/engine/reports/run-report/verify-report.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { TEXTS } from '../../../support/texts.ts';
+import { generateSigner } from '../../../support/generate-signer.ts';
 
 useCheapScryptStandIn();
 

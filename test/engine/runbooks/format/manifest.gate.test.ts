@@ -13,7 +13,7 @@ import { createHash } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { generateSigner, parseVerifier, signNote } from '../../../../electron/engine/base/signed-note/note.ts';
+import { parseVerifier, signNote } from '../../../../electron/engine/base/signed-note/note.ts';
 import {
   checkRunbookSignatures,
   parseManifest,
@@ -22,6 +22,7 @@ import {
   verifyRunbooks,
 } from '../../../../electron/engine/runbooks/format/manifest.ts';
 import { TEXTS } from '../../../support/texts.ts';
+import { generateSigner } from '../../../support/generate-signer.ts';
 
 const release = generateSigner('release');
 const second = generateSigner('person/amara');

@@ -19,11 +19,12 @@ import { openJournal } from '../../../../electron/engine/audit-log/journal/open-
 import { KIT_EVENTS, readKitState } from '../../../../electron/engine/runbooks/kit/kit-state.ts';
 import { importKit, type KitImportRequest } from '../../../../electron/engine/runbooks/kit/import-kit.ts';
 import { kitRoot, kitsFolder } from '../../../../electron/engine/base/files/kit-place.ts';
-import { generateSigner, parseVerifier, signNote } from '../../../../electron/engine/base/signed-note/note.ts';
+import { parseVerifier, signNote } from '../../../../electron/engine/base/signed-note/note.ts';
 import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
 import { countStrayKitEntries, diskFolder, kitFiles, makeStick, type KitStick } from '../../../support/kit-stick.ts';
 import { mayMount, mountSmallDisk } from '../../../support/small-disk.ts';
 import type { ErrorReason } from '../../../../electron/contract/errors.ts';
+import { generateSigner } from '../../../support/generate-signer.ts';
 
 const clock = systemClock();
 let root: string;

@@ -5,7 +5,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readTrustedKeys } from '../../../../electron/engine/data-folder/open/trusted-keys.ts';
 import { kitRoot, leftoverKits } from '../../../../electron/engine/base/files/kit-place.ts';
 import { readKitState } from '../../../../electron/engine/runbooks/kit/kit-state.ts';
-import { generateSigner } from '../../../../electron/engine/base/signed-note/note.ts';
 import { makeStick } from '../../../support/kit-stick.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import {
@@ -16,6 +15,7 @@ import {
   type PowerCuts,
 } from '../../../support/record/power-cuts.ts';
 import { viewKit } from '../../../../electron/engine/data-folder/open/kit-facts.ts';
+import { generateSigner } from '../../../support/generate-signer.ts';
 
 describe('a kit import after a power cut at any instant', { timeout: 1_200_000 }, () => {
   const signer = generateSigner('kit-maker');

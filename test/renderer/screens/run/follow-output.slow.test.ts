@@ -55,7 +55,7 @@ class Play {
     this.#pair = openPortClient();
     this.#source = followOutput(this.#pair.client, 'r', 's');
     this.#pair.far.onmessage = ({ data }: MessageEvent<Question>) => {
-      if (data.method === 'app.echo') this.#pair.far.postMessage({ id: data.id, result: { text: '' } });
+      if (data.method === 'task.list') this.#pair.far.postMessage({ id: data.id, result: { tasks: [] } });
       else this.#questions.push(data);
     };
   }
@@ -142,7 +142,7 @@ class Play {
 
   /** Frames are delivered in order, so after two echo round trips both sides have received all earlier frames. */
   async #settle(): Promise<void> {
-    for (let round = 0; round < 2; round += 1) await this.#pair.client.call('app.echo', { text: '' });
+    for (let round = 0; round < 2; round += 1) await this.#pair.client.call('task.list', {});
   }
 }
 
