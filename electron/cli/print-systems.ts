@@ -108,9 +108,9 @@ const SIGNS: Readonly<Record<PrerequisiteState, string>> = {
   'not-needed': '–',
 };
 
-function describeBudget(seconds: number | null, limit: number | null): string {
+function describeBudget(seconds: number | null, limit: number | null, format = roundedDuration): string {
   if (seconds === null) return '?';
-  return `${roundedDuration(seconds)}${limit === null ? '' : ` of ${formatDuration(limit)}`}`;
+  return `${format(seconds)}${limit === null ? '' : ` of ${formatDuration(limit)}`}`;
 }
 
 function toCells(row: SystemRow): string[] {
@@ -121,7 +121,7 @@ function toCells(row: SystemRow): string[] {
     systemName(row.system),
     row.answer,
     ...Prerequisite.options.map((one) => SIGNS[prerequisites[one].state]),
-    `${describeBudget(time && expectedSeconds(time), row.rto_s)}${scope}`,
+    `${describeBudget(time && expectedSeconds(time), row.rto_s, formatDuration)}${scope}`,
     hasNoData ? '–' : describeBudget(row.lost_s, row.rpo_s),
   ];
 }
@@ -146,6 +146,12 @@ function printNextSteps({ terminal, command }: Output, systems: readonly SystemR
       `\nIf ${systemName(system)} is working again, run:`,
       `  ${command(['incident', 'mark-up', system, '--by', 'NAME'])}`,
     );
+}
+
+function exitStatusOf(systems: readonly SystemRow[]): ExitStatus {
+  const isBad = ({ verdict, ransomware }: SystemRow): boolean =>
+    verdict === 'not-ready' || verdict === 'down' || ransomware !== undefined;
+  return systems.some(isBad) ? EXIT.bad : EXIT.good;
 }
 
 /** Only a whole server needs this code. */
@@ -196,7 +202,7 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
     terminal.line(`  ${entry.runbook === null ? terminal.paint('red', describeEntry(entry)) : describeEntry(entry)}`);
   printNextSteps(output, [system]);
   printOpenRuns(output, open);
-  return system.ransomware === undefined ? EXIT.good : EXIT.bad;
+  return exitStatusOf([system]);
 }
 
 function printWrongClock(terminal: Terminal, { wrong_clock: warning }: HomeView): void {
@@ -307,5 +313,5 @@ export function printSystems({ terminal, command }: Output, home: JudgedHome, fo
   if (systems.length === 0) printFirstSteps({ terminal, command }, home);
   if (open.length + incidents.length + alarms.length === 0)
     printNextStep({ terminal, command }, findSetupStep(folder, home));
-  return alarms.length === 0 ? EXIT.good : EXIT.bad;
+  return exitStatusOf(systems);
 }

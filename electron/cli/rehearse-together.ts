@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EngineError } from '../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
+import { judgeRun } from '../contract/run/outcome.ts';
 import type { Runbook } from '../contract/runbook.ts';
 import type { SystemRehearsal } from '../contract/system-rehearsal.ts';
 import { formatRecoveryTime, recoveryTimeOf } from '../contract/recovery-time.ts';
@@ -66,8 +67,7 @@ export async function rehearseSeveral(
     nameOf(options),
   );
   printAll(session, folder, results, options);
-  if (results.every(({ ok }) => ok)) return EXIT.good;
-  return statusOfFailure(rehearsed);
+  return rehearsed.every(hasPassed) ? EXIT.good : statusOfFailure(rehearsed);
 }
 
 /** Prints the result and returns the exit status of the named system, as for one without dependencies. */
@@ -96,12 +96,17 @@ export async function rehearseWithDependencies(
     answers: answersOf(system),
     outcome,
   });
-  if (status !== EXIT.good || result.ok) return status;
+  if (outcome.state !== 'succeeded' || result.ok) return status;
   session.terminal.progress(formatResult(session, folder, result));
   return statusOfFailure(rehearsed);
 }
 
 const nameOf = ({ operator, by }: RunOptions): string => operator ?? by ?? 'Blackstart';
+
+/** A dependency only has to be there for the system that needs it. */
+function hasPassed({ result, outcome }: Rehearsed): boolean {
+  return result.ok && (result.is_dependency || (!(outcome instanceof EngineError) && outcome.exit === EXIT.good));
+}
 
 function statusOfFailure(rehearsed: readonly Rehearsed[]): ExitStatus {
   const exits = rehearsed.map(({ outcome }) => {
@@ -181,5 +186,7 @@ function formatResult(
   const view = runs.view(run);
   const comparison = view.rebuild?.comparison;
   const compared = comparison === undefined ? '' : ` ${describeComparisons([comparison])}`;
-  return `${name}: ${formatRecoveryTime(recoveryTimeOf(view))}.${compared}`;
+  const line = `${name}: ${formatRecoveryTime(recoveryTimeOf(view))}.${compared}`;
+  const outcome = judgeRun(view);
+  return outcome === null || outcome.ok ? line : terminal.paint('amber', `${line} ${outcome.title}.`);
 }

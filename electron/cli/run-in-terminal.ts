@@ -78,10 +78,14 @@ export async function reportRun(
   printOutcome(session, folder, view, options);
   if (outcome.exit !== EXIT.good && options.startAgain !== undefined)
     printCommand(session, `\n${outcome.why.replace(/\.$/u, '')}. To start over, run:`, options.startAgain);
-  else if (outcome.exit !== EXIT.good)
+  else if (outcome.exit !== EXIT.good && !hasPrintedVerdict(session, view, options))
     printWhyStopped(session, folder, outcome, { view, given: { path: options.answers ?? null, answers }, isAsked });
   if (isAsked && options.answers === undefined) await offerToCloseIncident(session, folder, view);
   return outcome.exit;
+}
+
+function hasPrintedVerdict({ terminal }: Session, { state }: RunView, { jsonLines }: RunInTerminalOptions): boolean {
+  return state === 'succeeded' && !terminal.json && jsonLines !== true;
 }
 
 /** Prompts the operator to close the incident once its last system is recovered. */

@@ -157,7 +157,7 @@ export function printResult(terminal: Terminal, run: RunView): void {
     terminal.line(`Incident start corrected ${describeOutageCorrection(correction)}`);
   const time = recoveryTimeOf(run);
   const isInTime = time === null ? null : isWithinRto(time);
-  const met = isInTime === true && !isRecoveryVerified(run) ? null : isInTime;
+  const met = isInTime === true && !(judgeRun(run)?.ok ?? isRecoveryVerified(run)) ? null : isInTime;
   const transfer = forecastOf(time);
   const condition = met === true && transfer?.speed === null ? describeLinkCondition(time) : '';
   terminal.line(
@@ -168,6 +168,7 @@ export function printResult(terminal: Terminal, run: RunView): void {
   terminal.line(
     `Data loss:     ${hasUnrestored(run.coverage) ? NOT_RESTORED : loss}; ${compared(rpo, SPELLED_OUT.RPO)}`,
   );
+  if (rpo.stated_by !== undefined) terminal.line(`${rpo.stated_by} stated the time of the restored data.`);
   if (rpo.has_late_copy) terminal.line(terminal.paint('amber', describeLateBackup(rpo.has_future_copy).warning));
   terminal.line(
     `Time spent: automated ${span(clocks.tool_s)}, manual ${span(clocks.human_s)}, waiting for third parties ${span(clocks.blocked_s)}`,
@@ -188,7 +189,7 @@ export function printVerdict(terminal: Terminal, view: RunView): void {
   if (outcome !== null) printOutcome(terminal, outcome);
 }
 
-export function printOutcome(terminal: Terminal, outcome: RunOutcome): void {
+export function printOutcome(terminal: Terminal, outcome: Omit<RunOutcome, 'grade'>): void {
   const [mark, colour] = OUTCOME_MARK[outcome.result];
   terminal.line(`${terminal.paint(colour, `${mark} ${outcome.title}.`)} ${outcome.summary}`);
   for (const warning of outcome.warnings) terminal.line(`  ${warning}`);

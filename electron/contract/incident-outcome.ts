@@ -5,12 +5,18 @@ import { describeFailedReboots, mergeNotes, nameSystems } from './outage-open-it
 import { isComplete, isLateWithUpload } from './recovery-time.ts';
 import type { RunView } from './run.ts';
 import { judgeHealth } from './run/health.ts';
-import { describeOverrides, isRecoveryVerified, judgeRun, type RunOutcome } from './run/outcome.ts';
+import {
+  describeOpenFindings,
+  describeOverrides,
+  isRecoveryConfirmed,
+  judgeRun,
+  type RunOutcome,
+} from './run/outcome.ts';
 
 function resultOf({ state, said }: IncidentSystem, run: RunView | undefined): Assessment['result'] {
   if (state === 'down') return 'down';
   if (run?.state === 'succeeded' && judgeRun(run)?.result === 'failure') return 'failed';
-  const isConfirmed = said === 'yes' || (run !== undefined && isRecoveryVerified(run));
+  const isConfirmed = run === undefined ? said === 'yes' : isRecoveryConfirmed(run, said);
   return state === 'back' && isConfirmed ? 'recovered' : 'unverified';
 }
 
@@ -21,7 +27,6 @@ function listWarnings(system: IncidentSystem, run: RunView | undefined): string[
   return [
     outcome === null && 'The run has not finished.',
     outcome?.result === 'failure' && outcome.summary,
-    system.said === 'partly' && 'It was closed as partly recovered.',
     metRto(system) === false && run.rto.met !== false && 'The RTO was exceeded.',
     metRpo(system) === false && run.rpo.met !== false && 'The RPO was exceeded.',
     ...system.copies.flatMap(({ suspect }) => suspect ?? []),
@@ -64,17 +69,27 @@ function describeRecovered(summary: IncidentSummary): string {
   return sentences.join(' ');
 }
 
-export function judgeIncident(summary: IncidentSummary): RunOutcome {
+/** Reports of earlier releases have no assessments, and only list the open findings. */
+export function listIncidentWarnings(summary: IncidentSummary): string[] {
+  const { systems, attempts } = summary;
+  const notes = systems.flatMap(({ system, assessment }) => {
+    const texts = assessment?.warnings ?? describeOpenFindings(attempts.findLast((one) => one.system === system) ?? {});
+    return texts.map((text) => ({ system, text }));
+  });
+  return [...describeFailedReboots(summary), ...mergeNotes(notes, systems)];
+}
+
+export type IncidentOutcome = Omit<RunOutcome, 'grade'>;
+
+export function judgeIncident(summary: IncidentSummary): IncidentOutcome {
   const { systems, incident } = summary;
-  const notes = systems.flatMap(
-    ({ system, assessment }) => assessment?.warnings.map((text) => ({ system, text })) ?? [],
-  );
-  const warnings = [...describeFailedReboots(summary), ...mergeNotes(notes, systems)];
-  const outcome = (result: RunOutcome['result'], state: string, text: string): RunOutcome => ({
+  const warnings = listIncidentWarnings(summary);
+  const outcome = (result: RunOutcome['result'], state: string, text: string, ok = false): IncidentOutcome => ({
     result,
     title: `${incident?.is_rehearsal === true ? 'Rehearsal' : 'Recovery'} ${state}`,
     summary: text,
     warnings,
+    ok,
   });
   const { down, failed, unverified } = Object.groupBy(systems, ({ assessment }) => assessment?.result ?? 'unverified');
   if (systems.length === 0) return outcome('failure', 'incomplete', 'The incident has no systems.');
@@ -82,10 +97,11 @@ export function judgeIncident(summary: IncidentSummary): RunOutcome {
   const partial = systems.filter(({ not_restored }) => not_restored !== undefined);
   if (partial.length > 0) return outcome('failure', 'incomplete', `${are(partial)} not fully restored.`);
   if (failed !== undefined) return outcome('failure', 'failed', `${namesOf(failed)} did not pass.`);
+  const unverifiedState = incident?.is_rehearsal === true ? 'incomplete' : 'not verified';
   if (unverified !== undefined)
-    return outcome('warning', 'not verified', `${are(unverified)} not verified as fully working.`);
-  if (warnings.length > 0) return outcome('warning', 'complete with warnings', describeRecovered(summary));
-  return outcome('success', 'complete', describeRecovered(summary));
+    return outcome('warning', unverifiedState, `${are(unverified)} not verified as fully working.`);
+  if (warnings.length > 0) return outcome('warning', 'complete with warnings', describeRecovered(summary), true);
+  return outcome('success', 'complete', describeRecovered(summary), true);
 }
 
 /** A system that is neither verified nor down gets no proposal, so the operator must answer. */

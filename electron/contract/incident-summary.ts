@@ -46,6 +46,8 @@ const IncidentSystem = z.object({
   lost_s: Seconds,
   rpo_s: Seconds,
   newest_at: z.string().nullable(),
+  /** Who gave `newest_at`, if it was not measured. */
+  loss_stated_by: z.string().optional(),
   /** Data loss is measured from the backup time, because the time of the latest row is unknown. */
   is_by_copy: z.boolean(),
   /** A restored backup was taken after the incident started. */
@@ -97,6 +99,8 @@ const Attempt = z.object({
       }),
     )
     .optional(),
+  /** Failures, approvals and notifications, oldest first. */
+  key_events: z.array(z.object({ at: z.string(), text: z.string() })).optional(),
   warnings: z.array(z.string()).optional(),
   notes: z.array(NoteView).optional(),
   restored: z.array(RestoredCopy).optional(),
@@ -193,6 +197,11 @@ export function metRto({ down_s, rto_s, state, assessment }: IncidentSystem): bo
   if (assessment?.is_late_with_upload === true) return false;
   const isInTime = isWithin(down_s, rto_s);
   return isInTime === true && (state === 'partly' || assessment?.is_timed === false) ? null : isInTime;
+}
+
+/** A step can bring a system back although one of its checks has failed. */
+export function confirmedStateOf({ state, assessment }: IncidentSystem): IncidentSystem['state'] {
+  return state === 'back' && assessment !== undefined && assessment.result !== 'recovered' ? 'restored' : state;
 }
 
 export const metRpo = ({ lost_s, rpo_s }: IncidentSystem): boolean | null => isWithin(lost_s, rpo_s);

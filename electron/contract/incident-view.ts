@@ -1,5 +1,6 @@
 /** View of an incident: its systems, total recovery time and critical path. */
 import { z } from 'zod';
+import { Operator } from './run/operator.ts';
 import { ErrorCode } from './errors.ts';
 import { Id } from './scalars.ts';
 import { RunStatus, WaitingFor } from './vocabulary.ts';
@@ -128,7 +129,7 @@ export const IncidentView = z.object({
   /** Blackstart opened it only to order the systems of a rehearsal, and closes it afterwards. */
   is_joint_rehearsal: z.literal(true).optional(),
   /** The person in whose name the remaining systems start. */
-  operator: z.object({ id: z.string(), name: z.string() }).optional(),
+  operator: Operator.optional(),
   /** Work remains that no process is doing, as after a crash. `incident.resume` continues it. */
   needs_resume: z.boolean().optional(),
   /** The run that started last. Its report is the incident's report. Omitted if there is no run. */

@@ -1,5 +1,12 @@
 /** Lists what is still open after an incident, most urgent first. */
-import type { Attempt, IncidentFacts, IncidentSummary, IncidentSystem, OpenActionItem } from './incident-summary.ts';
+import {
+  type Attempt,
+  confirmedStateOf,
+  type IncidentFacts,
+  type IncidentSummary,
+  type IncidentSystem,
+  type OpenActionItem,
+} from './incident-summary.ts';
 import { describeCreatedRole } from './run/created-roles.ts';
 import { ROTATION_TEXTS } from './secret-rotation.ts';
 import { joinWithAnd, pluralize, systemName, toSentence } from './wording.ts';
@@ -29,9 +36,6 @@ export function mergeNotes(
   );
 }
 
-export const listOverrides = (systems: readonly IncidentSystem[]): SystemNote[] =>
-  systems.flatMap(({ system, assessment }) => assessment?.overrides.map((text) => ({ system, text })) ?? []);
-
 /** After an attack, or any sign of tampering, a newer backup is never worth a try. */
 export const areNewerBackupsSuspect = ({ incident }: IncidentSummary, { copies }: IncidentSystem): boolean =>
   incident?.is_attack === true || copies.some(({ newer_suspect = 0 }) => newer_suspect > 0);
@@ -59,8 +63,12 @@ export function listOpenItems(outage: IncidentSummary, isComplete = false): stri
       (names) => `Finish the recovery of ${names}.`,
     ),
     ...about(
-      ({ state }) => state === 'restored',
+      (system) => confirmedStateOf(system) === 'restored',
       (names) => `Confirm the recovery of ${names} with a health check.`,
+    ),
+    ...about(
+      ({ assessment }) => assessment?.health.state === 'incomplete',
+      (names) => `Verify the restored data of ${names}.`,
     ),
     ...about(
       (system) => system.has_late_copy === true || hasSuspectBackup(system),

@@ -3,7 +3,8 @@ import { describeComparisons } from './comparison-view.ts';
 import type { Attempt, IncidentFacts, IncidentSummary } from './incident-summary.ts';
 import { listOpenItems, nameSystems } from './outage-open-items.ts';
 import { timeInOutage } from './outage-times.ts';
-import { joinWithAnd, pluralize } from './wording.ts';
+import type { KeyEvent } from './run/key-events.ts';
+import { joinWithAnd, pluralize, systemName } from './wording.ts';
 
 export interface TimelineEntry {
   /** One time, or the first and the last if several systems share the entry. */
@@ -52,6 +53,28 @@ function listAttemptMoments(attempts: readonly Attempt[]): Moment[] {
   ];
 }
 
+export function listKeyEvents({ attempts, systems }: IncidentSummary): KeyEvent[] {
+  const events = attempts.flatMap(({ system, key_events = [] }) =>
+    key_events.map(({ at, text }) => ({ at, text: systems.length === 1 ? text : `${systemName(system)}: ${text}` })),
+  );
+  return events.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
+}
+
+/** The timeline has to fit on the first pages. */
+const MAX_KEY_EVENTS = 8;
+
+function listKeyMoments(outage: IncidentSummary): Moment[] {
+  const events = listKeyEvents(outage);
+  const rest = events.slice(MAX_KEY_EVENTS);
+  return [
+    ...events.slice(0, MAX_KEY_EVENTS).map(({ at, text }) => ({ instants: [at], text })),
+    {
+      instants: rest.map(({ at }) => at),
+      text: `The annex lists ${pluralize(rest.length, 'more key event', 'more key events')}.`,
+    },
+  ];
+}
+
 export function describeTimeline(outage: IncidentSummary): TimelineEntry[] {
   const { since, systems, attempts, incident, closing } = outage;
   const back = systems.filter(({ state }) => state === 'back');
@@ -60,6 +83,7 @@ export function describeTimeline(outage: IncidentSummary): TimelineEntry[] {
     { instants: [since], text: `${namesOf(systems) || 'The site'} went down.` },
     ...(incident?.share_uses ?? []).map((use) => ({ instants: [use.at], text: describeShareUse(use) })),
     ...listAttemptMoments(attempts),
+    ...listKeyMoments(outage),
     {
       instants: back.map(({ back_at }) => back_at),
       text: `${namesOf(back)} ${back.length === 1 ? 'was' : 'were'} back.`,

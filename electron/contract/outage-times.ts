@@ -1,5 +1,5 @@
 /** Formats the times and durations of an incident. */
-import { formatDuration, formatMeasured, formatUtcDateTime } from './wording.ts';
+import { formatDuration, formatUtcDateTime } from './wording.ts';
 
 /** Formats a time, and includes the date if it differs from the date of the incident start. */
 export function timeInOutage(instant: string, since: string): string {
@@ -16,10 +16,4 @@ export function roundedDuration(seconds: number): string {
   const minutes = Math.round(seconds / 60);
   if (minutes < 24 * 60 || minutes >= 48 * 60) return formatDuration(minutes * 60);
   return `${Math.floor(minutes / 60)} h${minutes % 60 === 0 ? '' : ` ${minutes % 60} min`}`;
-}
-
-/** Cuts off the seconds as the annex and the clocks do, unless that hides a missed objective. */
-export function measuredDuration(seconds: number, target: number | null = null): string {
-  if (target !== null && seconds > target && seconds < target + 60) return formatMeasured(seconds, target);
-  return roundedDuration(seconds < 90 ? seconds : seconds - (seconds % 60));
 }

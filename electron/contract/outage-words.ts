@@ -5,12 +5,12 @@ import {
   areNewerBackupsSuspect,
   hasSuspectBackup,
   listOpenItems,
-  listOverrides,
   mergeNotes,
   nameSystems,
 } from './outage-open-items.ts';
 import {
   type Attempt,
+  confirmedStateOf,
   hasData,
   type IncidentFacts,
   metRpo,
@@ -23,14 +23,15 @@ import {
   capitalize,
   joinWithAnd,
   formatDuration,
+  formatMeasured,
   formatUtcDateTime,
   pluralize,
   SPELLED_OUT,
   systemName,
   toSentence,
 } from './wording.ts';
-import { measuredDuration, timeInOutage } from './outage-times.ts';
-import { describeOpenFindings } from './run/outcome.ts';
+import { type IncidentOutcome, judgeIncident, listIncidentWarnings } from './incident-outcome.ts';
+import { timeInOutage } from './outage-times.ts';
 import { describeUnrestored, NOT_RESTORED } from './recovery-time.ts';
 
 export interface OutageFigure {
@@ -54,6 +55,9 @@ export const OUTAGE_COLUMNS = ['System', 'Status', 'Downtime', 'RTO', 'Restored 
 
 export interface IncidentPage {
   headline: string;
+  /** Null in the reports of earlier releases, which did not record it. */
+  outcome: IncidentOutcome | null;
+  warnings: string[];
   /** The downtime and the data loss of the whole incident. */
   figures: OutageFigure[];
   /** Empty if the incident has only one system. */
@@ -62,7 +66,7 @@ export interface IncidentPage {
 }
 
 /** The summary lists this many entries of a kind. The annex has all of them. */
-const MAX_COUNT = { signs: 2, attempts: 3, replaced: 3, kept: 3, findings: 3, overrides: 3, open: 10 };
+const MAX_COUNT = { signs: 2, attempts: 3, replaced: 3, kept: 3, warnings: 5, open: 10 };
 
 function withRest(texts: readonly string[], most: number, one: string, many: string): string[] {
   if (texts.length <= most) return [...texts];
@@ -75,7 +79,9 @@ export function describeOutage(outage: IncidentSummary): IncidentPage {
   const timeline = describeTimeline(outage);
   const kept = withRest(closing?.kept ?? [], MAX_COUNT.kept, 'change', 'changes');
   return {
-    headline: [headlineOf(outage), ...describeDoubts(outage)].join(' '),
+    headline: headlineOf(outage),
+    outcome: systems.every(({ assessment }) => assessment !== undefined) ? judgeIncident(outage) : null,
+    warnings: withRest(listIncidentWarnings(outage), MAX_COUNT.warnings, 'warning', 'warnings'),
     figures: only === undefined ? totalsOf(outage) : figuresOf(only, since),
     systems: only === undefined ? systems.map((system) => rowOf(system, outage)) : [],
     sections: [
@@ -88,42 +94,10 @@ export function describeOutage(outage: IncidentSummary): IncidentPage {
           ...describeReplaced(outage.replaced),
         ],
       },
-      ...describeOverrides(outage),
-      ...describeFindings(outage),
       whatIsOpen(outage),
       ...(kept.length === 0 ? [] : [{ title: 'Runbook changes', paragraphs: kept, isList: true as const }]),
     ],
   };
-}
-
-function listFindings({ attempts }: IncidentSummary, system: string): string[] {
-  const own = attempts.filter((attempt) => attempt.system === system);
-  return describeOpenFindings(own.findLast(({ comparison }) => comparison !== undefined) ?? own.at(-1) ?? {});
-}
-
-/** Many readers stop after the headline. */
-function describeDoubts(outage: IncidentSummary, systems = outage.systems): string[] {
-  const overrides = listOverrides(systems).length;
-  const affected = systems.map(({ system }) => system).filter((system) => listFindings(outage, system).length > 0);
-  const partial = systems.flatMap(({ system, not_restored }) => (not_restored === undefined ? [] : system));
-  return [
-    partial.length > 0 && `Data of ${nameSystems(partial)} was not restored.`,
-    overrides > 0 && `${pluralize(overrides, 'failed step was', 'failed steps were')} overridden.`,
-    affected.length > 0 && `${nameSystems(affected)} had open findings.`,
-  ].filter((sentence) => sentence !== false);
-}
-
-function describeOverrides({ systems }: IncidentSummary): IncidentPage['sections'] {
-  const paragraphs = withRest(mergeNotes(listOverrides(systems), systems), MAX_COUNT.overrides, 'step', 'steps');
-  return paragraphs.length === 0 ? [] : [{ title: 'Overridden steps', paragraphs }];
-}
-
-function describeFindings(outage: IncidentSummary): IncidentPage['sections'] {
-  const { systems } = outage;
-  const notes = systems.flatMap(({ system }) => listFindings(outage, system).map((text) => ({ system, text })));
-  if (notes.length === 0) return [];
-  const paragraphs = withRest(mergeNotes(notes, systems), MAX_COUNT.findings, 'finding', 'findings');
-  return [{ title: 'Open findings at the end of the recovery', paragraphs }];
 }
 
 /** Returns the figures and the table as lines of text. */
@@ -152,10 +126,11 @@ function headlineOf({ systems, incident }: IncidentSummary): string {
   return text.startsWith(systemName(first.system)) ? text : capitalize(text);
 }
 
-function headlineOfOne({ system, state, down_s, rto_s, said }: IncidentSystem): string {
+function headlineOfOne(one: IncidentSystem): string {
+  const { system, down_s, rto_s, said } = one;
   const name = systemName(system);
-  const down = `${name} was down for ${measuredDuration(down_s ?? 0, rto_s)}.`;
-  switch (state) {
+  const down = `${name} was down for ${formatMeasured(down_s ?? 0, rto_s)}.`;
+  switch (confirmedStateOf(one)) {
     case 'back':
       return said === 'yes' ? `${down} Service is restored.` : down;
     case 'partly':
@@ -173,11 +148,11 @@ const longestDowntime = (systems: readonly IncidentSystem[]): number =>
   Math.max(...systems.map((one) => one.down_s ?? 0));
 
 function headlineOfMany(systems: readonly IncidentSystem[]): string {
-  const back = systems.filter(({ state }) => state === 'back').length;
+  const back = systems.filter((one) => confirmedStateOf(one) === 'back').length;
   if (back === systems.length)
-    return `all ${back} systems were recovered in ${measuredDuration(longestDowntime(systems))}.`;
+    return `all ${back} systems were recovered in ${formatDuration(longestDowntime(systems))}.`;
   const others = (['down', 'partly', 'restored'] as const).flatMap((state) => {
-    const names = systems.filter((one) => one.state === state).map(({ system }) => system);
+    const names = systems.filter((one) => confirmedStateOf(one) === state).map(({ system }) => system);
     const status = state === 'restored' ? 'not confirmed to be working' : STATUS[state];
     return names.length === 0 ? [] : `${nameSystems(names)} ${names.length === 1 ? 'is' : 'are'} ${status}.`;
   });
@@ -200,15 +175,15 @@ function figuresOf(one: IncidentSystem, since: string): [OutageFigure, OutageFig
   const unmeasured = one.not_restored === undefined ? 'Unknown' : NOT_RESTORED;
   return [
     {
-      label: downtimeLabel(since, one.back_at),
-      value: down_s === null ? (state === 'restored' ? 'Unknown' : 'Ongoing') : measuredDuration(down_s, rto_s),
+      label: state === 'restored' ? 'Recovery time, not confirmed' : downtimeLabel(since, one.back_at),
+      value: down_s === null ? (state === 'restored' ? 'Unknown' : 'Ongoing') : formatMeasured(down_s, rto_s),
       met: metRto(one),
       judgement: judge(metRto(one), rto_s, SPELLED_OUT.RTO),
     },
     one.has_no_data
       ? NO_DATA
       : {
-          label: 'Data loss',
+          label: one.loss_stated_by === undefined ? 'Data loss' : `Data loss, stated by ${one.loss_stated_by}`,
           value: lost_s === null ? unmeasured : formatDataLoss(lost_s, rpo_s),
           met: metRpo(one),
           judgement: one.is_unstarted ? 'not evaluated' : judge(metRpo(one), rpo_s, SPELLED_OUT.RPO),
@@ -217,17 +192,17 @@ function figuresOf(one: IncidentSystem, since: string): [OutageFigure, OutageFig
 }
 
 /** The column says which objective it is, so a row gives only the target and the result. */
-function rowOf(one: IncidentSystem, outage: IncidentSummary): OutageRow {
-  const { since } = outage;
-  const hasDoubts = describeDoubts(outage, [one]).length > 0;
-  const status = one.state === 'back' && hasDoubts ? 'with warnings' : STATUS[one.state];
+function rowOf(one: IncidentSystem, { since }: IncidentSummary): OutageRow {
+  const state = confirmedStateOf(one);
+  const hasWarnings = (one.assessment?.warnings ?? []).length > 0;
+  const status = state === 'back' && hasWarnings ? 'with warnings' : STATUS[state];
   const [downtime, loss] = figuresOf(one, since);
   const judge = (met: boolean | null, target: number | null): string =>
     target === null ? 'not set' : `${formatDuration(target)}${met === null ? '' : met ? ' met' : ' missed'}`;
   return {
     name: systemName(one.system),
     status: one.is_unstarted && one.state === 'down' ? 'not started' : status,
-    isBack: one.state === 'back' && !hasDoubts,
+    isBack: state === 'back' && !hasWarnings,
     downtime: { ...downtime, judgement: judge(downtime.met, one.rto_s) },
     loss: one.has_no_data ? loss : { ...loss, judgement: one.is_unstarted ? 'unknown' : judge(loss.met, one.rpo_s) },
     restoredTo: one.newest_at === null ? '–' : timeInOutage(one.newest_at, since),
@@ -255,7 +230,7 @@ function totalsOf({ systems, since }: IncidentSummary): OutageFigure[] {
   return [
     {
       label: downtimeLabel(since, last?.back_at ?? null),
-      value: last === undefined ? unfinished : measuredDuration(longestDowntime(systems)),
+      value: last === undefined ? unfinished : formatMeasured(longestDowntime(systems), last.rto_s),
       ...judgeAll(systems.map(metRto), SPELLED_OUT.RTO),
     },
     withData.length === 0
@@ -469,7 +444,8 @@ function whatIsLost(one: IncidentSystem, outage: IncidentSummary): string {
 /** The table has each system's figures, so the text adds only their meaning and the exceptions. */
 function describeLosses(outage: IncidentSummary): string[] {
   const { systems, since } = outage;
-  const isLost = ({ lost_s, newest_at }: IncidentSystem): boolean => (lost_s ?? 0) > 0 && newest_at !== null;
+  const isLost = ({ lost_s, newest_at, loss_stated_by }: IncidentSystem): boolean =>
+    (lost_s ?? 0) > 0 && newest_at !== null && loss_stated_by === undefined;
   const lost = systems.filter(isLost);
   const [from, ...others] = new Set(lost.map(({ newest_at }) => timeInOutage(newest_at ?? since, since)));
   const start = others.length === 0 ? from : 'the time under “Restored to”';
@@ -496,7 +472,7 @@ function describeLosses(outage: IncidentSummary): string[] {
 }
 
 function describeLoss(
-  { lost_s, newest_at, is_by_copy, has_late_copy, has_no_data, not_restored, state }: IncidentSystem,
+  { lost_s, newest_at, is_by_copy, has_late_copy, has_no_data, not_restored, state, loss_stated_by }: IncidentSystem,
   since: string,
 ): string {
   if (not_restored !== undefined) return describeUnrestored(not_restored);
@@ -507,6 +483,8 @@ function describeLoss(
       ? 'The data loss is unknown until the data is restored.'
       : 'The data loss is unknown because the runbook does not measure it.';
   }
+  if (loss_stated_by !== undefined)
+    return `${loss_stated_by} stated that the data was restored as of ${timeInOutage(newest_at, since)} UTC. This was not measured.`;
   if (lost_s === 0) return 'No data written before the incident was lost.';
   const from = timeInOutage(newest_at, since);
   return `Data written between ${from} and ${timeInOutage(since, newest_at)} UTC was lost. ${is_by_copy ? 'This is based on the backup time.' : `The latest restored entry is from ${from}.`}`;

@@ -29,6 +29,7 @@ import { ExerciseOutcome } from './tabletop/result.ts';
 import { RunCoverage } from './recovery-time.ts';
 import { RebuildProgress } from './rebuild.ts';
 import { SiteScreenshot } from './rebuilt-site.ts';
+import { RunOutcome } from './run/outcome.ts';
 import { Finding } from './findings.ts';
 
 const Seconds = z.number().nullable();
@@ -175,6 +176,7 @@ const Objectives = z.object({
 export const ReportPerson = z.object({
   id: Text,
   name: z.string(),
+  is_authenticated: z.literal(false).exactOptional(), // an operator who gave no passphrase
   part: ReportRole,
   role: z.string(),
   organisation: Text,
@@ -225,13 +227,16 @@ const ReportData = z.object({
 const Objective = z.object({ target_s: Seconds, achieved_s: Seconds, met: z.boolean().nullable() });
 const Results = z.object({
   rto: Objective,
-  rpo: Objective.extend({ has_no_data: z.literal(true).optional() }),
+  /** `stated_by` names the person who gave the time of the restored data, if it was not measured. */
+  rpo: Objective.extend({ has_no_data: z.literal(true).optional(), stated_by: z.string().optional() }),
   /** What the recovery time covers. Absent in a tabletop exercise, and in reports from earlier versions. */
   coverage: RunCoverage.optional(),
   clocks: z.object({ tool_s: z.number(), human_s: z.number(), blocked_s: z.number() }),
   /** Null if no objective was measured, or if the run did not get far enough to be evaluated. */
   met: z.boolean().nullable(),
-  verdict: z.string(), // one sentence, also used as the headline
+  verdict: z.string(),
+  /** What `met` and `verdict` come from. Absent for a tabletop exercise or an unfinished run, and in earlier reports. */
+  judgement: RunOutcome.optional(),
   /** Why each overridden step had failed, and why the run continued. Absent if there is none. */
   overrides: z.array(z.string()).optional(),
   verdict_by: z.string(),

@@ -170,6 +170,7 @@ export const RUN_METHODS = {
       by: z.string(),
       reason: z.string().optional(),
       answers: ClosingAnswers.omit({ kept: true, unkept: true }).optional(),
+      data_as_of: z.string().optional(),
       keep: z.array(z.string()).optional(),
       passphrase: z.string().optional(),
     }),

@@ -24,6 +24,7 @@ import {
   AD_HOC_COMMANDS,
   ValueView,
 } from './run/unplanned.ts';
+import { Operator } from './run/operator.ts';
 import { CreatedRole } from './run/created-roles.ts';
 import { Finding } from './findings.ts';
 
@@ -245,6 +246,8 @@ export const StepView = RunStepDocument.extend({
   destructive: z.string().optional(), // when pacing by stage, the linter's warning for a pending command
   starts_line: z.boolean().optional(), // starting or answering it runs the rest of its stage
   restores_service: z.boolean().optional(), // stops the RTO clock
+  is_health_check: z.boolean().optional(),
+  is_restore: z.boolean().optional(), // loads a backup
   by_person: z.boolean().optional(), // skipped by the operator
   by_hand: z.boolean().optional(), // marked as done manually; `assertions` shows what was verified
   substituted: z.boolean().optional(), // this rehearsal runs a different command than a live recovery
@@ -308,7 +311,9 @@ export const RunView = RunDocument.extend({
   system: z.string(),
   seq: z.int(), // sequence number of the last applied event
   signature: z.string(),
-  operator: z.object({ id: z.string(), name: z.string() }).nullable(),
+  operator: Operator.nullable(),
+  /** Everybody who has operated the run, as they are shown, starting with the first. */
+  operators: z.array(z.string()).optional(),
   present: z.array(z.object({ id: z.string(), name: z.string(), role: z.string() })),
   /** `started_at` is when the operator started the stage. */
   phases: z.array(
@@ -331,6 +336,10 @@ export const RunView = RunDocument.extend({
   what: z.string().optional(),
   aborted: z.string().optional(), // the abort reason
   put_back: z.array(z.string()).optional(), // after an abort, how to put back the data that was replaced
+  /** A step forgets its approvals when a parameter changes. Absent if there were none. */
+  approval_history: z
+    .array(ApprovalView.pick({ name: true, at: true, verdict: true }).extend({ title: z.string() }))
+    .optional(),
   interruptions: z.int().default(0), // number of crashes
   closing: Closing.optional(), // set once the incident is closed
   /** Targets for ad-hoc commands. Only populated in a live run. */

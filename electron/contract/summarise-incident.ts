@@ -13,6 +13,9 @@ import type { IncidentView } from './incident-view.ts';
 import type { RunView, StepView } from './run.ts';
 import { type CreatedRole, isRoleFixed } from './run/created-roles.ts';
 import { hasBroughtBack, isFinalRunStatus } from './run/final-status.ts';
+import { listRunEvents } from './run/key-events.ts';
+import { isServiceRecovered } from './run/outcome.ts';
+import { recoveryEndOf } from './run/recovery-end.ts';
 import { hasUnrestored } from './recovery-time.ts';
 
 type FollowUp = Pick<IncidentFacts, 'action_items' | 'rotation' | 'normal'>;
@@ -47,7 +50,8 @@ export function summariseIncident(
   closing: Closing | null,
   incident?: IncidentFacts,
 ): IncidentSummary {
-  const ordered = orderAttempts(runs);
+  // The closing dialog previews answers that the runs do not have yet.
+  const ordered = orderAttempts(runs).map((run) => (closing === null ? run : { ...run, closing }));
   const since = ordered[0]?.outage_at ?? ordered[0]?.begun_at ?? incident?.outage_at ?? '';
   const members = incident?.members ?? [];
   const systems = [...new Set([...members, ...ordered].map(({ system }) => system))];
@@ -76,8 +80,7 @@ export function summariseIncident(
 
 /** The result of one run by itself, with the recovery time that it measured. */
 export function summariseAttempt(run: RunView): IncidentSummary {
-  const summary = summariseIncident([run], null);
-  return { ...summary, systems: summary.systems.map((system) => ({ ...system, down_s: run.rto.achieved_s })) };
+  return summariseIncident([run], run.closing ?? null);
 }
 
 function listReplaced(runs: readonly RunView[]): string[] {
@@ -108,25 +111,23 @@ function summariseSystem(
   );
   const last = counted.at(-1);
   const isDone = last !== undefined && counted.every(hasBroughtBack);
-  // Nobody confirms the result of a rehearsal, so its end counts if no step stops the clock.
-  const byStep = isDone ? (last.restored_at ?? (last.mode === 'live' ? null : last.finished_at)) : null;
+  const end = isDone ? recoveryEndOf(last) : null;
+  const isBack = isDone && (last.restored_at !== null || last.mode !== 'live' || isServiceRecovered(last));
   const holding = listHoldingData(runs, counted);
   const target = runs.findLast((run) => run.restored.length > 0 || (run === last && isDone))?.site;
-  const { state, said, back_at } = evaluateRecoveryState(system, closing, byStep, isDone);
-  const byClock = back_at === null ? null : Math.max(0, (Date.parse(back_at) - Date.parse(since)) / 1000);
+  const { state, said, back_at } = evaluateRecoveryState(system, closing, end, isBack);
+  const until = state === 'restored' ? end : back_at;
   const measured: IncidentSystem = {
     system,
     state,
     said,
     back_at,
     back_by:
-      back_at !== null && back_at === byStep
-        ? (last?.steps.find(({ restores_service, state: step }) => restores_service === true && step === 'succeeded')
+      back_at !== null && back_at === last?.restored_at
+        ? (last.steps.find(({ restores_service, state: step }) => restores_service === true && step === 'succeeded')
             ?.title ?? null)
         : null,
-    // The run's own measurement is longer if the system clock was set back during the run.
-    down_s:
-      byClock === null ? null : Math.round(Math.max(byClock, back_at === byStep ? (last?.rto.achieved_s ?? 0) : 0)),
+    down_s: until === null ? null : measureDowntime(last, since, until),
     rto_s: last?.rto.target_s ?? null,
     rpo_s: last?.rpo.target_s ?? null,
     ...worstLoss(holding, since),
@@ -138,6 +139,13 @@ function summariseSystem(
   };
   const deciding = holding.filter((run) => counted.includes(run));
   return withUnrestored(measured, deciding);
+}
+
+/** The clock only counts if the run has no time of its own, or if a closing that is not recorded yet changes it. */
+function measureDowntime(last: RunView | undefined, since: string, until: string): number {
+  const byClock = Math.max(0, Date.parse(until) - Date.parse(since)) / 1000;
+  const isOwnEnd = last !== undefined && until === recoveryEndOf({ ...last, closing: undefined });
+  return isOwnEnd ? (last.rto.achieved_s ?? byClock) : byClock;
 }
 
 /** The loss of the restored parts says nothing about the rest. Only the operator can call such a system working. */
@@ -163,18 +171,19 @@ function listHoldingData(runs: readonly RunView[], counted: readonly RunView[]):
 
 /**
  * The operator's answer takes precedence over a step's result.
- * @param byStep the time at which a step stopped the RTO clock
+ * @param end The end of the recovery time, if the runs have finished the recovery.
+ * @param isBack The runs themselves have brought the service back.
  */
 function evaluateRecoveryState(
   system: string,
   closing: Closing | null,
-  byStep: string | null,
-  isDone: boolean,
+  end: string | null,
+  isBack: boolean,
 ): Pick<IncidentSystem, 'state' | 'said' | 'back_at'> {
   const said = closing?.works[system] ?? null;
-  const worksAt = said === null ? byStep : (closing?.works_at ?? byStep ?? closing?.at ?? null);
+  const worksAt = said === null ? (isBack ? end : null) : (end ?? closing?.works_at ?? closing?.at ?? null);
   const state =
-    said === 'no' ? 'down' : said === 'partly' ? said : worksAt !== null ? 'back' : isDone ? 'restored' : 'down';
+    said === 'no' ? 'down' : said === 'partly' ? said : worksAt !== null ? 'back' : end !== null ? 'restored' : 'down';
   const back_at = state === 'back' || state === 'partly' ? worksAt : null;
   return { state, said, back_at };
 }
@@ -185,7 +194,10 @@ function evaluateRecoveryState(
 function worstLoss(
   runs: readonly RunView[],
   since: string,
-): Pick<IncidentSystem, 'lost_s' | 'newest_at' | 'is_by_copy' | 'has_late_copy' | 'has_future_copy' | 'has_no_data'> {
+): Pick<
+  IncidentSystem,
+  'lost_s' | 'newest_at' | 'loss_stated_by' | 'is_by_copy' | 'has_late_copy' | 'has_future_copy' | 'has_no_data'
+> {
   const hasLateCopy = runs.some(({ rpo }) => rpo.has_late_copy === true);
   // An aborted attempt reports no figure for a part of the data, but a later one may have restored the rest.
   const lossOf = ({ rpo, coverage }: RunView): number | null =>
@@ -201,6 +213,7 @@ function worstLoss(
     ...(runs.some(({ rpo }) => rpo.has_future_copy) ? { has_future_copy: true } : {}),
     lost_s: worst === undefined ? null : lossOf(worst),
     newest_at: worst?.rpo.newest_at ?? null,
+    ...(worst?.rpo.stated_by === undefined ? {} : { loss_stated_by: worst.rpo.stated_by }),
     is_by_copy:
       worst?.restored.some(
         (one) => Date.parse(one.part_made_at ?? one.made_at) === Date.parse(worst.rpo.newest_at ?? ''),
@@ -224,9 +237,7 @@ function toAttempt(run: RunView, since: string): Attempt {
     state: run.state,
     begun_at: run.begun_at ?? since,
     finished_at: run.finished_at,
-    operators: [
-      ...new Set([...run.handovers.map(({ from }) => from), ...(run.operator === null ? [] : [run.operator.name])]),
-    ],
+    operators: run.operators ?? [],
     aborted: run.aborted ?? null,
     troubles: run.steps
       .filter(({ id, state, by_person }) => failed.has(id) || state === 'overridden' || by_person === true)
@@ -239,6 +250,7 @@ function toAttempt(run: RunView, since: string): Attempt {
     ...(run.open_warnings === undefined ? {} : { open_warnings: run.open_warnings }),
     ...(run.findings === undefined ? {} : { findings: run.findings }),
     commands: run.commands.map(({ output: _, ...command }) => command),
+    key_events: listRunEvents(run),
     ...toAttemptDetails(run),
     ...toMilestones(run),
   };

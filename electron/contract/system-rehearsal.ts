@@ -5,6 +5,7 @@ export const SystemRehearsal = z.object({
   system: z.string(),
   /** Null if it could not start. */
   run: z.string().nullable(),
+  /** Nothing has failed. The run's own judgement says whether it was complete. */
   ok: z.boolean(),
   /** Together with `ok`, it says why only the data was restored. */
   problem: z.string().nullable(),

@@ -30,6 +30,8 @@ export const RecordedTest = z.object({
   check_entry: z.int().optional(),
   /** Set for the backup check of a runbook, which the nightly run repeats. */
   is_check: z.literal(true).optional(),
+  /** Set for a verification of a key that people have signed. */
+  is_ceremony: z.literal(true).optional(),
   not_counted: z
     .enum(['example', 'emulated', 'draft runbook', 'entered in a runbook', 'read, not restored', 'repeated'])
     .nullable(),

@@ -169,7 +169,7 @@ describe('blackstart takeover', () => {
     expect(document).toMatchObject({
       state: 'succeeded',
       outage_at: OUTAGE,
-      taken_over: { run: id, by: 'Kim Lee', reason: 'The first laptop is wet', known: false },
+      taken_over: { run: id, by: 'Kim Lee (not authenticated)', reason: 'The first laptop is wet', known: false },
       steps: [
         { id: 'look', state: 'succeeded', there: { run: id, state: 'succeeded' } },
         { id: 'burns', state: 'succeeded', there: { state: 'waiting' } },

@@ -77,7 +77,7 @@ it(
     await second.at('Passphrase for', NINA.passphrase);
     const { status, shown } = await second.end();
     expect(status, shown).toBe(0);
-    expect(shown).toMatch(/Shop was down for 1\d min\. Service is restored\./u);
+    expect(shown).toMatch(/Shop was down for 1\d min(?: \d+ s)?\. Service is restored\./u);
     expect(shown).toMatch(/Data loss: 6 h 5\d min, within the 1 d RPO/u);
     expect(shown).toContain('A newer backup existed but was not used. It had failed a restore test.');
     expect(shown).toContain('Point the backups at the new server (Nina Vogt)');

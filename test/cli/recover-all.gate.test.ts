@@ -225,7 +225,7 @@ it('asks each question once at a terminal, and resumes after a kill', async () =
   await second.at('The first page opens');
   await second.at('Type yes', 'yes');
   // No step of these runbooks shows that the service works, so only the operator can say so.
-  await second.at('Login and Wiki are not verified');
+  await second.at('Login and Wiki are recovered');
   await second.at('Is Login working again?', '');
   expect([(await second.end()).status, order()]).toEqual([0, ['login', 'wiki']]);
 });

@@ -88,7 +88,7 @@ trap 'show end' EXIT
 if true; then NAME=four; cd deep; cd ..; fi
 show last`);
   deleteLines('unreviewed');
-  expect(await run(DRAFT)).toMatchObject({ status: 0 });
+  expect(await run(DRAFT)).toMatchObject({ status: 1, stdout: expect.stringContaining('Rehearsal incomplete') });
   expect(existsSync(join(here.folder, 'sub'))).toBe(false);
   deleteLines('(?:modes|point_of_no_return)');
   expect((await run(DRAFT)).stderr).toContain('nothing points mkdir at a sandbox');

@@ -45,7 +45,7 @@ it('rehearses on a temporary database, and leaves out what has no sandbox', asyn
   const system = { values: { name: "o'brien'); DROP TABLE t; --", rows: 2 }, places };
   const whole = runbookText('whole', steps);
   const good = await rehearse(system, { whole });
-  expect(good.status, good.stderr).toBe(0);
+  expect(good.json(), good.stderr).toMatchObject({ run: { state: 'succeeded' } });
   expect(existsSync(live)).toBe(false);
   const short = await rehearse(system, { whole }, '--param', 'rows=3');
   expect(short.steps[1]).toMatchObject({ state: 'failed', assertions: [{ ok: false, actual: '2' }, { ok: true }] });
@@ -90,5 +90,5 @@ it('leaves out a step whose condition needs a value from a step without a sandbo
   ];
   const places = { server: { ssh: 'root@shop.invalid' } };
   const { status, stderr } = await rehearse({ places }, { whole: runbookText('whole', steps) });
-  expect(status, stderr).toBe(0);
+  expect([status, stderr]).toEqual([1, expect.stringMatching(/~ mend +simulated/u)]);
 });

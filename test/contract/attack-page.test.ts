@@ -95,6 +95,7 @@ describe('page one after an attack', () => {
     const stop = stepView({ id: 'stop', number: 1, title: 'Stop the application', state: 'skipped', by_person: true });
     const runs = [nightRun('login', { steps: [stop] }), nightRun('shop', { open_warnings: ['It holds 05:30.'] })];
     expect(pageOf([...runs, nightRun('wiki', { steps: [stop] })]).open.split('\n')).toEqual([
+      'Confirm the recovery of Login and Wiki with a health check.',
       expect.stringMatching(/^Rotate the secrets.*master key of Shop means re-encrypting.*incomplete for Login/u),
       'Login and Wiki: Step 1, “Stop the application”, was not completed.',
       'Shop: It holds 05:30.',

@@ -94,12 +94,29 @@ describe('the result', () => {
     const summary = results({ steps }, { shop: 'yes', wiki: 'yes' });
     const text = 'Wiki: “Check” was overridden. Failure: HTTP 502. Reason given: It is warming up.';
     expect(judgeIncident(summary)).toMatchObject({ result: 'warning', warnings: [text] });
-    const { headline, sections, systems } = describeOutage(summary);
-    expect(headline).toContain('1 failed step was overridden.');
-    expect(sections).toContainEqual({ title: 'Overridden steps', paragraphs: [text] });
+    const { headline, outcome, warnings, systems } = describeOutage(summary);
+    expect(headline).toBe('1 of 2 systems was recovered. Wiki is not confirmed to be working.');
+    expect([outcome?.title, outcome?.ok, warnings]).toEqual(['Recovery not verified', false, [text]]);
     expect(systems.map(({ isBack }) => isBack)).toEqual([true, false]);
     expect(describeOutage(results({ steps })).figures[0]?.met).toBeNull();
     expect(proposeStatuses(results({ steps }))).toEqual({ shop: 'yes' });
+  });
+
+  it('has the failures, approvals and notifications on page one, in order', () => {
+    const at = (minute: number): string => `2026-09-15T01:${minute}:00.000Z`;
+    const approval = { name: 'Ruth', verdict: 'approved', title: 'Restore' } as const;
+    const summary = results({
+      spans: [{ what: 'halted', step: 'health', attempt: 1, from: at(22), to: at(23) }],
+      approval_history: [21, 24].map((minute) => ({ ...approval, at: at(minute) })),
+      status_updates: [{ whom: 'the CEO', text: '', expected_at: null, next_at: null, by: 'Nina', at: at(25) }],
+    });
+    const timeline = describeOutage(summary).sections.find(({ title }) => title === 'Timeline')?.paragraphs;
+    expect(timeline?.filter((line) => line.includes('Wiki: '))).toEqual([
+      '01:21: Wiki: Ruth approved “Restore”.',
+      '01:22: Wiki: “Step 1” failed or was interrupted.',
+      '01:24: Wiki: Ruth approved “Restore”.',
+      '01:25: Wiki: Sent a status update to the CEO.',
+    ]);
   });
 
   it('is not verified if a health check was skipped after it had failed', () => {
@@ -116,7 +133,7 @@ describe('the result', () => {
     });
     expect(judgeIncident(summary).title).toBe('Recovery not verified');
     expect(summary.systems[1]?.assessment?.health.state).toBe('failed');
-    expect(describeOutage(summary).headline).toContain('Wiki had open findings.');
+    expect(describeOutage(summary).headline).toContain('Wiki is not confirmed');
   });
 
   it('leaves a system without data out of the data loss, but not one whose loss is unknown', () => {

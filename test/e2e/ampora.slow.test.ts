@@ -216,7 +216,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () 
     await frame.getByText(TEXTS.rehearsalBanner).waitFor();
     await look('report');
     const text = await frame.locator('body').innerText();
-    expect(text).toMatch(/partial rehearsal; \d+ steps not tested\. Only a full rehearsal is compared with the RTO/u);
+    expect(text).toMatch(/partial rehearsal; \d+ steps not tested/u);
     expect(text).toMatch(/Data loss \(RPO 15 min\)\s+\d+ s\s+✓ Met/u);
     expect(text).toMatch(/Result checks\s+(\d+) of \1 passed/u);
     for (const proof of [

@@ -62,7 +62,7 @@ describe('the demo in the window', () => {
     expect(await order()).toBe(placed);
     await page.getByRole('button', { name: /^Key shares, 2 of 3/u }).waitFor();
     expect(await page.getByRole('button', { name: /^Tea Shop/u }).innerText()).toMatch(/\bReady/u);
-    await page.frameLocator('.shop-report iframe').getByText('Rehearsed within the RTO').first().waitFor();
+    await page.frameLocator('.shop-report iframe').getByText('Rehearsal complete').first().waitFor();
     await expectAccessible(page, 'rebuilt', { iframes: false });
   });
 

@@ -162,7 +162,7 @@ async function closeOutage(opened: LaunchedConsole): Promise<void> {
   await enterToShow(page, page.locator('iframe.sheet'));
   const report = page.frameLocator('iframe.sheet');
   for (const answer of [
-    /Shop was down for 1\d min\. Service is restored/u,
+    /Shop was down for 1\d min(?: \d+ s)?\. Service is restored/u,
     /^6 h 5\d min/u,
     /Point the backups at the new server \(Nina/u,
   ])

@@ -218,7 +218,10 @@ function reasonsOf(result: CommandResult, run: Run): string[] {
     run.rto.met === false
       ? [`it took ${Math.round(run.rto.achieved_s ?? 0)} s, ${run.rto.target_s ?? 0} s are allowed`]
       : [];
-  if (run.state === 'succeeded' && result.status === 0) return late;
+  // The lab cannot run every step, and a rehearsal whose decisive step is simulated exits with 1.
+  const hasFailure = run.steps.some(({ state }) => state === 'failed' || state === 'overridden');
+  const isPartial = !hasFailure && run.steps.some(({ reason }) => reason?.startsWith('Simulated'));
+  if (run.state === 'succeeded' && (result.status === 0 || isPartial)) return late;
   const bad = run.steps
     .filter(({ state }) => ['failed', 'unknown', 'waiting'].includes(state))
     .map((step) => {

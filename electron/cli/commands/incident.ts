@@ -133,6 +133,7 @@ function closeCommand(): CliCommand {
       'whether the systems are working again; prompted for in a terminal',
       HealthCheckAnswer.options,
     )
+    .option('--data-as-of <time>', 'time of the restored data, if the recovery did not measure it')
     .repeatableOption('--open <text>', 'remaining work, saved as an action item')
     .example('blackstart incident close last --by "Priya Raman" --recovered yes')
     .handle(
@@ -144,11 +145,12 @@ function closeCommand(): CliCommand {
           reason,
           recovered: works,
           open,
-        }: { by: string; reason?: string; recovered?: HealthCheckAnswer; open: string[] },
+          dataAsOf,
+        }: { by: string; reason?: string; recovered?: HealthCheckAnswer; open: string[]; dataAsOf?: string },
       ) => {
         const folder = await session.signing();
         const { mode, members, state } = folder.incidents.show(id);
-        const isSaid = works !== undefined || open.length > 0;
+        const isSaid = works !== undefined || open.length > 0 || dataAsOf !== undefined;
         if (isInteractiveSession(session) && mode === 'live' && state === 'open' && !isSaid && reason === undefined)
           return (await askToClose(session, folder, id, by)) ? EXIT.good : EXIT.waiting;
         const said = works === undefined ? {} : Object.fromEntries(members.map(({ system }) => [system, works]));
@@ -160,7 +162,7 @@ function closeCommand(): CliCommand {
         printIncident(
           session,
           folder,
-          await closeOutage(folder, { id, by, reason, answers: isSaid ? answers : undefined }),
+          await closeOutage(folder, { id, by, reason, answers: isSaid ? answers : undefined, data_as_of: dataAsOf }),
         );
         return EXIT.good;
       },

@@ -3,6 +3,8 @@ import { captureLines, printBriefResult } from './brief-result.ts';
 import { stringify } from 'yaml';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { hasEnded, type IncidentView } from '../../contract/incident-view.ts';
+import { judgeIncident } from '../../contract/incident-outcome.ts';
+import { exitStatusFor } from '../../contract/run/outcome.ts';
 import type { RunView } from '../../contract/run.ts';
 import { toRunDocument } from '../../engine/recovery/run/state/run-document.ts';
 import { systemName } from '../../contract/wording.ts';
@@ -28,11 +30,12 @@ export async function reportIncident(
 ): Promise<ExitStatus> {
   const runs = driven.map(({ id }) => folder.runs.view(id));
   printResults(session, folder, incident, runs, options);
-  const status = exitStatusOf(incident, driven);
+  const status = exitStatusOf(folder, incident, driven);
   const by = incident.operator?.name;
   if (status !== EXIT.good) printHowToContinue(session, folder, incident, runs, options);
-  else if (isInteractiveSession(session) && options.answers === undefined && incident.closed === null && by)
-    await offerToClose(session, folder, incident.id, by);
+  const isAsked = isInteractiveSession(session) && options.answers === undefined;
+  const isOver = runs.every(({ state }) => state === 'succeeded') && incident.total.recovered === incident.total.of;
+  if (isAsked && isOver && incident.closed === null && by) await offerToClose(session, folder, incident.id, by);
   return status;
 }
 
@@ -65,16 +68,17 @@ function printResults(
   printIncident({ terminal, command }, folder, incident);
 }
 
-function exitStatusOf({ members }: IncidentView, driven: readonly DrivenRun[]): ExitStatus {
+function exitStatusOf({ reports }: DataFolder, incident: IncidentView, driven: readonly DrivenRun[]): ExitStatus {
+  const { id, members } = incident;
   const hasFailed = members.some(
-    ({ state, not_restored, needs_operator: need }) =>
-      state === 'ended' ||
-      (state === 'recovered' && not_restored !== undefined) ||
-      (need?.kind === 'failed-start' && need.code !== 'waiting'),
+    ({ state, needs_operator: need }) =>
+      state === 'ended' || (need?.kind === 'failed-start' && need.code !== 'waiting'),
   );
   if (hasFailed || driven.some(({ outcome }) => outcome.exit === EXIT.bad)) return EXIT.bad;
   const isWaiting = members.some(({ state }) => state !== 'recovered');
-  return isWaiting || driven.some(({ outcome }) => outcome.exit !== EXIT.good) ? EXIT.waiting : EXIT.good;
+  if (isWaiting || driven.some(({ outcome }) => outcome.exit !== EXIT.good)) return EXIT.waiting;
+  // This includes the systems whose runs had ended before this command started.
+  return exitStatusFor(judgeIncident(reports.summaryOfIncident(id)));
 }
 
 function printHowToContinue(

@@ -8,6 +8,7 @@ import { describeCreatedRole } from '../../contract/run/created-roles.ts';
 import { systemName, joinWithAnd } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { closeOutage } from '../../engine/features/after-incident/close-incident.ts';
+import { printOutcome } from '../run-text.ts';
 import type { Session } from '../session.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from './questions.ts';
@@ -88,8 +89,9 @@ async function ask(questions: Questions, folder: DataFolder, id: string, by: str
 function printFirstPage({ terminal, command }: Session, folder: DataFolder, id: string): void {
   const summary = folder.reports.summaryOfIncident(id);
   if (summary.attempts.length === 0) return terminal.line('Incident closed.');
-  const { headline, sections, ...figures } = describeOutage(summary);
+  const { headline, outcome, warnings, sections, ...figures } = describeOutage(summary);
   terminal.line(`\n${terminal.paint('bold', headline)}`);
+  if (outcome !== null) printOutcome(terminal, { ...outcome, warnings });
   for (const line of describeFigures(figures)) terminal.line(line);
   for (const { title, paragraphs } of sections) terminal.line(`\n${terminal.paint('bold', title)}`, ...paragraphs);
   terminal.line('\nTo export the full report, run:', `  ${command(['incident', 'report', id, '-o', 'incident.html'])}`);

@@ -16,6 +16,8 @@ import { Mode, WaitingFor } from '../vocabulary.ts';
 import { OutageTimeChange } from '../outage-correction.ts';
 import { HostKey } from '../host-key.ts';
 import { AD_HOC_EVENTS } from './unplanned.ts';
+import { StatedDataTime } from './stated-loss.ts';
+import { RunOperator } from './operator.ts';
 import { Closing } from '../closing.ts';
 import { RestoredCopy } from '../copies.ts';
 import { ComparisonSummary } from '../production-comparison.ts';
@@ -68,6 +70,11 @@ const backupCause = {
 const step = { step: StepPath };
 const reason = { reason: z.string() };
 
+const LATE_EVENTS: ReadonlySet<string> = new Set(['run.outage-corrected', 'run.concluded', 'run.data-dated']);
+
+/** Such an event can follow the end of its run. It changes the result, but does not show that the run is alive. */
+export const isLateRunEvent = (type: string): boolean => LATE_EVENTS.has(type);
+
 export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('run.created', {
     mode: Mode,
@@ -80,7 +87,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
     signature: z.string(),
     outage_at: z.string().nullable(),
     declared_at: z.string().nullable(),
-    operator: z.object({ id: z.string(), name: z.string(), role: z.string() }).nullable(),
+    operator: RunOperator.nullable(),
     pace: RunPace,
     engine: Engine,
     acknowledged_unsigned: z.string().nullable(),
@@ -133,7 +140,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
   /** Output blobs that were imported in a takeover. */
   defineEvent('run.evidence', { blobs: z.array(Blob) }),
   defineEvent('run.resumed', {
-    operator: z.object({ id: z.string(), name: z.string(), role: z.string() }).nullable(),
+    operator: RunOperator.nullable(),
     pace: RunPace,
     engine: Engine,
     /** The whole incident was resumed, so a continuous run continues without another start. */
@@ -159,6 +166,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('run.finished', { state: z.enum(['succeeded', 'aborted']) }),
   defineEvent('run.outage-corrected', OutageTimeChange.shape), // can also occur after the run has ended
   defineEvent('run.concluded', Closing.omit({ at: true }).shape), // the incident was closed, usually after the run ended
+  defineEvent('run.data-dated', StatedDataTime.extend({ reason: z.string() }).shape), // only after the run has ended
   defineEvent('run.noted', { step: StepPath.nullable(), text: z.string(), by: z.string() }),
   defineEvent('run.attached', { step: StepPath.nullable(), name: z.string(), blob: Blob, by: z.string() }),
   /**

@@ -1,6 +1,12 @@
-/** Judges how a finished run went. A run is only a plain success if nothing deviated from the runbook. */
+/**
+ * The one judgement of a finished run. The headline, the report, the audit pack and the exit status all come from it. A
+ * run is only a plain success if nothing deviated from the runbook.
+ */
+import { z } from 'zod';
+import type { HealthCheckAnswer } from '../closing.ts';
 import { describeLateBackup } from '../copies.ts';
 import { exampleOfDemo } from '../demo.ts';
+import { EXIT, type ExitStatus } from '../exit-codes.ts';
 import type { RunView, StepView } from '../run.ts';
 import { formatDuration, pluralize, systemName, toSentence } from '../wording.ts';
 import {
@@ -29,13 +35,20 @@ const DEVIATION_LABELS = {
 } as const;
 type Deviation = keyof typeof DEVIATION_LABELS;
 
-export interface RunOutcome {
-  result: 'success' | 'warning' | 'failure';
-  title: string;
-  summary: string;
+export const RunOutcome = z.object({
+  result: z.enum(['success', 'warning', 'failure']),
+  title: z.string(),
+  summary: z.string(),
   /** One sentence for each reason why the run is not a plain success. */
-  warnings: string[];
-}
+  warnings: z.array(z.string()),
+  /** False if a check failed, or if a restore or the decisive step did not run. A missed objective leaves it true. */
+  ok: z.boolean(),
+  /** How it counts as a test. A missed objective fails it, and unverified data or an unknown data loss cannot pass. */
+  grade: z.enum(['passed', 'inconclusive', 'failed']),
+});
+export type RunOutcome = z.infer<typeof RunOutcome>;
+
+export const exitStatusFor = ({ ok }: Pick<RunOutcome, 'ok'>): ExitStatus => (ok ? EXIT.good : EXIT.bad);
 
 /** Returns null if a step ran as written or is on a branch that was not taken. Only meaningful once it has ended. */
 export function deviationOf({ state, simulated, by_hand, substituted, off_path }: StepView): Deviation | null {
@@ -73,23 +86,68 @@ export function isServiceRecovered({
   if (coverage?.lacks_server === true) return false;
   const restoring = steps.filter(({ restores_service, off_path }) => restores_service === true && off_path !== true);
   if (restoring.length > 0) return restoring.some((step) => step.state === 'succeeded' && !step.simulated);
-  const hasGaps = steps.some(
-    (step) => step.kind !== 'notify' && ![null, 'manual', 'substituted'].includes(deviationOf(step)),
-  );
-  return state === 'succeeded' && rto.achieved_s !== null && !hasGaps;
+  return state === 'succeeded' && rto.achieved_s !== null && !steps.some(isGap);
 }
 
-export function hasFailedHealthCheck({ steps }: RunView): boolean {
-  const checks = steps.filter(({ verb }) => verb === 'health-check');
-  return checks.some(({ state, attempts }) => state === 'overridden' || (state === 'skipped' && attempts > 0));
+/** If the runbook names no decisive step, any step that does work can be the one. */
+function isGap(step: StepView): boolean {
+  const deviation = deviationOf(step);
+  if (step.kind === 'notify' || (step.kind === 'approve' && deviation === 'simulated')) return false;
+  return deviation !== null && deviation !== 'manual' && deviation !== 'substituted';
 }
+
+/** A step that was skipped or left after an attempt has failed as well. */
+function hasStepFailed(step: StepView): boolean {
+  const deviation = deviationOf(step);
+  return deviation === 'overridden' || deviation === 'failed' || (deviation === 'skipped' && step.attempts > 0);
+}
+
+const hasStepRun = ({ state, simulated }: StepView): boolean => state === 'succeeded' && !simulated;
+const isHealthCheck = ({ verb, is_health_check }: StepView): boolean =>
+  verb === 'health-check' || is_health_check === true;
+
+/** A failure that led to a fallback does not count if the fallback's own check has passed. */
+function findFailedCheck({ steps }: RunView, isCheck: (step: StepView) => boolean): StepView | undefined {
+  const checks = steps.filter(isCheck);
+  const isRepeated = (index: number): boolean => checks.slice(index + 1).some(hasStepRun);
+  return checks.find((step, index) => hasStepFailed(step) && !(step.state === 'failed' && isRepeated(index)));
+}
+
+export const hasFailedHealthCheck = (view: RunView): boolean => findFailedCheck(view, isHealthCheck) !== undefined;
+
+const isVerification = (step: StepView): boolean => isHealthCheck(step) || step.verb === 'compare';
 
 /** A live rebuild can reach its cutover although its health check or its comparison with production has failed. */
-export const hasFailedCheck = (view: RunView): boolean =>
-  hasFailedHealthCheck(view) || view.coverage?.comparison?.has_failed === true;
+function describeFailedCheck(view: RunView): string | null {
+  const failed =
+    findFailedCheck(view, isHealthCheck) ??
+    findFailedCheck(view, ({ verb }) => verb === 'compare') ??
+    findFailedCheck(view, ({ restores_service }) => restores_service === true);
+  if (failed !== undefined) return `“${failed.title}” did not pass.`;
+  return view.coverage?.comparison?.has_failed === true ? 'The comparison with production failed.' : null;
+}
+
+export const hasFailedCheck = (view: RunView): boolean => describeFailedCheck(view) !== null;
+
+/** A service can answer although its restore was only simulated, or although nobody has checked it. */
+function describeOmittedStep({ steps }: RunView): string | null {
+  const taken = steps.filter(({ off_path }) => off_path !== true);
+  const omitted = taken.find((step) =>
+    step.is_restore === true ? step.simulated : isVerification(step) && step.by_person === true,
+  );
+  return omitted === undefined ? null : `“${omitted.title}” did not run.`;
+}
 
 export const isRecoveryVerified = (view: RunView): boolean =>
-  isServiceRecovered(view) && !hasFailedCheck(view) && !hasUnrestored(view.coverage);
+  isServiceRecovered(view) &&
+  !hasFailedCheck(view) &&
+  describeOmittedStep(view) === null &&
+  !hasUnrestored(view.coverage);
+
+/** At the closing, the operator can dispute a recovery or confirm what no step has checked, but not undo a failed check. */
+export function isRecoveryConfirmed(view: RunView, said: HealthCheckAnswer | null): boolean {
+  return said === null ? isRecoveryVerified(view) : said === 'yes' && !hasFailedCheck(view);
+}
 
 export const DATA_NOT_VERIFIED =
   'The restored data was not verified: the comparison with production is incomplete, and no health check found its content.';
@@ -107,6 +165,9 @@ export function servicesStillDown(view: RunView): string[] {
   return isServiceRecovered(view) ? view.dead.filter((name) => view.lost?.includes(name) !== true) : view.dead;
 }
 
+const isLossUnknown = ({ rpo }: RunView): boolean =>
+  rpo.target_s !== null && rpo.achieved_s === null && rpo.has_no_data !== true;
+
 function objectiveWarnings(view: RunView): string[] {
   const { rto, rpo, wrong_clock: wrongClock } = view;
   const link = describeLinkCondition(recoveryTimeOf(view));
@@ -119,11 +180,7 @@ function objectiveWarnings(view: RunView): string[] {
     rpo.met === false && `The data loss exceeded the RPO by ${excess(rpo)}.`,
     rpo.has_late_copy === true
       ? describeLateBackup(rpo.has_future_copy).warning
-      : rpo.target_s !== null &&
-        rpo.achieved_s === null &&
-        !rpo.has_no_data &&
-        !hasUnrestored(view.coverage) &&
-        'The data loss was not measured.',
+      : isLossUnknown(view) && !hasUnrestored(view.coverage) && 'The data loss was not measured.',
   ].filter((warning) => warning !== false);
 }
 
@@ -165,6 +222,14 @@ export function describeOpenFindings(
   return findingsFor('return-to-normal', run.findings).map(({ text }) => text);
 }
 
+/** Grades a run that has reached its end. A rehearsal of the data starts no service, and counts as a restore test. */
+function gradeOf(view: RunView, said: HealthCheckAnswer | null): RunOutcome['grade'] {
+  const { rto, rpo, coverage } = view;
+  if (hasFailedCheck(view) || rto.met === false || rpo.met === false) return 'failed';
+  const isDone = coverage?.scope === 'data' ? describeOmittedStep(view) === null : isRecoveryVerified(view);
+  return isDone && said !== 'partly' && !isDataUnverified(coverage) && !isLossUnknown(view) ? 'passed' : 'inconclusive';
+}
+
 /** Returns null while the run is unfinished. */
 export function judgeRun(view: RunView): RunOutcome | null {
   if (view.finished_at === null) return null;
@@ -183,41 +248,50 @@ export function judgeRun(view: RunView): RunOutcome | null {
     ...stepWarnings(view),
     ...(view.open_warnings ?? []),
   ];
+  const fail = (state: string, summary: string): RunOutcome => ({
+    result: 'failure',
+    title: `${noun} ${state}`,
+    summary,
+    warnings,
+    ok: false,
+    grade: 'failed',
+  });
   if (view.state !== 'succeeded') {
     const reason = view.aborted === undefined ? '' : ` Reason: ${toSentence(view.aborted)}`;
     const summary = `The run was aborted ${isRecovered ? 'after' : 'before'} ${name} was ${isLive ? 'recovered' : 'restored in the sandbox'}.${reason}`;
-    return { result: 'failure', title: `${noun} aborted`, summary, warnings };
+    return fail('aborted', summary);
   }
-  if (view.left_behind !== undefined)
-    return { result: 'failure', title: `${noun} failed`, summary: 'The sandbox was not fully removed.', warnings };
-  if (view.coverage?.not_restored !== undefined) {
-    const summary = describeUnrestored(view.coverage.not_restored);
-    return { result: 'failure', title: `${noun} incomplete`, summary, warnings };
-  }
-  if (hasFailedComparison(view.coverage))
-    return {
-      result: 'failure',
-      title: `${noun} failed`,
-      summary: differences ?? 'The rebuild differs from production.',
-      warnings,
-    };
-  if (isDataUnverified(view.coverage)) warnings.unshift(DATA_NOT_VERIFIED);
+  if (view.left_behind !== undefined) return fail('failed', 'The sandbox was not fully removed.');
+  if (view.coverage?.not_restored !== undefined)
+    return fail('incomplete', describeUnrestored(view.coverage.not_restored));
+  if (hasFailedComparison(view.coverage)) return fail('failed', differences ?? 'The rebuild differs from production.');
+  const said = view.closing?.works[view.system] ?? null;
+  if (said === 'no') return fail('incomplete', `${name} is not recovered.`);
   warnings.unshift(...describeOpenFindings({ findings: view.findings, comparison }));
+  if (isDataUnverified(view.coverage)) warnings.unshift(DATA_NOT_VERIFIED);
+  if (said === 'partly') warnings.unshift('It was closed as partly recovered.');
   if (exampleOfDemo(view.runbook.id) !== undefined) {
     const summary = `This was a demo on sample data. It does not show that ${name} or any of your systems can be recovered.`;
-    return { result: 'warning', title: 'Demo complete', summary, warnings };
+    return { result: 'warning', title: 'Demo complete', summary, warnings, ok: true, grade: 'inconclusive' };
   }
-  if (!isRecoveryVerified(view)) {
-    const summary = `The run finished without verifying that ${name} ${isLive ? 'is recovered' : 'works'}.`;
-    return { result: 'warning', title: isLive ? 'Recovery not verified' : 'Rehearsal incomplete', summary, warnings };
+  const grade = gradeOf(view, said);
+  if (!isRecoveryConfirmed(view, said)) {
+    const title = isLive ? 'Recovery not verified' : 'Rehearsal incomplete';
+    const cause = describeFailedCheck(view) ?? describeOmittedStep(view);
+    const unverified = `The run finished without verifying that ${name} ${isLive ? 'is recovered' : 'works'}.`;
+    const summary = cause === null ? unverified : `${unverified} ${cause}`;
+    return { result: 'warning', title, summary, warnings, ok: false, grade };
   }
   if (warnings.length > 0)
-    return { result: 'warning', title: `${noun} complete with warnings`, summary: recovered, warnings };
+    return {
+      result: 'warning',
+      title: `${noun} complete with warnings`,
+      summary: recovered,
+      warnings,
+      ok: true,
+      grade,
+    };
   const compared = comparison === undefined ? '' : ` ${describeComparisons([comparison])}`;
-  return {
-    result: 'success',
-    title: `${noun} complete`,
-    summary: `${recovered} All steps succeeded.${compared}`,
-    warnings,
-  };
+  const summary = `${recovered} All steps succeeded.${compared}`;
+  return { result: 'success', title: `${noun} complete`, summary, warnings, ok: true, grade };
 }

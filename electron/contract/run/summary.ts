@@ -58,6 +58,7 @@ export const RunHead = z.object({
     achieved_s: Seconds,
     met: z.boolean().nullable(),
     newest_at: z.string().nullable(),
+    stated_by: z.string().optional(), // the person who gave `newest_at`, if it was not measured
     has_no_data: z.literal(true).optional(), // a rebuild of a system that has no data of its own
     has_future_copy: z.literal(true).optional(), // a restored backup is dated later than this laptop's clock
     has_late_copy: z.literal(true).optional(), // a restored backup was taken after the incident started

@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { RunView, StepView } from '../../../electron/contract/run.ts';
-import { judgeRun, servicesStillDown } from '../../../electron/contract/run/outcome.ts';
-import { runView, stepView } from '../../support/run-view.ts';
+import { type HealthCheckAnswer, NOTHING_SAID } from '../../../electron/contract/closing.ts';
+import type { ComparisonRow } from '../../../electron/contract/production-comparison.ts';
+import { exitStatusFor, judgeRun, servicesStillDown } from '../../../electron/contract/run/outcome.ts';
+import { FULL_REHEARSAL, runView, stepView } from '../../support/run-view.ts';
+import { ROWS, sampleComparison, summaryOf } from '../../support/sample-comparison.ts';
 
 const steps = (restore: Partial<StepView> = {}, health: Partial<StepView> = {}): StepView[] => [
   stepView({ id: 'restore', number: 1, ...restore }),
@@ -63,6 +66,58 @@ describe('the outcome of a run', () => {
   it('is a failure after an abort or an incomplete cleanup', () => {
     expect(judgeRun(live({ state: 'aborted' }))).toMatchObject({ result: 'failure', title: 'Recovery aborted' });
     expect(judgeRun(runView({ steps: steps(), left_behind: ['db: not removed'] }))?.result).toBe('failure');
+  });
+});
+
+describe('the exit status and the count in the audit pack', () => {
+  const cutover = stepView({ id: 'cutover', number: 9, restores_service: true });
+  const before = (...given: Partial<StepView>[]): Partial<RunView> => ({
+    steps: [...given.map((step, index) => stepView({ id: `s${index}`, number: index + 1, ...step })), cutover],
+  });
+  const compared = (row: ComparisonRow, uncompared: 'files'[] = []): Partial<RunView> => {
+    const comparison = { ...summaryOf(sampleComparison({ rows: [row] })), uncompared };
+    return { coverage: { ...FULL_REHEARSAL, scope: 'live', is_content_verified: false, comparison } };
+  };
+  const closedAs = (said: HealthCheckAnswer): Partial<RunView> => ({
+    closing: { ...NOTHING_SAID, works: { ampora: said }, by: 'Nina', at: '2026-09-15T02:00:00Z', unattended: false },
+  });
+  const CHECK = { is_health_check: true };
+
+  it.each<[string, Partial<RunView>, number, string]>([
+    ['a rebuild without a health check', compared(ROWS.site), 0, 'passed'],
+    ['a missed RTO', { rto: { target_s: 60, achieved_s: 61, met: false } }, 0, 'failed'],
+    [
+      'an unknown data loss',
+      { rpo: { target_s: 60, achieved_s: null, met: null, newest_at: null } },
+      0,
+      'inconclusive',
+    ],
+    ['data that was not compared', compared(ROWS.site, ['files']), 0, 'inconclusive'],
+    ['a skipped step beside the decisive one', before({ state: 'skipped' }), 0, 'passed'],
+    ['a check that failed before its fallback passed', before({ ...CHECK, state: 'failed' }, CHECK), 0, 'passed'],
+    ['a failed comparison', compared(ROWS.service), 1, 'failed'],
+    ['an overridden comparison', before({ verb: 'compare', state: 'overridden' }), 1, 'failed'],
+    ['an overridden check', before({ ...CHECK, state: 'overridden' }, CHECK), 1, 'failed'],
+    ['a check that was left failed', before({ ...CHECK, state: 'failed' }), 1, 'failed'],
+    [
+      'a check that nobody ran',
+      before({ ...CHECK, state: 'skipped', attempts: 0, by_person: true }),
+      1,
+      'inconclusive',
+    ],
+    ['a simulated restore', before({ is_restore: true, simulated: true }), 1, 'inconclusive'],
+    ['a simulated decisive step', { steps: steps({}, { simulated: true }) }, 1, 'inconclusive'],
+    ['a system that was closed as partly working', closedAs('partly'), 1, 'inconclusive'],
+    ['a system that was closed as down', closedAs('no'), 1, 'failed'],
+    [
+      'a failed check and a good word',
+      { ...before({ ...CHECK, state: 'overridden' }), ...closedAs('yes') },
+      1,
+      'failed',
+    ],
+  ])('with %s', (_, view, status, grade) => {
+    const outcome = judgeRun(live(view));
+    expect(outcome && [exitStatusFor(outcome), outcome.grade]).toEqual([status, grade]);
   });
 });
 

@@ -57,7 +57,7 @@ it.each(['rehearsal', 'live'] as const)('the report of a %s run has the differen
   const html = renderReport(report, 'html');
   const [pageOne] = html.split(mode === 'live' ? 'Recovery attempts' : 'Key dates');
   expect(pageOne).toContain(ROWS.folder.item);
-  expect(html.includes('not assessed: the rehearsal failed')).toBe(mode === 'rehearsal');
+  expect(html.includes('not assessed: rehearsal failed')).toBe(mode === 'rehearsal');
   expect(html).not.toMatch(/<img src=x|\u202e/u);
   expect(renderReport(report, 'md')).not.toMatch(/ <img| \[a\]\(b\)|\u202e/u);
   expect(renderReport(report, 'csv')).toContain("'=1+1");

@@ -15,7 +15,8 @@ h3{font-size:12.5px;margin:1rem 0 .25rem;break-after:avoid}
 p{margin:.25rem 0} .nothing{margin:.7rem 0 .2rem}
 .sub{color:var(--t2)} .brand{font-weight:600;white-space:nowrap}
 .verdict{display:flex;align-items:center;gap:.9rem;font-size:16px;font-weight:600;line-height:1.3;margin:.6rem 0 .5rem}
-.verdict strong{flex:none;font-size:21px;letter-spacing:-.01em;padding:.2rem .8rem;border:2.5px solid;border-radius:6px;text-transform:uppercase}
+.verdict strong{flex:none;max-width:45%;font-size:18px;letter-spacing:-.01em;padding:.2rem .8rem;border:2.5px solid;border-radius:6px;text-transform:uppercase}
+.warnings{margin:.3rem 0 .6rem;padding:.3rem .6rem .3rem 1.5rem;border-left:3px solid var(--amber)}
 .verdict.yes strong{color:var(--green)} .verdict.no strong{color:#fff;background:var(--red);border-color:var(--red)} .verdict.open strong{color:var(--t3);border-style:dashed}
 .exercise{border:3px double var(--violet);color:var(--violet);font-weight:600;padding:.2rem .75rem;margin:0 0 .75rem;letter-spacing:.04em}
 .results{display:grid;grid-template-columns:repeat(3,1fr);border:1px solid var(--line);border-radius:8px}

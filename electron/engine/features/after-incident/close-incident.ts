@@ -18,6 +18,7 @@ import { RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { raiseRotation } from '../../data-folder/open/raise-rotation.ts';
 import { databaseOf } from '../../databases/registry.ts';
+import { prepareDataTime } from './date-restored-data.ts';
 import { setParameterDefault } from '../editing/edit-system.ts';
 
 export interface IncidentClosing {
@@ -27,13 +28,15 @@ export interface IncidentClosing {
   passphrase?: string | undefined;
   reason?: string | undefined;
   answers?: Omit<ClosingAnswers, 'kept' | 'unkept'> | undefined;
+  /** When the restored data was last written, as typed. */
+  data_as_of?: string | undefined;
   /** Ids from `listKeepOffers`. */
   keep?: readonly string[] | undefined;
 }
 
 export async function closeOutage(
   folder: DataFolder,
-  { id, by, passphrase, reason, answers, keep = [] }: IncidentClosing,
+  { id, by, passphrase, reason, answers, data_as_of: asOf, keep = [] }: IncidentClosing,
 ): Promise<IncidentView> {
   const { incidents, people, reports, actionItems, journal, options } = folder;
   const { outage_at } = requireOpenIncident(journal, id);
@@ -54,6 +57,7 @@ export async function closeOutage(
     throw new EngineError('usage', 'The service restoration time is earlier than the incident start.', {
       hint: 'Enter a later time.',
     });
+  const recordDataTime = asOf === undefined ? null : prepareDataTime(folder, runs, { asOf, by, reason: answers.note });
   const offers = listKeepOffers(runs).filter((offer) => keep.includes(offer.id));
   const unsigned: string[] = [];
   for (const [runbook, own] of Map.groupBy(offers, (offer) => offer.runbook))
@@ -81,6 +85,7 @@ export async function closeOutage(
     answers: { ...answers, works_at, kept, ...describeUnkept(listKeepOffers(runs), keep) },
     alongside: actionItems.toRaisingEvents(items),
   });
+  recordDataTime?.();
   if (last === undefined) return closed;
   const view = folder.runs.view(last.id);
   const maySign = reports

@@ -2,7 +2,7 @@
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { pluralize } from '../../../contract/wording.ts';
-import type { YearReport } from '../../../contract/year.ts';
+import type { RecordedTest, YearReport } from '../../../contract/year.ts';
 import { statusMark } from '../../base/document/block.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { renderStatus, renderTable, type TableCell } from '../../base/document/render-part.ts';
@@ -77,11 +77,7 @@ export function indexPaper(index: PackIndex): Paper {
     ...documents.map(({ title: name, about, file }) =>
       'path' in file ? [h('a', { href: file.path }, name), about] : [name, statusMark('care', 'Not included')],
     ),
-    ...sections.map(({ name, rows }) =>
-      rows.length === 0
-        ? [SECTION_TITLES[name], statusMark('care', 'None recorded')]
-        : [h('a', { href: `#${name}` }, SECTION_TITLES[name]), countResults(summary, name, rows)],
-    ),
+    ...sections.flatMap(({ name, rows }) => contentsOfSection(summary, name, rows)),
   ];
   const absent = listAbsent(index);
   const body = [
@@ -110,19 +106,33 @@ export function indexPaper(index: PackIndex): Paper {
   return { title, body, appendix, css: CSS };
 }
 
+function contentsOfSection({ tests }: YearReport, name: Section, rows: readonly IndexedEvidence[]): TableCell[][] {
+  const row = (title: string, own: readonly RecordedTest[], entries: number): TableCell[] =>
+    entries === 0
+      ? [title, statusMark('care', 'None recorded')]
+      : [h('a', { href: `#${name}` }, title), countResults(own, entries)];
+  const own = tests.filter((test) => SECTION_OF_TEST[test.kind] === name && test.not_counted !== 'example');
+  if (name !== 'keys') return [row(SECTION_TITLES[name], own, rows.length)];
+  const ceremonies = own.filter(({ is_ceremony }) => is_ceremony === true);
+  const others = own.filter((test) => !ceremonies.includes(test));
+  return [
+    row('Signed key ceremonies', ceremonies, ceremonies.length),
+    row('Other key verifications', others, rows.length - ceremonies.length),
+  ];
+}
+
 /**
  * Counts the summary's tests instead of the rows, because one test can have several reports: a read-back has one for
  * each share sheet, and a run has its signed revision and a later draft.
  */
-function countResults({ tests }: YearReport, name: Section, rows: readonly IndexedEvidence[]): Element {
-  const own = tests.filter((test) => SECTION_OF_TEST[test.kind] === name && test.not_counted !== 'example');
+function countResults(own: readonly RecordedTest[], entries: number): Element {
   const marks = (['passed', 'failed', 'inconclusive', null] as const).flatMap((result) => {
     const count = own.filter((test) => (test.not_counted === null ? test.result : null) === result).length;
     if (count === 0) return [];
     return result === null ? statusMark('quiet', `${count} not counted`) : resultMark(result, `${count} ${result}`);
   });
-  const listed = statusMark('quiet', `(${pluralize(rows.length, 'entry', 'entries')} below)`);
-  return h('div', [...marks, ...(rows.length === own.length ? [] : [listed])].map(renderStatus));
+  const listed = statusMark('quiet', `(${pluralize(entries, 'entry', 'entries')} below)`);
+  return h('div', [...marks, ...(entries === own.length ? [] : [listed])].map(renderStatus));
 }
 
 function evidenceRow(row: IndexedEvidence): TableCell[] {

@@ -1,10 +1,10 @@
 /** Rehearses systems with their dependencies to the end, and gives each its own result. */
 import { describeError, EngineError } from '../../../contract/errors.ts';
-import { EXIT } from '../../../contract/exit-codes.ts';
 import { type IncidentStart, LATEST } from '../../../contract/incident-start.ts';
 import { describeDataOnly } from '../../../contract/rebuild.ts';
 import { dependenciesOf, dependsOnAll } from '../../../contract/recovery-order.ts';
 import type { RunView } from '../../../contract/run.ts';
+import { hasFailedCheck, judgeRun } from '../../../contract/run/outcome.ts';
 import type { SystemRehearsal } from '../../../contract/system-rehearsal.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -62,7 +62,7 @@ export async function conductRehearsal(folder: DataFolder, request: Request, opt
     const needed = dependsOnAll(dependenciesOf(selected), one.system);
     const isBlocked =
       view.rebuild?.lacking !== undefined && selected.some((other) => needed.has(other.system) && hasStopped(other));
-    const ok = outcome.exit === EXIT.good && !isBlocked && faults.length === 0;
+    const ok = isFaultless(view) && !isBlocked && faults.length === 0;
     const problem = [describeProblem(end) ?? [], faults].flat().join(' ') || null;
     return { result: { ...about, run: view.id, ok, problem }, outcome };
   });
@@ -154,8 +154,14 @@ function asEngineError(thrown: unknown): EngineError {
   throw thrown;
 }
 
-function describeProblem({ view: { steps, rebuild }, outcome: { state, exit, why } }: Ended): string | null {
-  if (exit === EXIT.good) return rebuild?.lacking === undefined ? null : describeDataOnly(rebuild.lacking);
+/** What could be rehearsed has worked. The rehearsal may still be incomplete. */
+function isFaultless(view: RunView): boolean {
+  return view.state === 'succeeded' && judgeRun(view)?.result !== 'failure' && !hasFailedCheck(view);
+}
+
+function describeProblem({ view, outcome: { state, why } }: Ended): string | null {
+  const { steps, rebuild } = view;
+  if (isFaultless(view)) return rebuild?.lacking === undefined ? null : describeDataOnly(rebuild.lacking);
   if (state === 'succeeded') return toSentence(why);
   const failed = steps.find((step) => step.state === 'failed');
   const missing = steps.flatMap((step) => step.missing);

@@ -29,6 +29,7 @@ import {
 import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import { NONE_AWAITED } from '../../recovery/run/state/awaited-systems.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
+import { describeOperator, Operator } from '../../../contract/run/operator.ts';
 import { authenticateOperator, type StartRequest } from '../../recovery/run/manager/start.ts';
 import { decideCommand } from '../../recovery/run/rules/decide-command.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -115,10 +116,13 @@ export class IncidentConductor {
     const open = runsOf(incident, runs.incidentStates()).filter(({ finished }) => finished === null);
     open.forEach(requireResumable);
     const former = open.at(-1)?.operator?.id ?? incident.operator?.id;
-    const person = await authenticateOperator(people, incident.mode, named ?? former, passphrase);
-    const operator = person && { id: person.id, name: person.name };
+    const person = await authenticateOperator(people, incident.mode, { operator: named ?? former, passphrase });
+    const operator = person && Operator.parse(person);
     this.#append([
-      { type: 'incident.resumed', data: { incident: incident.id, by: person?.name ?? 'Blackstart', operator } },
+      {
+        type: 'incident.resumed',
+        data: { incident: incident.id, by: operator === null ? 'Blackstart' : describeOperator(operator), operator },
+      },
     ]);
     for (const run of open) this.#resuming.add(run.id);
     const starts = this.#conduct(incident.id);
@@ -127,6 +131,7 @@ export class IncidentConductor {
       .map(async (run) => {
         const live = await runs.resume(run.id, {
           operator: incident.mode === 'live' ? operator?.id : named,
+          isAuthenticated: operator?.is_authenticated,
           pace,
           isContinuous,
           answers: answersOf?.(run.created.system) ?? {},
@@ -355,6 +360,7 @@ function toStartRequest({ id, mode, what, operator }: IncidentRecord, plan: Plan
     fetch_on_target: plan.fetch_on_target,
     // The operator of a rehearsal need not be enrolled, and is then only known by name.
     operator: mode === 'live' ? operator?.id : operator?.name,
+    isAuthenticated: operator?.is_authenticated !== false,
     acknowledge_unsigned,
     proceed_not_ready,
     despite_dependencies,

@@ -21,6 +21,7 @@ import { isRecovered, runsOfMember } from '../../recovery/incident/next-starts.t
 import type { IncidentRecord } from '../../recovery/incident/read-incidents.ts';
 import type { Answers } from '../../recovery/run/manager/answers.ts';
 import { readWhatHappened } from '../../recovery/run/manager/create-run.ts';
+import { describeOperator, Operator } from '../../../contract/run/operator.ts';
 import { authenticateOperator, type StartRequest } from '../../recovery/run/manager/start.ts';
 import { selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
@@ -70,9 +71,9 @@ export async function recordStart(
     ({ runbook, after }) => hostSpecOf(runbook) !== undefined || (hasSandboxSite(runbook) && after.length > 0),
   );
   const isJointRehearsal = isNewRehearsal && (needsHosts || options.isJointRehearsal === true);
-  const person = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
-  const operator = person && { id: person.id, name: person.name };
-  const by = operator?.name ?? request.by ?? 'Blackstart';
+  const person = await authenticateOperator(people, request.mode, request);
+  const operator = person && Operator.parse(person);
+  const by = operator === null ? (request.by ?? 'Blackstart') : describeOperator(operator);
   // Nothing is awaited from here on, so the incident cannot change before the commit.
   const joined = plan.joined && requireOpenIncident(journal, plan.joined.id);
   if (joined !== undefined) for (const one of systems) requireAdmission(folder, { request, options, by }, joined, one);

@@ -16,13 +16,25 @@ export const isCounted = ({ not_counted }: RecordedTest): boolean => not_counted
 export const isRead = ({ not_counted }: RecordedTest): boolean => not_counted === 'read, not restored';
 const systemsOf = ({ system, systems }: RecordedTest): string[] => systems ?? [system];
 
-/** @param all Sorted oldest first. */
+/**
+ * @param all Sorted oldest first.
+ * @param addedOn The day on which a runbook was added, if that is known. Nothing was due before it.
+ */
 export function buildYear(
   all: readonly RecordedTest[],
-  own: readonly Runbook[],
+  runbooks: readonly Runbook[],
   period: ReportPeriod,
   overdue: OverdueItem[],
+  addedOn: (runbook: Runbook) => string | null,
 ): YearReport {
+  const dueFrom = (runbook: Runbook): string => {
+    // A runbook that was moved and added again is as old as its first test.
+    const first = all.find(({ subject }) => subject === runbook.front.id);
+    const added = addedOn(runbook) ?? period.from;
+    const since = first !== undefined && dayOf(first) < added ? dayOf(first) : added;
+    return since > period.from ? since : period.from;
+  };
+  const own = runbooks.filter((runbook) => dueFrom(runbook) <= period.to);
   const soFar = all.filter((test) => dayOf(test) <= period.to);
   const tests = soFar.filter((test) => dayOf(test) >= period.from);
   const counted = tests.filter(isCounted);
@@ -48,7 +60,7 @@ export function buildYear(
     // A later pass may test less than the verification that failed, so the gaps of keys come from their register.
     ...openFailures(results.filter(({ kind }) => kind !== 'key')),
     ...stalledChecks(results),
-    ...own.flatMap((runbook) => missedExercises(runbook, passed, period)),
+    ...own.flatMap((runbook) => missedExercises(runbook, passed, { ...period, from: dueFrom(runbook) })),
   ];
   return { ...period, systems, requirements: REQUIREMENTS, tests, gaps, overdue };
 }
@@ -93,7 +105,7 @@ function missedExercises(runbook: Runbook, passed: readonly RecordedTest[], { fr
         (test.subject === front.id && (test.kind === 'exercise') === (kind === 'exercise')) ||
         (test.kind === 'exercise' && isHeldByScenario(runbook, drill, test.systems)),
     );
-    const days = [from, ...held.map(dayOf)];
+    const days = [from, ...held.map(dayOf).filter((day) => day >= from)];
     const spans = days.flatMap((day, index) => {
       const next = days[index + 1] ?? to;
       return addPeriod(new Date(day), every).getTime() < Date.parse(next) ? `${day} and ${next}` : [];

@@ -15,6 +15,7 @@ export interface KeyVerification extends Pick<
 > {
   /** The operator and those who signed. */
   people: string[];
+  isSigned: boolean;
   shares: readonly Pick<VerificationRecord['shares'][number], 'x' | 'result'>[];
 }
 
@@ -28,12 +29,14 @@ export function toKeyVerification(
   return {
     ...row,
     people: [...(operator === null ? [] : [nameOf(operator)]), ...signatures.map(({ name }) => name)],
+    isSigned: signatures.length > 0,
     shares: record?.shares ?? [],
   };
 }
 
 /**
- * Verifications of one key version form a session while they are less than an hour apart.
+ * Verifications of one key version form a session while they are less than an hour apart. A signed ceremony is
+ * always a test of its own, so that no later verification can hide its failure.
  * @param verifications Sorted oldest first.
  */
 export function listKeyTests(verifications: readonly KeyVerification[]): RecordedTest[] {
@@ -43,7 +46,10 @@ export function listKeyTests(verifications: readonly KeyVerification[]): Recorde
     if (Date.parse(one.at) - Date.parse(session?.at(-1)?.at ?? '') < HOUR_MS) session?.push(one);
     else sessions.push([one]);
   }
-  return sessions.flatMap(ofSession);
+  return sessions.flatMap((session) => [
+    ...ofSession(session),
+    ...session.filter(({ isSigned }) => isSigned).map(ofCeremony),
+  ]);
 }
 
 const isOfWholeKey = ({ shares }: KeyVerification): boolean => shares.length !== 1;
@@ -58,28 +64,39 @@ function isResolved({ shares }: KeyVerification, later: readonly KeyVerification
     : faulty.every(({ x }) => matched.some((share) => share.x === x));
 }
 
+function toTest(one: KeyVerification): RecordedTest {
+  return {
+    kind: 'key',
+    system: one.key,
+    subject: one.key,
+    title: `Verification of key ${one.key}`,
+    at: one.at,
+    by: [...new Set(one.people)].join(', ') || NOBODY,
+    result: judgeVerification(one),
+    detail: describeVerification(one),
+    reference: `verification ${one.id}`,
+    not_counted: null,
+  };
+}
+
+function ofCeremony(one: KeyVerification): RecordedTest {
+  return { ...toTest(one), title: `Signed ceremony for key ${one.key}`, is_ceremony: true };
+}
+
 function ofSession(session: readonly KeyVerification[]): RecordedTest[] {
+  const unsigned = session.filter(({ isSigned }) => !isSigned);
   const deciding =
-    session.find((one, index) => !one.ok && !isResolved(one, session.slice(index + 1))) ??
-    session.findLast((one) => one.ok && isOfWholeKey(one)) ??
-    session.at(-1);
+    unsigned.find((one) => !one.ok && !isResolved(one, session.slice(session.indexOf(one) + 1))) ??
+    unsigned.findLast((one) => one.ok && isOfWholeKey(one)) ??
+    unsigned.at(-1);
   if (deciding === undefined) return [];
-  const { id, key } = deciding;
-  const result = describeVerification(deciding);
-  const failed = session.filter((one) => !one.ok).length;
-  const counts = `This session had ${pluralize(session.length, 'verification', 'verifications')}${failed === 0 ? '' : `, of which ${failed} failed`}.`;
-  return [
-    {
-      kind: 'key',
-      system: key,
-      subject: key,
-      title: `Verification of key ${key}`,
-      at: session.at(-1)?.at ?? deciding.at,
-      by: [...new Set(session.flatMap(({ people }) => people))].join(', ') || NOBODY,
-      result: judgeVerification(deciding),
-      detail: session.length === 1 ? result : `${toSentence(result)} ${counts}`,
-      reference: `verification ${id}`,
-      not_counted: null,
-    },
-  ];
+  const test = toTest({
+    ...deciding,
+    at: unsigned.at(-1)?.at ?? deciding.at,
+    people: unsigned.flatMap(({ people }) => people),
+  });
+  if (unsigned.length === 1) return [test];
+  const failed = unsigned.filter((one) => !one.ok).length;
+  const counts = `This session had ${pluralize(unsigned.length, 'verification', 'verifications')}${failed === 0 ? '' : `, of which ${failed} failed`}.`;
+  return [{ ...test, detail: `${toSentence(test.detail)} ${counts}` }];
 }

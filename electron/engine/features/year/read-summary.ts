@@ -1,7 +1,9 @@
 /** Reads the summary of a period from the audit log. */
+import type { Runbook } from '../../../contract/runbook.ts';
 import type { YearReport } from '../../../contract/year.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 import { listKeyProblems } from '../../keys/register/key-problems.ts';
+import { createAddedAtLookup } from '../../runbooks/own-runbooks/added-state.ts';
 import { buildYear } from './build-year.ts';
 import { listOpenItems } from './open-items.ts';
 import { readRecordedTests } from './recorded-tests.ts';
@@ -13,7 +15,9 @@ export function readSummary(sources: YearSources, period: ReportPeriod): YearRep
     ({ id, runbook, system, title, severity, owner, due, overdue_days }) =>
       due === null || overdue_days === 0 ? [] : { system, title, severity, owner, due, reference: `${runbook}/${id}` },
   );
-  return withKeyGaps(buildYear(readRecordedTests(sources), sources.own, period, overdue), sources);
+  const addedAt = createAddedAtLookup(sources.folder.journal, sources.folder.dataDir);
+  const addedOn = ({ path }: Runbook): string | null => addedAt(path)?.slice(0, 10) ?? null;
+  return withKeyGaps(buildYear(readRecordedTests(sources), sources.own, period, overdue, addedOn), sources);
 }
 
 /** Lists the problems that escrowed keys had at the end of a reporting period, as `keys status` showed them then. */

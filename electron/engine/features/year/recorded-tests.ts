@@ -1,12 +1,12 @@
 /** Normalises all tests recorded on this laptop to one format. */
 import type { RunView } from '../../../contract/run.ts';
-import { hasFailedCheck, isDataUnverified, isRecoveryVerified } from '../../../contract/run/outcome.ts';
+import { describeOperator } from '../../../contract/run/operator.ts';
+import { judgeRun } from '../../../contract/run/outcome.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { RecordedTest, TestKind } from '../../../contract/year.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { readReportedRun } from '../../reports/run-report/read-report.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
-import type { Report } from '../../../contract/report.ts';
 import { describeResult, isPassed, type ExerciseResult } from '../../../contract/tabletop/result.ts';
 import { listKeyTests, toKeyVerification } from './key-tests.ts';
 import { listRestoreTests } from './restore-tests.ts';
@@ -38,6 +38,7 @@ function ofRun(view: RunView, { folder, clock, exampleIds, nameOf }: YearSources
   );
   const { front, path } = runbook;
   const report = folder.reports.ofRun(view.id);
+  const operators = report.people.filter(({ part }) => part === 'operator');
   const { tabletop } = view;
   const systems = tabletop?.systems;
   // A rehearsal that only restored the data has tested the backups, but not the recovery plan.
@@ -48,8 +49,8 @@ function ofRun(view: RunView, { folder, clock, exampleIds, nameOf }: YearSources
     subject: front.id,
     title: `${RUN_TITLES[view.mode]}: ${systems === undefined ? front.title : tabletop?.title}`,
     at: view.finished_at ?? events[0]?.wall ?? '',
-    by: report.people.flatMap(({ part, name }) => (part === 'operator' ? nameOf(name) : [])).join(', ') || NOBODY,
-    ...(tabletop === undefined ? judgeRecovery(view, report) : judgeTabletop(tabletop)),
+    by: operators.map((one) => describeOperator({ ...one, name: nameOf(one.name) })).join(', ') || NOBODY,
+    ...(tabletop === undefined ? { result: gradeRun(view), detail: report.results.verdict } : judgeTabletop(tabletop)),
     reference: `run ${view.id}`,
     run: view.id,
     not_counted:
@@ -61,28 +62,9 @@ function ofRun(view: RunView, { folder, clock, exampleIds, nameOf }: YearSources
 
 type Judgement = Pick<RecordedTest, 'result' | 'detail'>;
 
-/** The result is never better than the run's own verdict. */
-export function judgeRecovery(
-  view: RunView,
-  {
-    results,
-    execution,
-  }: { results: Pick<Report['results'], 'met' | 'verdict'>; execution: Pick<Report['execution'][number], 'verdict'>[] },
-): Judgement {
-  const { state, rto, steps, coverage } = view;
-  // A rehearsal of the data starts no service, and only counts as a restore test.
-  const isVerified = coverage?.scope === 'data' || isRecoveryVerified(view);
-  const isChecked = steps.some(({ verb }) => verb === 'health-check') || !isDataUnverified(coverage);
-  const isCarriedOut =
-    state === 'succeeded' &&
-    isChecked &&
-    isVerified &&
-    rto.achieved_s !== null &&
-    execution.some(({ verdict }) => verdict === 'pass') &&
-    execution.every(({ verdict }) => verdict !== 'fail');
-  const isStuck = state !== 'succeeded' && steps.some((step) => step.state === 'failed');
-  const hasFailed = results.met === false || isStuck || hasFailedCheck(view);
-  return { result: hasFailed ? 'failed' : isCarriedOut ? 'passed' : 'inconclusive', detail: results.verdict };
+/** A run that was left at a failed step has failed, although it has no judgement yet. */
+function gradeRun(view: RunView): Judgement['result'] {
+  return judgeRun(view)?.grade ?? (view.steps.some(({ state }) => state === 'failed') ? 'failed' : 'inconclusive');
 }
 
 /** Does not use the report, because reports signed by earlier versions may say "met" regardless of the objectives. */

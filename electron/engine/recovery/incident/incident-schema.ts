@@ -9,11 +9,11 @@ import { Id, Sha256, Timestamp } from '../../../contract/scalars.ts';
 import { IncidentMode, IncidentView, Tampering } from '../../../contract/incident-view.ts';
 import { OutageTimeChange } from '../../../contract/outage-correction.ts';
 import { IncidentSummary } from '../../../contract/incident-summary.ts';
+import { Operator } from '../../../contract/run/operator.ts';
 import { HealthCheckAnswer } from '../../../contract/closing.ts';
 import { FailedTests } from '../../../contract/failed-backup.ts';
 
 const of = { incident: z.string(), by: z.string() };
-const Operator = z.object({ id: z.string(), name: z.string() });
 const Blob = z.object({ sha256: Sha256, size: z.int() });
 
 /** Everything that the run of one system starts with, however much later that is. */

@@ -4,6 +4,7 @@ import { IncidentEvent, type SystemPlan } from './incident-schema.ts';
 import type { IncidentMode, Tampering } from '../../../contract/incident-view.ts';
 import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 import type { OutageCorrection } from '../../../contract/outage-correction.ts';
+import type { Operator } from '../../../contract/run/operator.ts';
 import type { ClosingAnswers } from '../../../contract/closing.ts';
 import type { FailedTests } from '../../../contract/failed-backup.ts';
 
@@ -33,7 +34,7 @@ export interface IncidentRecord {
   is_joint?: boolean;
   tampering?: Tampering | undefined;
   failed_tests?: FailedTests | undefined;
-  operator?: { id: string; name: string } | undefined;
+  operator?: Operator | undefined;
   /** Keyed by runbook. */
   plans: Map<string, PlanRecord>;
   /** Both are keyed by site. */

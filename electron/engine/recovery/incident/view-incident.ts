@@ -1,4 +1,5 @@
 /** Pure functions that build the view of an incident and its runs for the window and the command line. */
+import { describeOperator } from '../../../contract/run/operator.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { IncidentMember, IncidentRun, IncidentView, MemberState } from '../../../contract/incident-view.ts';
@@ -127,8 +128,7 @@ function viewMember(
 ): IncidentMember {
   const { member, runs, run, back } = one;
   const lacking = member.after.filter((id) => all.find((other) => other.member.runbook.id === id)?.back === null);
-  // The run's own measurement is longer if the clock was set back during the run.
-  const achieved_s = back === null ? null : Math.round(Math.max((back - outage) / 1000, run?.rto.achieved_s ?? 0));
+  const achieved_s = back === null ? null : (run?.rto.achieved_s ?? (back - outage) / 1000);
   const { target_s } = member;
   const to = back === null ? (placed?.to ?? null) : null;
   const state = stateOf(one, lacking);
@@ -140,7 +140,7 @@ function viewMember(
     lacking,
     state,
     target_s,
-    achieved_s,
+    achieved_s: achieved_s === null ? null : Math.round(achieved_s),
     ...judgeMember(one, achieved_s),
     recovered_at: back === null ? null : iso(back),
     forecast_at: to === null ? null : iso(to),
@@ -159,7 +159,7 @@ function viewRunOf(run: RunView): IncidentRun {
     state: run.state,
     begun_at: run.begun_at ?? run.declared_at ?? '',
     finished_at: run.finished_at,
-    operator: run.operator?.name ?? null,
+    operator: run.operator && describeOperator(run.operator),
     current:
       current === undefined || isFinalRunStatus(run.state)
         ? null

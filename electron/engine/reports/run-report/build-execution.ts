@@ -1,4 +1,5 @@
 /** Builds section 7: one row per step, plus the steps that were not executed and the reasons. */
+import { describeOperator } from '../../../contract/run/operator.ts';
 import type { Report, ReportLine, ReportStep } from '../../../contract/report.ts';
 import type { RunView, StepView } from '../../../contract/run.ts';
 import { isLineStep, linesOfRun, type LineStatus } from '../../../contract/run/lines.ts';
@@ -91,7 +92,11 @@ function executorOf(
     pace === undefined || started_at === null || isThere
       ? undefined
       : handovers.find(({ at }) => at > started_at)?.from;
-  const name = facts.executors.get(id) ?? earlier ?? (isThere ? taken_over?.operator : operator?.name) ?? null;
+  const name =
+    facts.executors.get(id) ??
+    earlier ??
+    (isThere ? taken_over?.operator : operator && describeOperator(operator)) ??
+    null;
   return isThere ? `${name ?? 'unknown operator'}, on ${there.device}` : name;
 }
 

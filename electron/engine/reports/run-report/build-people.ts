@@ -43,6 +43,7 @@ export function buildPeople(
     const row: ReportPerson = {
       id: known?.id ?? null,
       name: one.name,
+      ...(known?.is_authenticated === false && { is_authenticated: false }),
       part: one.part,
       role: one.role ?? known?.role ?? one.part,
       organisation: one.organisation ?? known?.organisation ?? null,
@@ -66,5 +67,6 @@ function recordedPerson(id: string, view: RunView, facts: RunFacts, enrolled: re
       ? 'approver'
       : (PARTS[role.split(ON_OTHER_LAPTOP)[0] ?? role] ?? 'participant');
   const name = here?.name ?? approver?.name ?? enrolled.find((person) => person.id === id)?.name ?? id;
-  return { id, name, part, role, organisation: null, from: presence?.from ?? null, to: presence?.to ?? null };
+  const doubt = facts.unauthenticated.has(id) ? ({ is_authenticated: false } as const) : {};
+  return { id, name, ...doubt, part, role, organisation: null, from: presence?.from ?? null, to: presence?.to ?? null };
 }

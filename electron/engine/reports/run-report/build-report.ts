@@ -29,6 +29,8 @@ import { shownSteps } from './shown-steps.ts';
 import { buildResults } from './build-results.ts';
 import { communications } from './build-communications.ts';
 import { summariseIncident } from '../../../contract/summarise-incident.ts';
+import { isLateRunEvent } from '../../../contract/run/events.ts';
+import { recoveryEndOf } from '../../../contract/run/recovery-end.ts';
 import { movesDueDate } from '../../../contract/tabletop/result.ts';
 import { toReportActionItem } from './report-action-item.ts';
 import { findingsFor } from '../../../contract/findings.ts';
@@ -138,8 +140,7 @@ function listExerciseParticipants({ exercise, present }: RunView): RunView['pres
 /** If no process owns the run, open spans end at its last entry rather than when the report is generated. */
 function closedSpans({ spans, state }: RunView, events: readonly JournalEvent[]): Report['timeline']['spans'] {
   const last = events.findLast(
-    ({ type, run }) =>
-      run !== null && !type.startsWith('report.') && type !== 'run.outage-corrected' && type !== 'run.concluded',
+    ({ type, run }) => run !== null && !type.startsWith('report.') && !isLateRunEvent(type),
   )?.wall;
   return state === 'running' || last === undefined ? spans : spans.map((span) => ({ ...span, to: span.to ?? last }));
 }
@@ -263,7 +264,7 @@ function activation(
     declared_by: facts.declared_by ?? created.declaredBy,
     criterion: runbook.front.activation?.criterion ?? null,
     criterion_met: facts.criterion_met ?? null,
-    restored_at: view.mode === 'tabletop' || view.coverage?.is_demo === true ? null : view.restored_at,
+    restored_at: view.mode === 'tabletop' || view.coverage?.is_demo === true ? null : recoveryEndOf(view),
     finished_at: view.finished_at,
     deactivated_at: facts.deactivated_at ?? view.finished_at,
     deactivated_by: facts.deactivated_by ?? abortedBy,

@@ -1,6 +1,7 @@
 /** Renders the standalone summary page: whether the objectives were met and by how much, and the timeline. */
 import type { Element } from 'hast';
 import { h, s } from 'hastscript';
+import { describeOperator } from '../../../contract/run/operator.ts';
 import type { Report } from '../../../contract/report.ts';
 import {
   formatDuration,
@@ -16,10 +17,10 @@ import { roleTitle } from './trust-parts.ts';
 import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
 import { describeNoDeviations } from './execution-part.ts';
+import { assessRto } from './results-part.ts';
 import { headlineOf } from './headline.ts';
 import {
   describeCoverage,
-  hasFailedComparison,
   isComplete,
   recoveryTimeOf,
   describeLinkCondition,
@@ -58,6 +59,7 @@ export function firstPage(report: Report): Element[] {
       `${REPORT_TYPE_TITLES[identity.type]} on ${day}, severity ${identity.severity}. ${identity.scenario}`,
     ),
     verdictLine(headlineOf(report)),
+    ...warningList(results.judgement?.warnings ?? []),
     resultBoxes(report),
     ...comparisonSummary(report),
     ...picture,
@@ -77,6 +79,13 @@ export function firstPage(report: Report): Element[] {
       'part 11',
     ),
   ];
+}
+
+function warningList(warnings: readonly string[]): Element[] {
+  const rest = warnings.length - FEW;
+  const lines = [...warnings.slice(0, FEW), ...(rest > 0 ? [`${rest} more under “Results”.`] : [])];
+  const items = lines.map((text) => h('li', text));
+  return items.length === 0 ? [] : [h('ul.warnings', items)];
 }
 
 function comparisonSummary({ rebuild }: Report): Element[] {
@@ -105,7 +114,7 @@ function resultBoxes({ results, execution }: Report): Element {
   return h('div', { class: 'results' }, [
     box(`Recovery time (RTO ${target(results.rto.target_s)})`, measured(results.rto), judgedRto(results)),
     box(
-      `Data loss (RPO ${target(results.rpo.target_s)})`,
+      `Data loss${results.rpo.stated_by === undefined ? '' : `, stated by ${results.rpo.stated_by}`} (RPO ${target(results.rpo.target_s)})`,
       measured(results.rpo),
       hasUnrestored(results.coverage) ? statusMark('bad', NOT_RESTORED) : judged(results.rpo),
     ),
@@ -127,21 +136,24 @@ function resultBoxes({ results, execution }: Report): Element {
 }
 
 function judgedRto(results: Report['results']): StatusMark {
-  if (hasFailedComparison(results.coverage) && results.rto.met !== false)
-    return statusMark('quiet', '– not assessed: the rehearsal failed');
-  if (hasUnrestored(results.coverage) && results.rto.met !== false)
-    return statusMark('quiet', '– not assessed: data was not restored');
   const time = recoveryTimeOf(results);
+  const { judgement, rto } = results;
+  if (time !== null && isComplete(time) && judgement?.ok === false && rto.met !== false)
+    return statusMark('quiet', `– not assessed: ${judgement.title.toLowerCase()}`);
   const link = describeLinkCondition(time);
   const isWithin = time === null || link === '' ? null : isWithinRto(time);
   if (isWithin !== null) return isWithin ? statusMark('good', `Met${link}`) : statusMark('bad', `Not met${link}`);
   return time === null || isComplete(time) || results.rto.met === false
-    ? judged(results.rto)
+    ? judged(assessRto(results))
     : statusMark('quiet', `– ${describeCoverage(time)}`);
 }
 
 function judged({ target_s: target, achieved_s: achieved, met }: Report['results']['rto']): StatusMark {
-  if (met === null) return statusMark('quiet', achieved === null ? '– not measured' : '– no objective set');
+  if (met === null)
+    return statusMark(
+      'quiet',
+      achieved === null ? '– not measured' : target === null ? '– no objective set' : '– not assessed',
+    );
   const gap =
     target === null || achieved === null
       ? ''
@@ -176,7 +188,7 @@ function full(instant: string | null): string | null {
   return instant === null ? null : formatUtcDateTime(instant);
 }
 
-function activationBlock({ activation, identity, approval, results }: Report): Element {
+function activationBlock({ activation, identity, approval }: Report): Element {
   const day = (activation.outage_at ?? '').slice(0, 10);
   const brief = (instant: string | null): string | null =>
     instant === null
@@ -197,13 +209,7 @@ function activationBlock({ activation, identity, approval, results }: Report): E
         .map(({ was }): [string, string | null] => ['Before correction', full(was)]),
       ['Declared', declared],
       ['Trigger', activation.criterion_met ?? activation.criterion],
-      [
-        'Service restored',
-        brief(activation.restored_at) ??
-          (results.rto.achieved_s === null || results.coverage?.is_demo === true
-            ? null
-            : 'assumed at the end of the run'),
-      ],
+      ['Service restored', brief(activation.restored_at)],
       [
         'Ended',
         activation.deactivated_at === null
@@ -220,10 +226,10 @@ function peopleBlock({ people }: Report): Element {
   const rows = people
     .slice(0, 6)
     .map(
-      ({ name, part, role, from }) =>
+      ({ part, role, from, ...person }) =>
         [
           roleTitle(part === 'participant' ? role : part),
-          `${name}${from === null ? '' : `, from ${formatUtcTime(from)}`}`,
+          `${describeOperator(person)}${from === null ? '' : `, from ${formatUtcTime(from)}`}`,
         ] as const,
     );
   const operator = people.some(({ part }) => part === 'operator') ? [] : [['Operator', null] as const];

@@ -16,7 +16,8 @@ import { type ReportCell, statusMark, type StatusMark } from '../../base/documen
 import { escapeMarkdown } from '../../base/document/markdown.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { renderStatus, renderTable } from '../../base/document/render-part.ts';
-import { sheetHeader } from '../../base/document/sheet.ts';
+import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
+import { toVerdict } from './headline.ts';
 
 const ANNEX = 'All times are UTC. The annex lists every attempt.';
 const REHEARSAL = 'REHEARSAL: no production system was changed. Downtime and data loss are simulated.';
@@ -61,13 +62,16 @@ function renderSection({ paragraphs, isList, timeline }: IncidentPage['sections'
 }
 
 export function incidentPage(outage: IncidentSummary): Pick<Paper, 'body' | 'classes'> {
-  const { headline, figures, systems, sections } = describeOutage(outage);
+  const { headline, outcome, warnings, figures, systems, sections } = describeOutage(outage);
+  const warningItems = warnings.map((text) => h('li', text));
   const table = systems.length === 0 ? [] : [renderTable(OUTAGE_COLUMNS, systems.map(cellsOf))];
   const isTableLong = systems.length > MAX_ROWS_ON_TOP;
   const isDense = systems.length > 0 || outage.incident?.is_attack === true;
   const body = [
     ...(outage.incident?.is_rehearsal === true ? [h('p', { class: 'exercise' }, REHEARSAL)] : []),
     sheetHeader(headline, `Incident report, ${formatUtcDateTime(outage.since).slice(0, 10)}. ${ANNEX}`),
+    ...(outcome === null ? [] : [verdictLine(toVerdict(outcome))]),
+    ...(warningItems.length === 0 ? [] : [h('ul.warnings', warningItems)]),
     h(
       'div',
       { class: 'figures' },
@@ -89,11 +93,13 @@ export function incidentPage(outage: IncidentSummary): Pick<Paper, 'body' | 'cla
 }
 
 export function incidentMarkdown(outage: IncidentSummary, signatures: readonly ReportSignature[]): string[] {
-  const { headline, figures, systems, sections } = describeOutage(outage);
+  const { headline, outcome, warnings, figures, systems, sections } = describeOutage(outage);
   return [
     `# ${escapeMarkdown(headline)}`,
     '',
     ...(outage.incident?.is_rehearsal === true ? [REHEARSAL, ''] : []),
+    ...(outcome === null ? [] : [`**${escapeMarkdown(`${outcome.title}. ${outcome.summary}`)}**`, '']),
+    ...warnings.flatMap((text) => [escapeMarkdown(text), '']),
     ...describeFigures({ figures, systems }).map((line) => `- ${escapeMarkdown(line)}`),
     ...sections.flatMap(({ title, paragraphs, isList }) => [
       '',

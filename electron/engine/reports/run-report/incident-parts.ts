@@ -1,5 +1,7 @@
 /** Builds the annex sections about the incident as a whole. They have everything that page one shortens. */
-import { listOpenItems, listOverrides, mergeNotes } from '../../../contract/outage-open-items.ts';
+import { listIncidentWarnings } from '../../../contract/incident-outcome.ts';
+import { listOpenItems } from '../../../contract/outage-open-items.ts';
+import { listKeyEvents } from '../../../contract/outage-timeline.ts';
 import type { IncidentFacts, IncidentSummary } from '../../../contract/incident-summary.ts';
 import { listCaveats, ROTATION_TEXTS, SECRET_KINDS, type SecretRotation } from '../../../contract/secret-rotation.ts';
 import { systemName } from '../../../contract/wording.ts';
@@ -18,7 +20,7 @@ const titled = (text: string, blocks: readonly ReportBlock[]): ReportBlock[] =>
   blocks.length === 0 ? [] : [{ kind: 'title', text }, ...blocks];
 
 export function incidentParts(outage: IncidentSummary): ReportPart[] {
-  const { incident, closing, systems } = outage;
+  const { incident, closing } = outage;
   const parts: ReportPart[] = [
     {
       id: 'incident',
@@ -30,7 +32,12 @@ export function incidentParts(outage: IncidentSummary): ReportPart[] {
       title: ROTATION_TEXTS.title,
       blocks: incident === undefined ? [] : rotationBlocks(incident.rotation),
     },
-    { id: 'overrides', title: 'All overridden steps', blocks: texts(mergeNotes(listOverrides(systems), systems)) },
+    { id: 'warnings', title: 'All warnings', blocks: texts(listIncidentWarnings(outage)) },
+    {
+      id: 'key-events',
+      title: 'All key events',
+      blocks: texts(listKeyEvents(outage).map(({ at, text }) => `${formatReportTime(at)}: ${text}`)),
+    },
     { id: 'open-items', title: 'All open items', blocks: texts(listOpenItems(outage, true)) },
     { id: 'runbook-changes', title: 'All runbook changes', blocks: texts(closing?.kept ?? []) },
   ];

@@ -1,4 +1,5 @@
 /** Renders the report section on the people involved in the run. */
+import { describeOperator } from '../../../contract/run/operator.ts';
 import type { Report } from '../../../contract/report.ts';
 import { formatReportDateTime, statusMark, type ReportBlock, pairs } from '../../base/document/block.ts';
 
@@ -27,7 +28,7 @@ export function people({ people: all, handovers, said }: Report): ReportBlock[] 
       head: ['Participation', 'Name', 'Role', 'Organisation', 'Present from', 'Present until'],
       rows: all.map((person) => [
         person.part,
-        person.name,
+        describeOperator(person),
         person.role,
         person.organisation,
         present(person.from),

@@ -29,7 +29,7 @@ export function renderReport(report: Report, format: ReportFormat): string {
 
 /** Renders the report as Markdown, for use in a ticket or wiki. */
 function reportMarkdown(report: Report): string {
-  const { identity, outage } = report;
+  const { identity, outage, results } = report;
   const headline = headlineOf(report);
   const lines = [
     ...(outage === undefined ? [] : incidentMarkdown(outage, report.approval.signatures)),
@@ -38,6 +38,7 @@ function reportMarkdown(report: Report): string {
     '',
     `**${verdictText(headline)}. ${escapeMarkdown(headline.sentence)}**`,
     '',
+    ...(outage === undefined ? (results.judgement?.warnings ?? []) : []).flatMap((text) => [escapeMarkdown(text), '']),
     `${REPORT_TYPE_TITLES[identity.type]}, run ${escapeMarkdown(identity.run)}`,
     '',
     ...reportParts(report).flatMap(partMarkdown),

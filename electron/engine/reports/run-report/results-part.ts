@@ -16,6 +16,7 @@ import {
   hasUnrestored,
   NOT_RESTORED,
 } from '../../../contract/recovery-time.ts';
+import { formatMeasured } from '../../../contract/wording.ts';
 import { describeTransfer } from '../../../contract/transfer-forecast.ts';
 
 export function targetMark(met: boolean | null): StatusMark {
@@ -26,10 +27,11 @@ export function targetMark(met: boolean | null): StatusMark {
       : statusMark('bad', 'not met');
 }
 
-/** The stored `rto.met` compares any measured time with the RTO, but an incomplete rehearsal cannot meet it. */
+/** The stored `rto.met` compares any measured time with the RTO, but an incomplete or unverified run cannot meet it. */
 export function assessRto(results: Report['results']): Report['results']['rto'] {
   const time = recoveryTimeOf(results);
-  return time === null ? results.rto : { ...results.rto, met: isWithinRto(time) };
+  const met = time === null ? results.rto.met : isWithinRto(time);
+  return { ...results.rto, met: met === true && results.judgement?.ok === false ? null : met };
 }
 
 export function results({ results: r, said }: Report): ReportBlock[] {
@@ -39,7 +41,7 @@ export function results({ results: r, said }: Report): ReportBlock[] {
   const row = (label: string, { target_s, achieved_s, met }: Report['results']['rto']) => [
     label,
     target_s === null ? 'not set' : formatSpan(target_s),
-    achieved_s === null ? unmeasured : formatSpan(achieved_s),
+    achieved_s === null ? unmeasured : formatMeasured(achieved_s, target_s),
     targetMark(met),
   ];
   return [
@@ -52,7 +54,9 @@ export function results({ results: r, said }: Report): ReportBlock[] {
     pairs([
       ...(time === null ? [] : [['Recovery time', formatRecoveryTime(time)] as const]),
       ...(transfer === undefined ? [] : [['Transfer in a live recovery', describeTransfer(transfer)] as const]),
+      ...(r.rpo.stated_by === undefined ? [] : [['Data loss', `stated by ${r.rpo.stated_by}, not measured`] as const]),
       ['Verdict', r.verdict],
+      ...(r.judgement?.warnings ?? []).map((warning) => ['Warning', warning] as const),
       ['Verdict by', withAttribution(r.verdict_by, said['results.verdict_by'])],
       [
         'Time breakdown',

@@ -2,6 +2,7 @@
  * Extracts the report data that the run view lacks from the run's events: who did what, the tools used and the
  * deviations.
  */
+import { describeOperator, type Operator } from '../../../contract/run/operator.ts';
 import type { Report, ReportMessage } from '../../../contract/report.ts';
 import { UNTESTED_REASON } from '../../../contract/vocabulary.ts';
 import type { ClockReading } from '../../../contract/run/clock-reading.ts';
@@ -37,6 +38,8 @@ export interface RunFacts {
   approvers: Map<string, { name: string; role: string }>;
   /** The person who last started each step. */
   executors: Map<string, string>;
+  /** The ids of the operators who have started or resumed the run without their passphrase. */
+  unauthenticated: Set<string>;
   tools: Map<string, { program: string; sha256: string | null }[]>;
   keys: Report['data']['keys'];
   messages: ReportMessage[];
@@ -68,6 +71,7 @@ function noFacts(): RunFacts {
     abortedBy: null,
     approvers: new Map(),
     executors: new Map(),
+    unauthenticated: new Set(),
     tools: new Map(),
     keys: [],
     messages: [],
@@ -121,7 +125,7 @@ function gather(facts: RunFacts, event: RunEvent, readText: (sha256: string) => 
     case 'run.created':
       if (event.data.taken_over !== undefined) return addTakeover(facts, event, event.data.taken_over);
       facts.created = {
-        declaredBy: event.data.operator?.name ?? null,
+        declaredBy: event.data.operator && describeOperator(event.data.operator),
         vouched: event.data.vouched ?? null,
         blackstart: event.data.blackstart ?? null,
       };
@@ -248,7 +252,7 @@ function addKey(facts: RunFacts, key: Report['data']['keys'][number]): void {
 
 /** Records the warnings that the operator overrode at the start, with the reasons given. */
 function addStartDeviations(facts: RunFacts, { data, wall }: RunEvent & { type: 'run.created' }): void {
-  const by = data.operator === null ? '' : `${data.operator.name}: `;
+  const by = data.operator === null ? '' : `${describeOperator(data.operator)}: `;
   const state = data.readiness?.toLowerCase().replaceAll('_', ' ') ?? 'not ready';
   const add = (what: string, reason: string) =>
     facts.deviations.push({ at: wall, step: '', what, who: reason === UNTESTED_REASON ? reason : `${by}“${reason}”` });
@@ -261,7 +265,12 @@ function addStartDeviations(facts: RunFacts, { data, wall }: RunEvent & { type: 
     add(`Started without passing the readiness checks (${state})`, data.proceeded_not_ready);
   if (data.fetch_on_target === true) {
     const what = 'Allowed the target to access the backup store and fetch the files itself';
-    facts.deviations.push({ at: wall, step: '', what, who: data.operator?.name ?? 'The operator' });
+    facts.deviations.push({
+      at: wall,
+      step: '',
+      what,
+      who: data.operator === null ? 'The operator' : describeOperator(data.operator),
+    });
   }
 }
 
@@ -286,10 +295,11 @@ function addTakeover(
   addOperator(facts, data.operator, wall);
 }
 
-function addOperator(facts: RunFacts, operator: { id: string; name: string } | null, at: string): void {
+function addOperator(facts: RunFacts, operator: Operator | null, at: string): void {
   if (operator === null) return;
   if (!facts.operators.includes(operator.id)) facts.operators.push(operator.id);
-  addPerson(facts, operator, at);
+  if (operator.is_authenticated === false) facts.unauthenticated.add(operator.id);
+  addPerson(facts, { id: operator.id, name: describeOperator(operator) }, at);
 }
 
 function addPerson(facts: RunFacts, person: { id: string; name: string }, at: string): void {

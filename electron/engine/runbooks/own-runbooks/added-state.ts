@@ -1,5 +1,5 @@
 /** Derives the list of added runbooks from the journal. */
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import { z } from 'zod';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
@@ -48,6 +48,30 @@ export function readRecordedFiles(
   { files }: Pick<Addition, 'files'>,
 ): RecordedFile[] {
   return z.array(RecordedFile).parse(JSON.parse(readBlobText(blobs, files.sha256) ?? '[]'));
+}
+
+/**
+ * Returns a function that tells when a runbook was first added, or null if it is read from a folder that was never added.
+ * Adding it again, for example to sign it, keeps that time.
+ */
+export function createAddedAtLookup(
+  journal: Pick<JournalReader, 'events' | 'blobs'>,
+  dataDir: string,
+): (path: string) => string | null {
+  const firstAdded = new Map<string, string>();
+  for (const { data, wall } of journal.events({ types: [RUNBOOKS_ADDED] })) {
+    const added = AddedEvent.parse(data);
+    const source = folderOf({ ...added, copy: null }, dataDir);
+    for (const { path } of readRecordedFiles(journal, added))
+      if (!firstAdded.has(join(source, path))) firstAdded.set(join(source, path), wall);
+  }
+  const additions = readAdditions(journal);
+  return (path) => {
+    const around = additions.filter((addition) => path.startsWith(folderOf(addition, dataDir) + sep));
+    const recorded = around.flatMap((addition) => firstAdded.get(originalPath(addition, path, dataDir)) ?? []);
+    // A file that no addition lists has appeared in a linked folder since.
+    return recorded[0] ?? around.find(({ file }) => file === null)?.at ?? null;
+  };
 }
 
 export function addedFolder(dataDir: string): string {

@@ -8,7 +8,7 @@ import {
   type NormalItem,
 } from '../../../../electron/contract/return-to-normal.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import type { RunOutcome } from '../../../../electron/contract/run/outcome.ts';
+import type { IncidentOutcome } from '../../../../electron/contract/incident-outcome.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Notice, StatusIcon } from '../../components/StatusLabels.tsx';
 import { systemName } from '../../wording.ts';
@@ -25,14 +25,12 @@ import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { NightlyDialog } from '../laptop/NightlyDialog.tsx';
 import { Figures } from './Figures.tsx';
 import { OpenActionItems } from './OpenActionItems.tsx';
-import { END, FIGURES, NORMAL, ITEM_LABELS } from './texts.ts';
+import { END, FIGURES, NORMAL, ITEM_LABELS, TONES } from './texts.ts';
 import { NormalItemDialog, type NormalListProps } from './NormalItemDialog.tsx';
 import './completion.css';
 
-const TONES = { success: 'green', warning: 'amber', failure: 'red' } as const;
-
 /** @param children The actions. */
-export function OutcomeBanner({ outcome, children }: { outcome: RunOutcome; children: ReactNode }) {
+export function OutcomeBanner({ outcome, children }: { outcome: IncidentOutcome; children: ReactNode }) {
   const tone = TONES[outcome.result];
   return (
     <section className={`outcome c-${tone}`} aria-label={END.result}>
@@ -61,7 +59,7 @@ function Lines({ label, lines, tone }: { label: string; lines: readonly string[]
 
 export interface Result {
   summary: IncidentSummary;
-  outcome: RunOutcome;
+  outcome: IncidentOutcome;
   /** Oldest first. */
   attempts: readonly RunView[];
   normal: ReturnToNormal | null;

@@ -118,3 +118,5 @@ export const NORMAL = {
     `This first installs read-only access for ${systems.map(systemName).join(', ')} on the new site.`,
   reason: { label: 'Reason', hint: 'What was done, or why it is not needed. The audit log records it.' },
 };
+
+export const TONES = { success: 'green', warning: 'amber', failure: 'red' } as const;

@@ -1,4 +1,5 @@
 /** The one screen of an incident: the running recovery of all its systems, and then its result. */
+import { describeOperator } from '../../../../electron/contract/run/operator.ts';
 import { useState } from 'react';
 import { hasEnded, type IncidentView } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
@@ -59,7 +60,12 @@ function Incident({ incident, runs, first, others, reload }: IncidentProps) {
     })),
   ];
   const bar = (view?: RunView) => (
-    <RunBar mode={mode} title={INCIDENT.title(incident)} detail={INCIDENT.detail(incident, operator?.name)} view={view}>
+    <RunBar
+      mode={mode}
+      title={INCIDENT.title(incident)}
+      detail={INCIDENT.detail(incident, operator == null ? undefined : describeOperator(operator))}
+      view={view}
+    >
       <MoreMenu below label={INCIDENT.menu} items={items} />
     </RunBar>
   );

@@ -1,7 +1,7 @@
 /** UI strings for a running incident. */
 import type { IncidentMember, IncidentView, OperatorNeed } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import { hasFailedCheck, isServiceRecovered, judgeRun } from '../../../../electron/contract/run/outcome.ts';
+import { isRecoveryVerified, judgeRun } from '../../../../electron/contract/run/outcome.ts';
 import { formatDuration, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
 import { failedResultLabel, RUN_LABELS, type StatusLabel, NOT_RESTORED_LABEL } from '../../components/texts.ts';
 import { formatHourMinute, formatMinutes, nameSystems, systemName } from '../../wording.ts';
@@ -106,8 +106,7 @@ function recoveredLabel({ run }: IncidentMember, view: RunView | undefined): Sta
   if (run !== null && run.finished_at === null && run.state !== 'running') return RUN_LABELS[run.state];
   const failed = failedResultLabel(view?.coverage);
   if (failed !== null) return failed;
-  if (view === undefined || !isServiceRecovered(view) || hasFailedCheck(view))
-    return { word: 'Not verified', shape: 'unknown', tone: 'amber' };
+  if (view === undefined || !isRecoveryVerified(view)) return { word: 'Not verified', shape: 'unknown', tone: 'amber' };
   const outcome = judgeRun(view);
   if (outcome === null) return RUN_LABELS.running;
   return outcome.result === 'success'

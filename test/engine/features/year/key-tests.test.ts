@@ -10,6 +10,7 @@ function verified(minute: number, shares: number[], key = 'shop'): KeyVerificati
     version: 1,
     ok,
     result: ok ? 'Matches' : 'No match',
+    isSigned: false,
     people: ['Kim Lee'],
     at: new Date(Date.UTC(2026, 2, 1, 23, 50 + minute)).toISOString(),
     shares: shares.map((x) => ({ x: Math.abs(x), result: x > 0 ? 'match' : 'no-match' })),
@@ -39,5 +40,13 @@ it.each([
 ])('a session with a bad sheet %s', (_, later, result) => {
   expect(listKeyTests([verified(0, [-2]), verified(1, later)])).toMatchObject([
     { result, detail: expect.stringContaining('of which 1 failed') },
+  ]);
+});
+
+it('counts a signed ceremony by itself, so that a later pass does not hide its failure', () => {
+  const failed = { ...verified(1, [1, -2]), isSigned: true };
+  expect(listKeyTests([verified(0, [1]), failed, verified(2, [1, 2])])).toMatchObject([
+    { result: 'passed', reference: 'verification v2' },
+    { result: 'failed', reference: 'verification v1', is_ceremony: true },
   ]);
 });

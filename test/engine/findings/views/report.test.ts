@@ -17,5 +17,5 @@ it.each(['html', 'md', 'csv'] as const)('lists every finding in %s, and is no pl
   });
   const report = buildReport(sourcesOf({ view }));
   expectView('report', findings, renderReport(report, format));
-  expect(headlineOf(report)).toMatchObject({ met: null, answer: 'Open findings' });
+  expect(headlineOf(report)).toMatchObject({ met: null, answer: 'Recovery complete with warnings' });
 });

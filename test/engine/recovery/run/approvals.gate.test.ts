@@ -370,7 +370,7 @@ describe('a live run that requires a minimum number of people in a role', () => 
     const { deviations } = readRunFacts(lab.events(done.run.id), () => null);
     expect(deviations[0]).toMatchObject({
       what: TEXTS.startedShortOfDbas,
-      who: 'Nils Nobody: “the third is on a plane”',
+      who: 'Nils Nobody (not authenticated): “the third is on a plane”',
     });
   });
 

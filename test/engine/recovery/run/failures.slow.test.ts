@@ -32,7 +32,7 @@ describe('a step that fails', () => {
     const lab = openLab();
     const done = await lab.drive(breaks + after, { answers: say(what) });
     expect(done.run.steps.map((one) => one.state)).toEqual([state, 'succeeded']);
-    expect(done).toMatchObject({ state: 'succeeded', exit: 0 });
+    expect(done).toMatchObject({ state: 'succeeded', exit: 1 });
     expect(done.step('breaks').reason).toContain('because');
     const [event] = lab
       .events(done.live.id)
@@ -163,7 +163,7 @@ verify:
       },
     });
     expect(settled.run.steps.map(({ state }) => state)).toEqual(['skipped', 'succeeded', 'succeeded']);
-    expect(settled.exit).toBe(0);
+    expect(settled).toMatchObject({ state: 'succeeded', exit: 1 });
   });
 
   it('goto: jumps forward, and skips the steps in between', async () => {
@@ -171,7 +171,7 @@ verify:
       answers: say('goto', 'last'),
     });
     expect(done.run.steps.map(({ state }) => state)).toEqual(['failed', 'not_executed', 'succeeded']);
-    expect(done.exit).toBe(0);
+    expect(done).toMatchObject({ state: 'succeeded', exit: 1 });
   });
 
   it('goto: never goes back', async () => {

@@ -81,7 +81,7 @@ describe('a step that depends on a service', () => {
     const done = await finish(lab, await lab.runs.resume(alone.run.id, { pace: 'auto' }), {
       failures: { login: [{ do: 'skip', reason: 'no single sign-on today', by: 'Kim' }] },
     });
-    expect(done).toMatchObject({ exit: 0, state: 'succeeded' });
+    expect(done).toMatchObject({ exit: 1, state: 'succeeded' });
     expect(done.step('login')).toMatchObject({ state: 'skipped', reason: 'no single sign-on today' });
   });
 

@@ -189,7 +189,7 @@ describe('modes', () => {
       expect(done).toMatchObject({
         state: 'succeeded',
         exit: 1,
-        why: expect.stringMatching(/cleanup was incomplete: dir: folder .* still exists/u),
+        why: 'The sandbox was not fully removed.',
       });
       expect(done.run.left_behind).toEqual([expect.stringContaining('still exists')]);
       expect(done.live.view().lookout.join(' ')).toContain('may still exist');

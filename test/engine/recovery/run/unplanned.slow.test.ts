@@ -393,7 +393,7 @@ it('a second attempt joins the incident, keeps its time, and appears in the same
   const page = await incidentReportText(data, id, 'html');
   expect(page).toContain('Test was down for 1 h 30 min. Service is restored.');
   expect(page).toMatch(
-    /This attempt was aborted at [\d :-]+: The wrong colour\.[^]*Olga Operator started another attempt/u,
+    /This attempt was aborted at [\d :-]+: The wrong colour\.[^]*Olga Operator \(not authenticated\) started another attempt/u,
   );
   expect(data.incidents.list()).toMatchObject([{ id, state: 'closed' }]);
 });

@@ -97,7 +97,7 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['8 Data', 'newest recovered record', 'data.newest_row', '2026-09-15 01:00:00 UTC'],
   ['9 Results', 'achieved RTO', 'results.rto.achieved_s', '31 min'],
   ['9 Results', 'achieved RPO', 'results.rpo.achieved_s', '11 min 30 s'],
-  ['9 Results', 'verdict', 'results.verdict', 'Rehearsed'],
+  ['9 Results', 'verdict', 'results.verdict', 'Rehearsal incomplete'],
   ['9 Results', 'who gave the verdict', 'results.verdict_by', 'Crisis board (reported by Ruth Adeyemi)'],
   ['10 Communications', 'audience', 'communications.messages.0.audience', 'The board'],
   ['10 Communications', 'channel', 'communications.messages.0.channel', 'phone'],
@@ -365,8 +365,8 @@ describe('a run without data shows its fields as unknown, and invents nothing', 
     expect(partOf(told, group).replaceAll('\\', '')).toContain(sentence);
   });
 
-  it('has no verdict, because no target was set', () => {
-    expect(seen).toMatch(/Not assessed\n+Rehearsed\. The runbook does not define an RTO/u);
+  it('claims no recovery, because no time was measured', () => {
+    expect(seen).toMatch(/Rehearsal incomplete\n+The run finished without verifying/u);
   });
 });
 

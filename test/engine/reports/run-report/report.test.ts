@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { Report } from '../../../../electron/contract/report.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import type { JournalEvent } from '../../../../electron/engine/audit-log/journal/journal.ts';
-import { runView, smallRunbook, stepView } from '../../../support/run-view.ts';
+import { sampleComparison, summaryOf } from '../../../support/sample-comparison.ts';
+import { FULL_REHEARSAL, runView, smallRunbook, stepView } from '../../../support/run-view.ts';
 import { buildReport } from '../../../../electron/engine/reports/run-report/build-report.ts';
 import { renderReport } from '../../../../electron/engine/reports/run-report/render-report.ts';
 import { TEXTS } from '../../../support/texts.ts';
@@ -32,10 +33,18 @@ function report(view: Partial<RunView> = {}, events: JournalEvent[] = []): Repor
 }
 
 describe('the report says first whether the target was met', () => {
-  it('names the time to spare', () => {
-    expect(report({ steps: [stepView({ id: 'restore', number: 1 })] }).results.verdict).toBe(
-      'Rehearsed within the RTO, with 3 h 29 min to spare.',
-    );
+  it('has the headline of the terminal, and the time to spare', () => {
+    const sound = report({ steps: [stepView({ id: 'restore', number: 1 })] });
+    expect(sound.results).toMatchObject({ met: true, verdict: expect.stringMatching(/^Rehearsal complete\. /u) });
+    expect(renderReport(sound, 'html')).toContain('Met, 3 h 29 min under the objective');
+  });
+
+  it('shows unverified data before the figures, and does not call the objectives met', () => {
+    const comparison = { ...summaryOf(sampleComparison({ rows: [] })), uncompared: ['databases' as const] };
+    const coverage = { ...FULL_REHEARSAL, is_content_verified: false, comparison };
+    const doubtful = report({ steps: [stepView({ id: 'restore', number: 1 })], coverage });
+    expect(doubtful.results.met).toBeNull();
+    expect(renderReport(doubtful, 'html')).toMatch(/<body[^]*The restored data was not verified[^]*class="results"/u);
   });
 
   it('does not report a rehearsal with leftover resources as met', () => {
@@ -46,9 +55,8 @@ describe('the report says first whether the target was met', () => {
     });
     expect(results).toMatchObject({
       met: false,
-      verdict: expect.stringContaining(
-        'The rehearsal does not count because cleanup was incomplete: dir: the folder /scratch/dir is still there.',
-      ),
+      verdict: 'Rehearsal failed. The sandbox was not fully removed.',
+      judgement: { warnings: ['Cleanup was incomplete for dir: the folder /scratch/dir is still there.'] },
     });
   });
 
@@ -71,10 +79,6 @@ describe('the report says first whether the target was met', () => {
     );
   });
 
-  it('counts deviations from the runbook', () => {
-    expect(report().results.verdict).toContain('1 step deviated from the runbook.');
-  });
-
   it('counts failed, manual and overridden steps next to the passed assertions', () => {
     const steps = [
       stepView({ id: 'a', number: 1, state: 'failed' }),
@@ -82,7 +86,7 @@ describe('the report says first whether the target was met', () => {
       stepView({ id: 'c', number: 3, state: 'overridden' }),
       stepView({ id: 'd', number: 4, assertions: [{ ok: true, expected: '1', actual: '1' }] }),
     ];
-    expect(report({ steps }).results.verdict).toContain('3 steps deviated from the runbook.');
+    expect(report({ steps }).results.judgement?.warnings).toHaveLength(3);
     expect(report({ steps }).not_proven?.map(({ id }) => id)).toEqual(['a', 'b', 'c']);
     expect(renderReport(report({ steps }), 'html')).toContain('× But 2 steps failed');
   });
@@ -111,14 +115,21 @@ describe('the report says first whether the target was met', () => {
   });
 
   it('says by how much a target was missed', () => {
-    expect(report({ rto: { target_s: 600, achieved_s: 660, met: false } }).results.verdict).toMatch(
-      /^Rehearsed, but the recovery time exceeded the RTO by 1 min\./u,
-    );
+    expect(report({ rto: { target_s: 600, achieved_s: 660, met: false } }).results).toMatchObject({
+      met: false,
+      judgement: { warnings: expect.arrayContaining(['The recovery time exceeded the RTO by 1 min.']) },
+    });
   });
 
   it('never calls an unfinished run a success', () => {
-    expect(report({ state: 'aborted' }).results.verdict).toBe('The rehearsal did not complete (run status: aborted).');
-    expect(report({ state: 'aborted', mode: 'live' }).results.verdict).toMatch(/^The system was not recovered/u);
+    expect(report({ state: 'aborted' }).results).toMatchObject({
+      met: false,
+      judgement: { title: 'Rehearsal aborted' },
+    });
+    expect(report({ state: 'waiting', finished_at: null }).results).toMatchObject({
+      met: null,
+      verdict: 'The run has not finished (status: waiting).',
+    });
   });
 });
 

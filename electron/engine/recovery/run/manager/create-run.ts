@@ -1,6 +1,7 @@
 /**
  * Creates a run: validates the request, snapshots the runbook and journals the run with its selected restore points.
  */
+import { describeOperator } from '../../../../contract/run/operator.ts';
 import type { RunPace } from '../../../../contract/run/events.ts';
 import type { NewEvent } from '../../../audit-log/journal/journal.ts';
 import { type Answers, checkAnswers } from './answers.ts';
@@ -124,7 +125,7 @@ export async function createRun(
   const own = paramsOfScope(request.params, '');
   const faults = deps.faults?.(found.runbook, withoutLatestCopies(own, offers)) ?? [];
   const short_of = validateStart(request, found, judgement, deps);
-  const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
+  const operator = await authenticateOperator(people, request.mode, request);
   const run = createRunId(clock.now());
   const triesSandbox = request.mode === 'rehearsal';
   const snapshot = await freezeRun(
@@ -140,7 +141,12 @@ export async function createRun(
     () => readOutageStatus(journal).dead,
   );
   const said = readWhatHappened(request);
-  const admitted = admit({ ...request, what: said }, run, found.runbook, operator?.name ?? request.by ?? null);
+  const admitted = admit(
+    { ...request, what: said },
+    run,
+    found.runbook,
+    operator === null ? (request.by ?? null) : describeOperator(operator),
+  );
   const what = said ?? admitted?.what;
   const run_dir = createRunDir(dataDir, run);
   const { declared_at, outage_at } = admitted ?? parseIncidentTimes(request, clock.now());

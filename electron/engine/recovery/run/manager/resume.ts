@@ -19,6 +19,8 @@ import { EngineError } from '../../../../contract/errors.ts';
 export interface ResumeRequest {
   operator?: string | undefined;
   passphrase?: string | undefined;
+  /** See `StartRequest`. */
+  isAuthenticated?: boolean | undefined;
   pace: RunPace;
   /** Validated against the runbook before anything is recorded. */
   answers?: Answers;

@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { EngineError } from '../../../../contract/errors.ts';
-import { type BlobReference, type RunEvent, readRunEvent } from '../../../../contract/run/events.ts';
+import { type BlobReference, isLateRunEvent, type RunEvent, readRunEvent } from '../../../../contract/run/events.ts';
 import { applyEvent } from '../state/reduce-run.ts';
 import { planRun, type RunPlan } from '../state/plan.ts';
 import { RunSnapshot } from '../../../../contract/run/snapshot.ts';
@@ -229,7 +229,7 @@ export class RunIndex {
   #apply(run: string, indexed: IndexedRun, event: RunEvent): void {
     const { runState } = indexed;
     if (runState === null) {
-      if (event.type === 'run.outage-corrected') this.#finish(indexed, this.#readAgain(run, event.seq));
+      if (isLateRunEvent(event.type)) this.#finish(indexed, this.#readAgain(run, event.seq));
       return;
     }
     applyEvent(runState, event);

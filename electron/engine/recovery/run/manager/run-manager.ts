@@ -198,7 +198,7 @@ export class RunManager {
       ),
     });
     if (request.answers !== undefined) checkAnswers(request.answers, planRun(prepared.snapshot));
-    const operator = await authenticateOperator(people, prepared.there.mode, request.operator, request.passphrase);
+    const operator = await authenticateOperator(people, prepared.there.mode, request);
     const admitted = this.#admit(
       { ...request, mode: prepared.there.mode, outage_at: prepared.there.created.outage_at ?? undefined },
       run,
@@ -244,7 +244,7 @@ export class RunManager {
     if (runState.finished !== null) throw endedError(run, runState.finished);
     if (request.abort === undefined) requireResumable(runState);
     if (request.answers !== undefined) checkAnswers(request.answers, runState.plan);
-    const operator = await authenticateOperator(this.#deps.people, runState.mode, request.operator, request.passphrase);
+    const operator = await authenticateOperator(this.#deps.people, runState.mode, request);
     const edited = this.#edits.find(runState);
     if (request.runbook === 'new') requireUsableEdit(run, edited);
     removeLeftoverSecretFiles(createRunDir(this.#deps.dataDir, run));

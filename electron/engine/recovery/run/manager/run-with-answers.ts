@@ -3,6 +3,7 @@
  * present.
  */
 import { EngineError } from '../../../../contract/errors.ts';
+import { isFinalRunStatus } from '../../../../contract/run/final-status.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
 import type { StepState } from '../state/state.ts';
 import type { RunStatus } from '../../../../contract/vocabulary.ts';
@@ -19,7 +20,7 @@ import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { resolveIn } from '../steps/programs.ts';
 import { siblingPath } from '../state/state.ts';
-import { hasFailedComparison, describeUnrestored } from '../../../../contract/recovery-time.ts';
+import { exitStatusFor, judgeRun } from '../../../../contract/run/outcome.ts';
 
 export interface AnsweringOptions {
   people: People;
@@ -92,16 +93,11 @@ export async function runWithAnswers(live: LiveRun, given: Answers, options: Ans
 
 function howItEnded(live: LiveRun): RunOutcome {
   const state = live.state();
-  const { left_behind: left, coverage } = live.view();
-  if (state !== 'succeeded')
-    return { state, exit: EXIT.bad, why: `The run was aborted: ${live.runState.aborted ?? ''}` };
-  if (left !== undefined)
-    return { state, exit: EXIT.bad, why: `The run finished, but cleanup was incomplete: ${left.join('; ')}` };
-  if (coverage?.not_restored !== undefined)
-    return { state, exit: EXIT.bad, why: describeUnrestored(coverage.not_restored) };
-  if (hasFailedComparison(coverage))
-    return { state, exit: EXIT.bad, why: 'The run finished, but the rebuild differs from production' };
-  return { state, exit: EXIT.good, why: 'The run succeeded' };
+  // A tabletop exercise is scored separately.
+  const outcome = live.runState.mode === 'tabletop' ? null : judgeRun(live.view());
+  if (outcome !== null) return { state, exit: exitStatusFor(outcome), why: outcome.summary };
+  if (state === 'succeeded') return { state, exit: EXIT.good, why: 'The run succeeded' };
+  return { state, exit: EXIT.bad, why: `The run was aborted: ${live.runState.aborted ?? ''}` };
 }
 
 function isFailedOrUnknown({ state, abandonedByGoto }: StepState): boolean {
@@ -134,8 +130,8 @@ async function leave(
   const reason = why ?? refusals.at(-1) ?? firstNeed(live, options);
   await live.park(live.state() === 'failed' ? 'failed' : 'waiting', reason);
   const state = live.state();
-  const exit = state === 'failed' || state === 'aborted' ? EXIT.bad : state === 'succeeded' ? EXIT.good : EXIT.waiting;
-  return { state, exit, why: reason };
+  if (isFinalRunStatus(state)) return howItEnded(live);
+  return { state, exit: state === 'failed' ? EXIT.bad : EXIT.waiting, why: reason };
 }
 
 function firstNeed(live: LiveRun, { people }: AnsweringOptions): string {

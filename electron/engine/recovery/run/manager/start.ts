@@ -3,6 +3,7 @@
  */
 import { dirname, resolve } from 'node:path';
 import { exampleOfDemo } from '../../../../contract/demo.ts';
+import type { RunOperator } from '../../../../contract/run/operator.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { ParamQuestion } from '../../../../contract/run-methods.ts';
 import type { Person } from '../../../../contract/record.ts';
@@ -50,6 +51,8 @@ export interface StartRequest {
   operator?: string | undefined;
   /** Authenticates the operator. It is always verified if present. */
   passphrase?: string | undefined;
+  /** The operator has given their passphrase for the whole incident. It is never taken from user input. */
+  isAuthenticated?: boolean | undefined;
   acknowledge_unsigned?: string | undefined;
   proceed_not_ready?: string | undefined;
   fetch_on_target?: boolean | undefined;
@@ -220,17 +223,19 @@ export function notEnrolled(named: string, revoked: Person | null): EngineError 
 export async function authenticateOperator(
   people: People,
   mode: Mode,
-  named: string | undefined,
-  passphrase: string | undefined,
-): Promise<{ id: string; name: string; role: string } | null> {
+  { operator: named, passphrase, isAuthenticated }: Pick<StartRequest, 'operator' | 'passphrase' | 'isAuthenticated'>,
+): Promise<RunOperator | null> {
   if (named === undefined) return null;
+  // The facilitator of a tabletop exercise runs nothing.
+  const authentication = (is_authenticated: boolean) => (mode === 'tabletop' ? {} : { is_authenticated });
   const known = people.findNamed(named);
   if (known === null || known.revoked_at !== null) {
     if (mode === 'live') throw notEnrolled(named, known);
-    return { id: people.idOf(named), name: parsePersonName(named), role: 'operator' };
+    return { id: people.idOf(named), name: parsePersonName(named), role: 'operator', ...authentication(false) };
   }
   if (passphrase !== undefined) await people.unlock(known.id, passphrase);
-  return { id: known.id, name: known.name, role: 'operator' };
+  const isKnown = passphrase !== undefined || isAuthenticated === true;
+  return { id: known.id, name: known.name, role: 'operator', ...authentication(isKnown) };
 }
 
 interface FreezeOptions {

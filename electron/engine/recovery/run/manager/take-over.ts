@@ -3,6 +3,7 @@
  * the takeover. The original entries and their outputs are copied, so that the new run has the full history from both
  * laptops.
  */
+import { describeOperator, type RunOperator } from '../../../../contract/run/operator.ts';
 import { basename, join } from 'node:path';
 import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
 import { readRunEvent, type BlobReference, type RunPace, type RunEventBody } from '../../../../contract/run/events.ts';
@@ -210,7 +211,7 @@ export interface TakeOverRecord {
   prepared: PreparedTakeOver;
   source: TakeOverSource;
   request: TakeOverRequest;
-  operator: { id: string; name: string; role: string } | null;
+  operator: RunOperator | null;
   engine: { pid: number; start_time: string | null; boot: string };
   bundle: string | null; // SHA-256 of the Blackstart package manifest.
   incident: RunIncident | null;
@@ -325,8 +326,8 @@ function createdEvent(
         head: source.head,
         events,
         at: new Date(there.last.wall).toISOString(),
-        operator: there.operator?.name ?? null,
-        by: operator?.name ?? request.operator,
+        operator: there.operator && describeOperator(there.operator),
+        by: operator === null ? request.operator : describeOperator(operator),
         reason: request.reason.trim(),
         runbook: from,
         acknowledged: from === 'bundle' ? text(request.use_bundle_runbook) : null,

@@ -12,6 +12,10 @@ import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../../contract/wrong-clock.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { expectedSeconds } from '../../../../contract/recovery-time.ts';
+import { recoveryEndOf } from '../../../../contract/run/recovery-end.ts';
+import { withStatedLoss } from '../../../../contract/run/stated-loss.ts';
+import { iso } from '../../../../contract/wording.ts';
+import { restoresService } from './plan.ts';
 import { measureCoverage } from './coverage.ts';
 import { lacksServer, listOpenRestores, listUnrestored } from './unrestored.ts';
 
@@ -58,7 +62,7 @@ export function wholeSeconds(ms: number): number {
   return Math.round(ms) / 1000;
 }
 
-/** Measures from the incident start until service is restored, or until the run ends if no step restores service. */
+/** Measures from the incident start to the moment that `recoveryEndOf` gives. */
 export function measureRto(run: RunState): RunDocument['rto'] {
   const target = run.plan.snapshot.root.runbook.front.targets?.rto;
   const target_s = target === undefined ? null : durationSeconds(target);
@@ -78,11 +82,21 @@ function realRecovery(run: RunState): number | null {
   if (lacksServer(run)) return null;
   if (run.mode !== 'tabletop' && !run.order.some(({ state, simulated }) => state === 'succeeded' && !simulated))
     return null;
-  const end = run.restoredAt?.wall ?? (run.finished?.state === 'succeeded' ? run.finished.at.wall : null);
+  const end = recoveryEndOf({
+    system: run.created.system,
+    state: run.finished?.state ?? 'running',
+    restored_at: iso(run.restoredAt?.wall ?? null),
+    finished_at: iso(run.finished?.at.wall ?? null),
+    closing: run.closing ?? undefined,
+    steps: run.order.map(({ plan, offPath }) => ({
+      restores_service: restoresService(run.plan, plan),
+      off_path: offPath,
+    })),
+  });
   if (end === null || run.created.outage_at === null) return null;
   // The clock could have been correct either before or after the change, so use the longer duration.
-  const hidden = Math.max(0, run.clockSetBack.untilRestored);
-  return wholeSeconds(Math.max(0, end + hidden - Date.parse(run.created.outage_at)));
+  const hidden = end === run.closing?.works_at ? 0 : Math.max(0, run.clockSetBack.untilRestored);
+  return wholeSeconds(Math.max(0, Date.parse(end) + hidden - Date.parse(run.created.outage_at)));
 }
 
 /**
@@ -100,7 +114,7 @@ function exerciseRecovery(run: RunState, { restored, lastOver, ended }: Exercise
  * More may be lost if data was not restored, or if a backup was taken after the incident started. The figure is then
  * only reported if it exceeds the RPO.
  */
-export function measureRpo(run: RunState): RunDocument['rpo'] {
+function measureLoss(run: RunState): RunDocument['rpo'] {
   const target = run.plan.snapshot.root.runbook.front.targets?.rpo;
   const target_s = target === undefined ? null : durationSeconds(target);
   const measured = [...run.rpos.values()].sort(
@@ -120,6 +134,11 @@ export function measureRpo(run: RunState): RunDocument['rpo'] {
     ...(hasFutureBackup(run) ? { has_future_copy: true } : {}),
     ...(measured === undefined && !isIncomplete && hasNoData(run) ? { has_no_data: true } : {}),
   };
+}
+
+export function measureRpo(run: RunState): RunDocument['rpo'] {
+  const rpo = measureLoss(run);
+  return run.statedDataTime === null ? rpo : withStatedLoss(rpo, iso(outageStart(run)), run.statedDataTime);
 }
 
 /** A system without backups may have had data. Only a comparison with production shows that none is missing. */

@@ -23,7 +23,7 @@ function isPartOfRecovery(run: RunState, step: StepState): boolean {
   );
 }
 
-function healthCheckOf(run: RunState, { plan }: StepState): 'content' | 'status' | undefined {
+export function healthCheckOf(run: RunState, { plan }: StepState): 'content' | 'status' | undefined {
   return runbookOf(run.plan, plan.scope).steps.find(({ id }) => id === plan.block.id)?.health_check;
 }
 

@@ -1,4 +1,5 @@
 /** Finds the host addresses that a live data restore was given at its start, so that the system file can keep them. */
+import { describeOperator } from '../../../../contract/run/operator.ts';
 import type { RunView } from '../../../../contract/run.ts';
 import { isRebuild } from '../../../../contract/step.ts';
 import { iso } from '../../../../contract/wording.ts';
@@ -11,7 +12,12 @@ const ADDRESS_FIELDS = ['ssh', 'host', 'port', ...DatabaseId.options.filter((id)
 export function viewMovedHosts({ plan, mode, created, createdAt }: RunState): Pick<RunView, 'moved_hosts'> {
   if (mode !== 'live' || isRebuild(plan)) return {};
   const { runbook, params } = plan.snapshot.root;
-  const start = { step: null, by: created.operator?.name ?? '', reason: 'Set at the start', at: iso(createdAt.wall) };
+  const start = {
+    step: null,
+    by: created.operator === null ? '' : describeOperator(created.operator),
+    reason: 'Set at the start',
+    at: iso(createdAt.wall),
+  };
   const moved = Object.entries(runbook.system?.opened ?? {}).flatMap(([name, opened]) => {
     const param = runbook.front.params?.[name];
     const was = String(param?.default ?? '');

@@ -67,6 +67,7 @@ export function createRunState(
     lineStarts: new Map(),
     engine: data.engine,
     operator: data.operator,
+    operators: data.operator === null ? [] : [data.operator],
     seq: event.seq,
     last: toClockReading(event),
     before: toClockReading(event),
@@ -93,6 +94,8 @@ export function createRunState(
     statusUpdates: [],
     interruptions: 0,
     closing: null,
+    approvalHistory: [],
+    statedDataTime: null,
     dead: [...new Set([...(plan.snapshot.root.runbook.front.lost ?? []), ...(data.dead ?? [])])],
     pins: [],
     scratch: new Map(),
@@ -144,6 +147,10 @@ export function applyEvent(run: RunState, event: RunEvent): void {
     run.closing = { ...event.data, at: event.wall };
     return;
   }
+  if (event.type === 'run.data-dated') {
+    run.statedDataTime = event.data;
+    return;
+  }
   const at = toClockReading(event);
   run.clockSetBack.inAll += clockSetBackMs(run.last, at);
   if (run.restoredAt === null && run.finished === null) run.clockSetBack.untilRestored = run.clockSetBack.inAll;
@@ -175,7 +182,7 @@ function applyRun(
   run: RunState,
   event: Exclude<
     RunEvent,
-    StepEvent | ExerciseEvent | AdHocEvent | RunEventOf<'run.outage-corrected' | 'run.concluded'>
+    StepEvent | ExerciseEvent | AdHocEvent | RunEventOf<'run.outage-corrected' | 'run.concluded' | 'run.data-dated'>
   >,
   at: ClockReading,
 ): void {
@@ -226,6 +233,7 @@ function applyRun(
       return;
     case 'run.handed-over':
       run.operator = { ...event.data.to, role: 'operator' };
+      run.operators.push(run.operator);
       addPresentPerson(run, run.operator);
       run.handovers.push({ at, from: event.data.from, to: event.data.to, statement: event.data.statement });
       return;
@@ -303,8 +311,12 @@ function noteRestored(run: RunState, restored: RunEventOf<'backup.restored'>['da
 function correctOutage(run: RunState, correction: OutageCorrection): void {
   run.created = { ...run.created, outage_at: correction.now };
   run.outageCorrections = [...run.outageCorrections, correction];
-  for (const [scope, { newestAt }] of run.rpos)
-    run.rpos.set(scope, { newestAt, achievedMs: Math.max(0, Date.parse(correction.now) - Date.parse(newestAt)) });
+  for (const [scope, { newestAt, achievedMs }] of run.rpos) {
+    const lostMs = Date.parse(correction.now) - Date.parse(newestAt);
+    // The lag of an archive that a rehearsal has replayed does not depend on the incident start.
+    const isLag = lostMs < 0 && Date.parse(newestAt) > Date.parse(correction.was);
+    run.rpos.set(scope, { newestAt, achievedMs: isLag ? achievedMs : Math.max(0, lostMs) });
+  }
   run.lookout.push(`Incident start corrected ${describeOutageCorrection(correction)}`);
 }
 
@@ -329,6 +341,7 @@ function resumed(run: RunState, data: RunEventOf<'run.resumed'>['data']): void {
   run.engine = data.engine;
   if (data.operator !== null) {
     run.operator = data.operator;
+    run.operators.push(data.operator);
     addPresentPerson(run, data.operator);
   }
   for (const step of run.order) {

@@ -94,6 +94,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       return approves(run, step, event, at);
     case 'step.refused':
       step.approvals.push({ ...event.data, at: event.wall, verdict: 'refused', unattended: false });
+      run.approvalHistory.push({ name: event.data.name, at: event.wall, verdict: 'refused', title: step.plan.title });
       return halts(run, step, 'failed', `Rejected by ${event.data.name}: ${event.data.reason}`, at);
     case 'step.secret':
       if (isItsOwnSecret(step, event.data.name) && step.effect === null && step.undoing === null) {
@@ -440,6 +441,7 @@ function toVerify(run: RunState, step: StepState, at: ClockReading): void {
 function approves(run: RunState, step: StepState, event: RunEvent & { type: 'step.approved' }, at: ClockReading): void {
   const { by, name, role, unattended, enrolled_late } = event.data;
   step.approvals.push({ by, name, role, unattended, at: event.wall, verdict: 'approved' });
+  run.approvalHistory.push({ name, at: event.wall, verdict: 'approved', title: step.plan.title });
   addPresentPerson(run, { id: by, name, role });
   if (unattended)
     run.lookout.push(`Step ${step.plan.number} (${step.plan.title}): approved unattended on behalf of ${name}`);

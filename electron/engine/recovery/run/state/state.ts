@@ -18,6 +18,8 @@ import type { OutageCorrection } from '../../../../contract/outage-correction.ts
 import type { HostKey } from '../../../../contract/host-key.ts';
 import type { ChosenRestorePoint } from '../../../../contract/copies.ts';
 import type { ChangedValue, SentStatus, AdHocCommand } from '../../../../contract/run/unplanned.ts';
+import type { StatedDataTime } from '../../../../contract/run/stated-loss.ts';
+import type { RunOperator } from '../../../../contract/run/operator.ts';
 import type { Closing } from '../../../../contract/closing.ts';
 import type { CreatedRole } from '../../../../contract/run/created-roles.ts';
 import type { ComparisonSummary } from '../../../../contract/production-comparison.ts';
@@ -149,7 +151,9 @@ export interface RunState {
   runningLines: Set<string>; // stages whose steps start automatically
   lineStarts: Map<string, ClockReading | null>; // first start of each stage; null if it began with a prompt
   engine: { pid: number; start_time: string | null; boot: string };
-  operator: { id: string; name: string; role: string } | null;
+  operator: RunOperator | null;
+  /** Oldest first, one for each start, resume, handover and takeover. */
+  operators: RunOperator[];
   seq: number;
   last: ClockReading;
   before: ClockReading; // time of the previous event, the best estimate of when a process died
@@ -193,6 +197,8 @@ export interface RunState {
   /** Number of times that the owning process exited unexpectedly. */
   interruptions: number;
   closing: Closing | null;
+  approvalHistory: (Pick<StepApproval, 'name' | 'at' | 'verdict'> & { title: string })[];
+  statedDataTime: StatedDataTime | null;
   dead: readonly string[];
   /** Latest first. */
   pins: RunEventOf<'place.pinned'>['data'][];

@@ -52,6 +52,7 @@ function applyTakeover(runState: RunState, event: Created, device: string): RunS
     pace: data.pace,
     engine: data.engine,
     operator: data.operator,
+    operators: [...runState.operators, ...(data.operator === null ? [] : [data.operator])],
     parked: null,
   });
   // Root parameters were frozen at the takeover with their latest or re-entered values.

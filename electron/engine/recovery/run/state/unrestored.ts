@@ -78,14 +78,18 @@ function isReplaced(run: RunState, { step, name }: Restore): boolean {
     .some((other) => other.plan.block.at?.name === name && partOf(other) === partOf(step));
 }
 
-/** Lists the restores that are needed and have not succeeded, including those that are yet to run. */
-export function listOpenRestores(run: RunState): Restore[] {
+export function listRestores(run: RunState): Restore[] {
   if (run.mode === 'tabletop') return [];
   const ofSteps = run.order.flatMap((step) => listTargets(run, step).map((name) => ({ step, name })));
+  return [...ofSteps, ...listOwnCommands(run)];
+}
+
+/** Lists the restores that are needed and have not succeeded, including those that are yet to run. */
+export function listOpenRestores(run: RunState): Restore[] {
   const isDone = (step: StepState): boolean =>
     step.state === 'succeeded' ||
     stepAndCallers(run, step).some((one) => one.simulated || (one.state === 'succeeded' && one.byHand !== null));
-  return [...ofSteps, ...listOwnCommands(run)]
+  return listRestores(run)
     .filter(({ step }) => !isDone(step) && isOnPath(run, step))
     .filter((restore) => !isReplaced(run, restore));
 }

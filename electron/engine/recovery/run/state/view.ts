@@ -6,6 +6,7 @@ import { ANNOUNCE_HOST_KEY, OLD_HOST_KEYS } from '../../../../contract/rebuild-o
 import { canOnlyBeAborted } from './plan-version.ts';
 import { shellPipeline } from '../../../../contract/quoting.ts';
 import type { RunDocument, RunView } from '../../../../contract/run.ts';
+import { describeOperator, Operator } from '../../../../contract/run/operator.ts';
 import { viewMovedHosts } from './moved-hosts.ts';
 import { SITE_HANDOVER, SiteHandover } from '../../../../contract/rebuild.ts';
 import { isRebuild } from '../../../../contract/step.ts';
@@ -26,12 +27,12 @@ import { viewExercise } from './tabletop/view-exercise.ts';
 import { type RunViewSources, toSpan, viewStep, fillAtRoot } from './view-step.ts';
 import { describeCreatedRole, isRoleFixed } from '../../../../contract/run/created-roles.ts';
 import { summariseTabletop } from './tabletop/summarise-tabletop.ts';
-import { measureCoverage } from './coverage.ts';
+import { healthCheckOf, measureCoverage } from './coverage.ts';
 import { formatClusterAddress } from '../../../../contract/cluster-address.ts';
 import { formatHostAddress } from '../../../../contract/host-address.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { effectOf, ProductionComparison } from '../../../../contract/production-comparison.ts';
-import { findJobsOnlyCheck, lacksServer, listOmittedRestores } from './unrestored.ts';
+import { findJobsOnlyCheck, lacksServer, listOmittedRestores, listRestores } from './unrestored.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
   if (run.finished !== null) return run.finished.state;
@@ -55,6 +56,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
   const rto = measureRto(run);
   const ofRebuild = viewRebuild(run, sources);
   const omitted = new Set(listOmittedRestores(run).map(({ step }) => step));
+  const restores = new Set(listRestores(run).map(({ step }) => step));
   const isJobsOnly = findJobsOnlyCheck(run) !== undefined;
   const isDown = lacksServer(run);
   const expected = isDown || run.restoredAt !== null ? null : forecast.restored;
@@ -62,6 +64,8 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     ...head(run, sources, now, forecast),
     steps: run.order.map((step) => {
       const view = viewStep(run, step, { sources, now, forecast, spans: spans.get(step.plan.path) ?? [] });
+      if (restores.has(step)) view.is_restore = true;
+      if (healthCheckOf(run, step) !== undefined) view.is_health_check = true;
       if (omitted.has(step)) return { ...view, shortfall: 'not-restored' };
       if (isJobsOnly && (view.verb === 'load-images' || view.verb === 'install'))
         return { ...view, shortfall: 'partial' };
@@ -72,7 +76,8 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     system: front.system,
     seq: run.seq,
     signature: run.created.signature,
-    operator: run.operator === null ? null : { id: run.operator.id, name: run.operator.name },
+    operator: run.operator && Operator.parse(run.operator),
+    operators: [...new Set(run.operators.map(describeOperator))],
     present: run.present,
     phases: run.plan.phases.map(({ id, title, budget }) => ({
       id,
@@ -92,6 +97,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     ...ofRebuild,
     ...(run.created.what === undefined ? {} : { what: run.created.what }),
     ...(run.aborted === null ? {} : { aborted: run.aborted }),
+    ...(run.approvalHistory.length === 0 ? {} : { approval_history: [...run.approvalHistory] }),
     interruptions: run.interruptions,
     ...(run.closing === null ? {} : { closing: run.closing }),
     targets: [],

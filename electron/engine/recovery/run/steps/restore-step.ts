@@ -287,7 +287,7 @@ export function restoreEvents(
     },
   };
   if (namesOwnRpo(runState, plan.scope)) return [restored];
-  const loss = measureLoss(runState, Date.parse(fact('newest_at')));
+  const loss = measureLoss(runState, Date.parse(fact('newest_at')), Number(fact('archive_lag_s')) * 1000);
   const source = (['row', 'wal'] as const).find((one) => one === fact('newest_of')) ?? 'copy';
   return [restored, { type: 'rpo.measured', data: { step, ...loss, newest_of: source } }];
 }

@@ -124,9 +124,21 @@ export function namesOwnRpo(runState: RunState, scope: string): boolean {
   return scope !== '' && namesOwnRpo(runState, requireStep(runState, scope).plan.scope);
 }
 
-/** Measures the data loss, from the latest recovered row to the incident start. */
-export function measureLoss(runState: RunState, newestMs: number): { newest_at: string; achieved_ms: number } {
-  return { newest_at: new Date(newestMs).toISOString(), achieved_ms: Math.max(0, outageStart(runState) - newestMs) };
+/**
+ * Measures the data loss, from the latest recovered row to the incident start. Production keeps archiving during a
+ * rehearsal, which can thus replay rows from after its own start. A real outage would have lost the archive's lag.
+ */
+export function measureLoss(
+  runState: RunState,
+  newestMs: number,
+  archiveLagMs = 0,
+): { newest_at: string; achieved_ms: number } {
+  const lostMs = outageStart(runState) - newestMs;
+  const isAhead = lostMs < 0 && runState.mode === 'rehearsal';
+  return {
+    newest_at: new Date(newestMs).toISOString(),
+    achieved_ms: Math.max(0, isAhead ? Math.round(archiveLagMs) : lostMs),
+  };
 }
 
 /** Returns the result event and, if the step captured the latest recovered row, the data loss measurement. */

@@ -11,6 +11,7 @@ import { summariseIncident } from '../../../../../electron/contract/summarise-in
 import { type IncidentSummary, orderAttempts } from '../../../../../electron/contract/incident-summary.ts';
 import { describeOutage, type OutageFigure, type IncidentPage } from '../../../../../electron/contract/outage-words.ts';
 import type { RunView } from '../../../../../electron/contract/run.ts';
+import { acceptsDataTime, withStatedLoss } from '../../../../../electron/contract/run/stated-loss.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { CheckField, memberOf, PassphraseField, TextField, usePassphrase } from '../../../components/Fields.tsx';
 import { firstMissing, FormDialog, useForm } from '../../../components/FormDialog.tsx';
@@ -23,6 +24,7 @@ import type { ClosingAnswers, OpenWork } from '../../../../../electron/contract/
 import { parseUtc } from '../../start/OutageField.tsx';
 import { Flag } from '../../../components/StatusLabels.tsx';
 import { Table } from '../../../components/Table.tsx';
+import { TONES } from '../texts.ts';
 import { StatusFields } from './StatusFields.tsx';
 import { CLOSING, OPEN_WORK } from './texts.ts';
 import '../../start/start.css';
@@ -109,6 +111,8 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
   const systems = systemsOf(incident);
   const offers = listKeepOffers(runs);
   const answers = toClosingAnswers(form, now);
+  const dataAt = parseUtc(form.dataAsOf, now);
+  const stated = dataAt === null ? null : { as_of: new Date(dataAt).toISOString(), by: form.by };
   const isUnfinished = runs.some(({ finished_at }) => finished_at === null);
   const close = useAction(async () => {
     const typed = passphrase.take();
@@ -117,6 +121,7 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
       by: form.by.trim(),
       answers,
       keep: form.keep,
+      ...(stated === null ? {} : { data_as_of: stated.as_of }),
       ...(isUnfinished ? { reason: form.reason } : {}),
       ...(typed === '' ? {} : { passphrase: typed }),
     });
@@ -125,6 +130,7 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
   const missing = firstMissing(
     ...systems.map((system) => [system in form.works, CLOSING.needAnswer(system)] as const),
     [form.since.trim() === '' || answers.works_at !== null, CLOSING.needTime],
+    [form.dataAsOf.trim() === '' || stated !== null, CLOSING.needTime],
     [!isUnfinished || form.reason, FORM.needReason],
     [form.by, FORM.needName],
   );
@@ -139,6 +145,9 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
     at: new Date(now).toISOString(),
     unattended: false,
   };
+  const previewed = runs.map((run) =>
+    stated !== null && acceptsDataTime(run) ? { ...run, rpo: withStatedLoss(run.rpo, summary.since, stated) } : run,
+  );
   const unsigned = isUnsigned && (
     <Button look="quiet" disabled={missing !== undefined || close.busy} onPress={close.run}>
       {CLOSING.submit(false)}
@@ -163,6 +172,7 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
             <TextField label={CLOSING.note} {...field('note')} />
             <TextField {...CLOSING.since} {...field('since')} />
           </div>
+          {runs.some(acceptsDataTime) && <TextField {...CLOSING.dataAsOf} {...field('dataAsOf')} />}
           {summary.what === '' && <TextField label={CLOSING.what} {...field('what')} />}
           <OpenWorkFields owner={form.by} {...field('open')} />
           {offers.length > 0 && (
@@ -184,7 +194,7 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
           </div>
         </div>
         {runs.length > 0 && (
-          <SummaryPagePreview page={describeOutage(summariseIncident(runs, closing, summary.incident))} />
+          <SummaryPagePreview page={describeOutage(summariseIncident(previewed, closing, summary.incident))} />
         )}
       </div>
     </FormDialog>
@@ -195,6 +205,7 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
 
 interface ClosingDraft extends Pick<ClosingAnswers, 'works' | 'note' | 'what' | 'open'> {
   since: string;
+  dataAsOf: string;
   /** IDs of the suggested changes to save to the runbook. */
   keep: string[];
   /** Reason for closing the incident while a run is unfinished. */
@@ -207,6 +218,7 @@ function emptyClosingDraft(summary: IncidentSummary, by: string): ClosingDraft {
     works: proposeStatuses(summary),
     note: '',
     since: '',
+    dataAsOf: '',
     what: summary.what,
     open: [],
     keep: [],
@@ -231,11 +243,16 @@ function Judgement({ met, judgement }: OutageFigure) {
 }
 
 /** Live preview of the report's first page, based on the current form values. */
-function SummaryPagePreview({ page: { headline, figures, systems, sections } }: { page: IncidentPage }) {
+function SummaryPagePreview({ page }: { page: IncidentPage }) {
+  const { headline, outcome, warnings, figures, systems, sections } = page;
   return (
     <aside className="card boss-page" aria-label={CLOSING.page}>
       <p className="label">{CLOSING.page}</p>
       <h2>{headline}</h2>
+      {outcome !== null && <Flag tone={TONES[outcome.result]}>{outcome.title}</Flag>}
+      {warnings.map((text, index) => (
+        <p key={index}>{text}</p>
+      ))}
       <div className="figures">
         {figures.map((figure) => (
           <div key={figure.label}>

@@ -14,6 +14,7 @@ export const CLOSING = {
   ] as const,
   note: 'Verification method (optional)',
   since: { label: 'Recovered at, UTC (optional)', placeholder: 'hh:mm' },
+  dataAsOf: { label: 'Data restored as of, UTC (optional)', placeholder: 'hh:mm' },
   what: 'Incident summary (optional)',
   keep: 'Changes to save to the runbook',
   unfinished: 'Reason for closing with an unfinished recovery',

@@ -7,6 +7,7 @@ import type { ClockReading } from '../../../../../electron/contract/run/clock-re
 import { forecastRun } from '../../../../../electron/engine/recovery/run/state/forecast.ts';
 import { runStatusOf, viewRun } from '../../../../../electron/engine/recovery/run/state/view.ts';
 import { toRunDocument } from '../../../../../electron/engine/recovery/run/state/run-document.ts';
+import { measureLoss } from '../../../../../electron/engine/recovery/run/steps/step-result.ts';
 import { simulatedRun, type SimulatedRun } from '../../../../support/paper-run.ts';
 
 const run = (id: string, more: Record<string, unknown> = {}): unknown => ({ kind: 'run', id, run: ['x'], ...more });
@@ -205,6 +206,15 @@ describe('the clocks', () => {
       met: true,
       newest_at: '2026-11-21T09:48:30.000Z',
     });
+  });
+
+  it('a rehearsal that replays WAL from after its own start loses the lag of the archive', () => {
+    const { runState } = simulatedRun([run('a')], { outageAt: '2026-11-21T09:30:00.000Z' });
+    const lossAt = (mode: 'live' | 'rehearsal', newest: string) =>
+      measureLoss({ ...runState, mode }, Date.parse(newest), 45_000).achieved_ms;
+    expect(lossAt('rehearsal', '2026-11-21T09:31:00Z')).toBe(45_000);
+    expect(lossAt('rehearsal', '2026-11-21T09:29:50Z')).toBe(10_000);
+    expect(lossAt('live', '2026-11-21T09:31:00Z')).toBe(0);
   });
 
   it('with a backup from after the outage began, the RPO can be missed but not met', () => {
