@@ -203,6 +203,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
    * `asked` is the command that resolved the target, as JSON. `values` supplies its `{{place.NAME.FIELD}}` variables.
    */
   defineEvent('place.pinned', { name: Id, asked: z.string(), values: z.record(z.string(), z.string()) }),
+  /** A live rebuild begins to change its target. A second entry has the mark by which it recognises the target. */
+  defineEvent('target.marked', { scope: z.string(), mark: z.string().nullable() }),
   /** Can also occur outside a run. The key stays trusted on this laptop until another key is accepted for the host. */
   defineEvent('host.accepted', { ...HostKey.shape, by: z.string(), unattended: z.boolean() }),
   defineEvent('scratch.started', {
@@ -291,9 +293,15 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('step.retrying', { ...step, attempt: z.int(), delay_ms: z.int() }), // automatic retry under `on_fail.retry`
   /**
    * The step failed before anything was executed. `survivors` is set if processes from an earlier attempt are blocking
-   * it.
+   * it. After `is_target_changed`, a retry repeats the whole rebuild.
    */
-  defineEvent('step.halted', { ...step, ...reason, ...backupCause, survivors: z.array(Survivor).optional() }),
+  defineEvent('step.halted', {
+    ...step,
+    ...reason,
+    ...backupCause,
+    survivors: z.array(Survivor).optional(),
+    is_target_changed: z.literal(true).optional(),
+  }),
   defineEvent('step.unknown', {
     ...step,
     attempt: z.int(),
@@ -310,6 +318,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     checklist: z.array(z.boolean()),
     evidence: z.array(Blob.extend({ name: z.string() })),
     by: z.string(),
+    /** The step only ends once the new site has been verified again. */
+    verify: z.literal(true).optional(),
   }),
   defineEvent('step.decided', { ...step, option: Id, as: Name, goto: StepPath.nullable(), by: z.string() }),
   defineEvent('step.approved', {

@@ -1,6 +1,6 @@
 /** The tasks of `check-target` and `check-old-site`. */
 import { hash } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { type ClassChoice, describeFinding, type RebuildCheck, type RebuildFinding } from '../../contract/rebuild.ts';
@@ -133,49 +133,69 @@ function describeFindings({ findings }: RebuildCheck, about: RebuildFinding['abo
   return texts.join(' ').slice(0, NOTICE_CHARACTERS);
 }
 
-export const checkTarget: Runner<'check-target'> = async (context) => {
-  const { store, settings, system, hosts, open, run, signal, args, values, env, print } = context;
+const EMPTY_NOTE = 'was-empty-';
+
+/** The note stays on this laptop, so after a takeover the operator is asked before anything is overwritten. */
+function emptyNoteOf({ system, settings, hosts, args, values, runDir }: ContextOf<'check-target'>): string {
   const databases = listOutsideDatabases({ ...system, snapshot: settings });
-  const target = [
-    hosts?.now,
-    args.kubeconfigs,
-    // A resumed run must find its note, whose name has null for the namespace of a host.
-    args.namespace || null,
-    databases.map(({ holder }) => values[addressCapture(holder)]),
-  ];
-  // The note stays on this laptop, so after a takeover the operator is asked before anything is overwritten.
-  const note = join(context.runDir, `was-empty-${hash('sha256', JSON.stringify(target)).slice(0, 16)}`);
+  const addresses = databases.map(({ holder }) => values[addressCapture(holder)]);
+  const target = JSON.stringify([hosts?.now, args.kubeconfigs, args.namespace, addresses]);
+  return join(runDir, `${EMPTY_NOTE}${hash('sha256', target).slice(0, 16)}`);
+}
+
+/** Call it before the first change. A repeated check then knows that what it finds is the run's own work. */
+export function noteEmptyTarget(context: ContextOf<'check-target'>): void {
+  if (findValue(context.values, 'target_occupied') === 'false') writeFileDurably(emptyNoteOf(context), '');
+}
+
+export function forgetEmptyTargets({ runDir }: TaskContext): void {
+  for (const name of readdirSync(runDir)) if (name.startsWith(EMPTY_NOTE)) rmSync(join(runDir, name));
+}
+
+async function inspectTarget(context: ContextOf<'check-target'>, isQuick: boolean): Promise<RebuildCheck> {
+  const { values, records } = context;
   const restorePoint = readValue(values, 'restore_point_at');
-  const check = await checkRebuild({
-    store,
-    settings,
-    open,
-    run,
-    signal,
-    system,
-    args,
-    values,
-    env,
+  return checkRebuild({
+    ...context,
     snapshot: context.snapshot(),
-    sizes: await context.measure?.(),
-    hosts,
-    defaults: context.defaults,
+    sizes: isQuick ? undefined : await context.measure?.(),
     now: context.clock.now(),
     restorePoint: restorePoint === '' ? null : Date.parse(restorePoint),
     async askServer({ place }) {
       const state = ServerState.safeParse(parseJson(values[stateCapture(place)] ?? '')).data;
       return state === undefined ? null : { ...state, hostKey: undefined };
     },
-    wasEmpty: existsSync(note),
-    listNeighbourContent: () => context.records?.listNeighbourContent() ?? [],
-    hasTenants: context.records?.hasTenants(),
-    isQuick: false,
-    isLive: context.isLive,
+    wasEmpty: existsSync(emptyNoteOf(context)),
+    listNeighbourContent: () => records?.listNeighbourContent() ?? [],
+    hasTenants: records?.hasTenants(),
+    isQuick,
   });
+}
+
+/**
+ * Inspects the target again. Returns how it is in use now, unless its check has already found that.
+ * @param hasPassed False if the operator has overridden the check.
+ */
+export async function findNewUse(context: ContextOf<'check-target'>, hasPassed: boolean): Promise<string | null> {
+  if (findValue(context.values, 'target_occupied') !== 'false') return null;
+  const { findings, is_occupied } = await inspectTarget(context, true);
+  const uses = findings.filter(({ about, outcome, is_jobs_only }) => {
+    if (is_jobs_only === true) return hasPassed && outcome === 'fail';
+    return is_occupied && outcome !== 'pass' && (about === 'content' || about === 'login');
+  });
+  if (uses.length === 0 && !is_occupied) return null;
+  return uses
+    .map(({ text }) => text)
+    .join(' ')
+    .slice(0, NOTICE_CHARACTERS);
+}
+
+export const checkTarget: Runner<'check-target'> = async (context) => {
+  const { values, print } = context;
+  const check = await inspectTarget(context, false);
   for (const finding of check.findings) print(`${LABELS[finding.outcome]}: ${describeFinding(finding)}`);
   if (check.old_site !== undefined) print(`Old site: ${check.old_site.text}`);
   const problems = check.findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
-  if (!check.is_occupied && problems.length === 0) writeFileDurably(note, '');
   // The captures let an operator override a failed check.
   const captures = {
     // A throwaway host can have files from the laptop's /etc, but nothing to protect.

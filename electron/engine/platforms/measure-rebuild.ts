@@ -20,6 +20,7 @@ import { compareReachability } from '../baselines/host/compare-reachability.ts';
 import { listBaselineGaps, measureData } from './measure-system.ts';
 import { settleServices } from './settle-services.ts';
 import { platformOf } from './registry.ts';
+import { noteRunningServices } from './running-services.ts';
 import { listPagesWithOldAddress } from './old-address.ts';
 import type { Instances } from '../snapshots/sources/measure/services/instance.ts';
 import type { Readers } from './measuring.ts';
@@ -123,6 +124,12 @@ export async function measureRebuild(
       const { instances, ...found } = await settleServices(readers, request, options);
       return { settled: found, host: await compareHost(readers, instances, request, selected, occasion) };
     });
+    const services = {
+      expected: expected.services,
+      found: settled.services,
+      history: history.map((one) => one.services),
+    };
+    if (context.isLive) noteRunningServices(context, services, occasion);
     const first = await early;
     const data = first !== undefined && isFinal(first, accepted) ? first : await examineData();
     const compared = { expected, found: { ...NOTHING_MEASURED, ...settled }, history };

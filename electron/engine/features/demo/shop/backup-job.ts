@@ -16,7 +16,11 @@ export function listTree(top: string, path: string): string[] {
 }
 
 /** It keeps only its latest backup. */
-export async function runBackupJob(folders: ShopFolders, paths: readonly string[], fileName?: string): Promise<BackupPeriod> {
+export async function runBackupJob(
+  folders: ShopFolders,
+  paths: readonly string[],
+  fileName?: string,
+): Promise<BackupPeriod> {
   const { server, backups } = folders;
   const encrypter = new Encrypter();
   encrypter.addRecipient(await identityToRecipient(readFileSync(keyFileOf(folders), 'utf8')));

@@ -13,6 +13,7 @@ import type { RunContext } from '../steps/run-context.ts';
 import { adoptService } from '../steps/background-services.ts';
 import { HAS_PROCESS_TABLE } from '../../../base/tool/process-table.ts';
 import { repeatTornDownSteps } from '../rules/repeat-steps.ts';
+import { repeatHandOver } from '../rules/target-premises.ts';
 import type { Answers } from './answers.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 
@@ -43,7 +44,8 @@ export function createResumeEvents(
   const { runState } = context;
   const serving = runState.order.filter(({ service }) => service === 'running');
   const isAborting = abort !== undefined && runState.aborted === null;
-  const next: RunEventBody[] = isAborting ? [{ type: 'run.aborted', data: abort }] : repeatTornDownSteps(runState);
+  const repeated = [...repeatTornDownSteps(runState), ...repeatHandOver(runState)];
+  const next: RunEventBody[] = isAborting ? [{ type: 'run.aborted', data: abort }] : repeated;
   return [
     ...adoptServices(context, serving),
     ...createInterruptionEvents(context),

@@ -24,6 +24,7 @@ import {
 } from './notification-rules.ts';
 import { type CommandDecision, accept, reject } from '../state/command-decision.ts';
 import { type RunEventBody, type RunEventOf } from '../../../../contract/run/events.ts';
+import { findTargetCheck, isCutover, repeatRebuild } from './target-premises.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
 
@@ -115,7 +116,7 @@ function decideStepCommand(runState: RunState, step: StepState, command: StepCom
     case 'start':
       return start(runState, step, command.typed_id);
     case 'confirm':
-      return refuseEnteredValue(runState, step, command.note ?? '') ?? confirm(step, command, by);
+      return refuseEnteredValue(runState, step, command.note ?? '') ?? confirm(runState, step, command, by);
     case 'attest':
       return step.waitingFor !== 'attestation'
         ? notAsked(step, 'a statement')
@@ -206,7 +207,12 @@ function refuseEnteredValue(runState: RunState, { plan }: StepState, note: strin
     : reject(`The value contains the production value of ${production}.`, 'Enter a value from the sandbox.');
 }
 
-function confirm(step: StepState, command: Extract<ResolvedCommand, { do: 'confirm' }>, by: string): CommandDecision {
+function confirm(
+  runState: RunState,
+  step: StepState,
+  command: Extract<ResolvedCommand, { do: 'confirm' }>,
+  by: string,
+): CommandDecision {
   const { path, block } = step.plan;
   if (step.waitingFor === 'attestation')
     return acceptConfirmation({
@@ -238,6 +244,7 @@ function confirm(step: StepState, command: Extract<ResolvedCommand, { do: 'confi
     checklist: [...checklist],
     evidence: [...command.evidence],
     by,
+    ...(findTargetCheck(runState, step) !== undefined && isCutover(step) && { verify: true }),
   });
 }
 
@@ -351,6 +358,7 @@ function retry(runState: RunState, step: StepState, reason: string, by: string):
     );
   if (runState.teardown && step.plan.block.teardown !== true)
     return reject('This step can no longer run because cleanup has started.');
+  if (step.isTargetChanged) return repeatRebuild(runState, step, by);
   return accept({ type: 'step.retried', data: { step: path, by, reason } });
 }
 

@@ -98,6 +98,8 @@ export function createRunState(
     statedDataTime: null,
     dead: [...new Set([...(plan.snapshot.root.runbook.front.lost ?? []), ...(data.dead ?? [])])],
     pins: [],
+    targetMarks: new Map(),
+    resumedAt: null,
     scratch: new Map(),
     present: data.operator === null ? [] : [data.operator],
     notes: [],
@@ -192,6 +194,7 @@ function applyRun(
       return;
     case 'run.resumed':
       if (run.exercise !== null) pauseExerciseClock(run.exercise, run.before);
+      run.resumedAt = at;
       return resumed(run, event.data);
     case 'run.edited':
       return edited(run, event.data, at);
@@ -275,6 +278,9 @@ function applyRun(
       return;
     case 'host.accepted':
       return continueAfterHostKey(run, event.data, at);
+    case 'target.marked':
+      run.targetMarks.set(event.data.scope, event.data.mark);
+      return;
     case 'place.pinned':
       run.pins.unshift(event.data);
       return;

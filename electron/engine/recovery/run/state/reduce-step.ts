@@ -83,7 +83,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
         step.byHand = `Done manually because ${downServicesOf(run, step)}`;
       if (step.plan.block.kind === 'manual' && step.plan.block.as !== undefined)
         step.captures = { ...step.captures, [step.plan.block.as]: event.data.note?.trim() ?? '' };
-      return completeManualPart(run, step, at);
+      return completeManualPart(run, step, at, event.data.verify);
     case 'step.decided':
       step.option = event.data.option;
       step.captures = { ...step.captures, [event.data.as]: event.data.option };
@@ -171,6 +171,7 @@ function haltedBeforeStart(
   step.survivors = data.survivors ?? [];
   step.undoing = null;
   halts(run, step, 'failed', data.reason, at);
+  step.isTargetChanged = data.is_target_changed === true;
 }
 
 function toLook({ step: _, ...found }: RunEventOf<'step.looked'>['data']): StepState['looked'] {
@@ -390,6 +391,7 @@ function halts(run: RunState, step: StepState, state: 'failed' | 'unknown', reas
   step.retryable = false;
   step.released = false;
   step.confirmed = false;
+  step.isTargetChanged = false;
   step.byHand = null;
   step.pasted = null;
   open(run, step, 'halted', at);
@@ -405,9 +407,14 @@ function finish(run: RunState, step: StepState, state: StepStatus, reason: strin
 }
 
 /** Completes the operator's part of a step. Any `verify` assertions still have to run. */
-function completeManualPart(run: RunState, step: StepState, at: ClockReading): void {
+function completeManualPart(
+  run: RunState,
+  step: StepState,
+  at: ClockReading,
+  isVerified = step.plan.block.verify !== undefined,
+): void {
   if (step.attempts === 0 || step.confirmed === false) step.attempts += 1;
-  if (step.plan.block.verify === undefined || step.simulated) return finish(run, step, 'succeeded', step.byHand, at);
+  if (!isVerified || step.simulated) return finish(run, step, 'succeeded', step.byHand, at);
   toVerify(run, step, at);
 }
 
@@ -514,6 +521,7 @@ function repeats(run: RunState, step: StepState, reason: string, at: ClockReadin
     finishedAt: null,
   });
   step.reason = reason;
+  if (step.plan.block.at?.verb === 'check-target') run.targetMarks.delete(step.plan.scope);
   run.restoredCopies.delete(step.plan.path);
   run.rpos.delete(step.plan.path);
   if (restoresService(run.plan, step.plan)) run.restoredAt = null;

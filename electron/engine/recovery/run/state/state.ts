@@ -91,6 +91,7 @@ export interface StepState {
   called: Readonly<Record<string, string>> | null; // parameters of a started call
   attempts: number;
   isLinkLost: boolean; // the last interruption was a lost connection, not a crash
+  isTargetChanged: boolean;
   automatic: number; // automatic retries since the operator's last decision
   effect: ActiveExecution | null;
   retrying: { since: ClockReading; delayMs: number } | null;
@@ -202,6 +203,9 @@ export interface RunState {
   dead: readonly string[];
   /** Latest first. */
   pins: RunEventOf<'place.pinned'>['data'][];
+  /** Has each scope whose rebuild has begun to change its target. */
+  targetMarks: Map<string, string | null>;
+  resumedAt: ClockReading | null;
   scratch: Map<
     string,
     { kind: string; values: Readonly<Record<string, string>>; gone: boolean; checked: boolean; left?: string }
@@ -254,6 +258,7 @@ export function newStepState(plan: PlannedStep): StepState {
     called: null,
     attempts: 0,
     isLinkLost: false,
+    isTargetChanged: false,
     automatic: 0,
     effect: null,
     retrying: null,

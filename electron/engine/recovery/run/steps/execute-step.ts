@@ -43,6 +43,7 @@ import { verifyPinnedTargets } from './pin-places.ts';
 import { exclusiveName, hostWaitOf, requireKeysOfChecks, throwSshProblem } from './ssh-problems.ts';
 import { inspectInterruptedStep } from './inspect-interrupted.ts';
 import { recordKnownFindings } from './record-findings.ts';
+import { findTargetCheck } from '../rules/target-premises.ts';
 import { findProbeSecrets } from './step-probe.ts';
 
 export async function executeStep(
@@ -52,6 +53,11 @@ export async function executeStep(
 ): Promise<void> {
   if (purpose === 'look') return inspectInterruptedStep(context, execution);
   await verifyPinnedTargets(context, execution);
+  const check = findTargetCheck(context.runState, execution.step);
+  if (check !== undefined) {
+    const { verifyTarget } = await import('./verify-target.ts');
+    if (!(await verifyTarget(context, execution, check))) return;
+  }
   switch (purpose) {
     case 'call':
       return executeCallStep(context, execution);

@@ -93,11 +93,21 @@ function commandOf(
   };
 }
 
-async function createTaskContext(
+interface TaskChannels {
+  print: (text: string) => void;
+  command: (mask: (text: string) => string) => RunCommand;
+}
+
+const channelsOf = (context: RunContext, execution: StepExecution, action: ActionAttempt): TaskChannels => ({
+  print: action.print,
+  command: (mask) => commandOf(context, execution, action, mask),
+});
+
+export async function createTaskContext(
   context: RunContext,
   execution: StepExecution,
   args: SnapshotTask['args'],
-  { attempt, print }: ActionAttempt,
+  { print, command }: TaskChannels,
 ): Promise<TaskContext & { mask(text: string): string }> {
   const { comparisonOfRun } = await import('./run-comparison.ts');
   const { step, signal } = execution;
@@ -140,8 +150,8 @@ async function createTaskContext(
         .toSorted((a, b) => b.length - a.length);
       return opened;
     },
-    run: commandOf(context, execution, { attempt, print }, mask),
-    findRestorePoint: () => findRestorePointOfRun(context, execution, attempt.number),
+    run: command(mask),
+    findRestorePoint: () => findRestorePointOfRun(context, execution, step.attempts),
     listRestorePoints: () => context.offerRestorePoints({}, signal),
     async measure() {
       const slots = isLive ? await context.offerRestorePoints({}, signal) : [];
@@ -189,7 +199,7 @@ export async function executeTaskAction(
   const obstacle = await waitForOtherSystems(context, execution, action);
   if (obstacle !== undefined) return { ...result, ok: false, how: 'judged', reason: obstacle };
   if (verb === 'compare') await waitForRebuiltHost(context, execution, action.attempt.prepared.stages);
-  const task = await createTaskContext(context, execution, args, action);
+  const task = await createTaskContext(context, execution, args, channelsOf(context, execution, action));
   const { recordSecrets } = await import('./record-secrets.ts');
   task.recordSecrets = (restoredKeys) => recordSecrets(context, task, restoredKeys);
   if (verb === 'install' && !examined.has(execution)) await task.recordSecrets(new Map());
@@ -212,7 +222,8 @@ export async function judgeHealthCommand(
 ): ReturnType<typeof judgeProgram> {
   const { withRebuiltServices } = await import('../../../platforms/rebuilt-services.ts');
   const { watchHealthCommand } = await import('../../../rebuild/service-watch.ts');
-  return withRebuiltServices(await createTaskContext(context, execution, {}, action), async (task) => {
+  const channels = channelsOf(context, execution, action);
+  return withRebuiltServices(await createTaskContext(context, execution, {}, channels), async (task) => {
     const watch = watchHealthCommand(task);
     const { works } = task.system;
     const query = works !== undefined && 'sql' in works ? works : undefined;
