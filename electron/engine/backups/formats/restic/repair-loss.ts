@@ -1,11 +1,7 @@
 /** Finds out whether `restic repair snapshots` has removed data from a snapshot. No side effects. */
 import { formatBytes } from '../../../../contract/wording.ts';
 import type { ListedEntry } from '../plan-extraction.ts';
-import type { Snapshot } from './snapshots.ts';
-
-/** With `--forget`, restic does not add the tag. */
-export const isTaggedAsRepaired = ({ original, tags }: Snapshot): boolean =>
-  original != null && tags?.includes('repaired') === true;
+import { isTaggedAsRepaired, type Snapshot } from './snapshots.ts';
 
 /**
  * `copy`, `tag` and `rewrite` also record an original, but only a repair leaves the size of the backup standing while

@@ -18,6 +18,8 @@ export const SSH_ENDED = /unable to start the sftp session|ssh command exited/u;
 const REMOTE_ERRORS = [NETWORK_ERROR, PROXY_OR_CA_ERROR, SERVER_ERROR, SSH_ENDED];
 export const ACCESS_DENIED =
   /access ?denied|permission denied|SignatureDoesNotMatch|signature we calculated|InvalidAccessKeyId|Access Key Id you provided|token has expired|(?:response \(|: |Error |RESPONSE )40[13][):]|Auth(?:entication|orization) ?Fail/iu;
+const DAMAGE =
+  /contains errors|does not match|mismatch|ciphertext|invalid|not found|not exist|no such file|unexpected|wrong|damaged|corrupt|too s(?:hort|mall)|zero size|decod|decrypt|decompress|\bEOF\b|missing/iu;
 const LOST_MOUNT = /stale (?:NFS )?file handle|host is down|transport endpoint is not connected/iu;
 
 export const outputOf = ({ stderr, stdout, reason }: ToolOutcome): string =>
@@ -25,7 +27,7 @@ export const outputOf = ({ stderr, stdout, reason }: ToolOutcome): string =>
 
 const errorLine = (text: string): string => findErrorLine(text) ?? 'no error message';
 
-/** Treats a restic error as a repository fault, unless it is a network, local disk or permission problem. */
+/** @throws InconclusiveError unless restic's output shows a fault of the repository or its password */
 export function classifyResticError(
   { at, cipher }: Pick<BackupSpec, 'at' | 'cipher'>,
   text: string,
@@ -58,6 +60,8 @@ export function classifyResticError(
     );
   if (ACCESS_DENIED.test(text))
     throw new InconclusiveError('denied', `Access to the repository was denied: ${errorLine(text)}.`);
+  if (!DAMAGE.test(text))
+    throw new InconclusiveError('not-understood', `restic could not read the repository: ${errorLine(text)}.`);
   return levelFailed(by, faultCorrupt(`the repository is corrupt: ${faultLine(text)}`));
 }
 

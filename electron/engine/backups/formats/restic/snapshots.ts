@@ -11,7 +11,6 @@ import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { type SelectedSeries, selectSeries } from '../select-series.ts';
 import type { Repository } from './repository.ts';
 import { notUnderstood } from './list-nodes.ts';
-import { isTaggedAsRepaired } from './repair-loss.ts';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 
@@ -31,6 +30,10 @@ const Snapshots = z
   .nullable();
 export type Snapshot = NonNullable<z.infer<typeof Snapshots>>[number];
 const Stats = z.object({ total_size: z.int() });
+
+/** With `--forget`, restic does not add the tag. */
+export const isTaggedAsRepaired = ({ original, tags }: Snapshot): boolean =>
+  original != null && tags?.includes('repaired') === true;
 
 /** Groups snapshots by host and paths, as restic does. */
 function seriesOf({ hostname, paths }: Snapshot): string[] {
