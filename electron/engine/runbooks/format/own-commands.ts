@@ -2,6 +2,7 @@
 import type { Param } from '../../../contract/front-matter.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import type { StepBlock } from '../../../contract/step.ts';
+import { isHealthCheckStep } from '../system-file/health-check.ts';
 import { commandLinesOf, type StepCommandLine } from './commands.ts';
 import { isReadOnly } from './drafts/read-only-commands.ts';
 import { isRunResource, redirectsRehearsal } from './rules/rehearsal-rules.ts';
@@ -29,9 +30,16 @@ export function listOwnCommands(read: Runbook, rehearsed: Runbook): string[] {
 
 function hasOwnCommand(runbook: Runbook, written: Step['written'], block: StepBlock): boolean {
   if (block.modes?.rehearsal !== undefined || hasSandboxTarget(runbook, written, block)) return false;
+  if (hasRehearsedHealthCheck(runbook, written)) return false;
   const rows = rowsOf(block).map((row) => row.block);
   const blocks = rows.length === 0 ? [block] : rows;
   return blocks.some((one) => isUndirected(one, runbook.front.params ?? {}));
+}
+
+/** `rehearsal.works` is the rehearsal form of the health check. */
+function hasRehearsedHealthCheck({ system }: Runbook, written: Step['written']): boolean {
+  const definition = system?.definition;
+  return written !== undefined && definition?.rehearsal?.works !== undefined && isHealthCheckStep(written, definition);
 }
 
 /** A temporary folder on this laptop is only the command's working directory, so it does not contain the command. */
