@@ -131,7 +131,7 @@ interface ImportOptions {
 
 export function kitImportCommand(): CliCommand {
   return new CliCommand('import')
-    .description('import a signed kit, replacing the current kit; exits with 1 if damaged files were left out')
+    .description('import a signed kit, replacing the current kit; exits with 1 if corrupt files were left out')
     .argument('<folder>', 'kit folder, for example on a USB drive')
     .repeatableOption(...TRUST_OPTION)
     .option(...BY_OPTION)

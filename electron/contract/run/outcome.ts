@@ -230,43 +230,51 @@ function gradeOf(view: RunView, said: HealthCheckAnswer | null): RunOutcome['gra
   return isDone && said !== 'partly' && !isDataUnverified(coverage) && !isLossUnknown(view) ? 'passed' : 'inconclusive';
 }
 
+interface RunFailure {
+  state: 'aborted' | 'failed' | 'incomplete';
+  summary: string;
+}
+
+function findFailure(view: RunView, said: HealthCheckAnswer | null): RunFailure | null {
+  const name = systemName(view.system);
+  if (view.state !== 'succeeded') {
+    const when = isServiceRecovered(view) ? 'after' : 'before';
+    const goal = view.mode === 'live' ? 'recovered' : 'restored in the sandbox';
+    const reason = view.aborted === undefined ? '' : ` Reason: ${toSentence(view.aborted)}`;
+    return { state: 'aborted', summary: `The run was aborted ${when} ${name} was ${goal}.${reason}` };
+  }
+  if (view.left_behind !== undefined) return { state: 'failed', summary: 'The sandbox was not fully removed.' };
+  if (view.coverage?.not_restored !== undefined)
+    return { state: 'incomplete', summary: describeUnrestored(view.coverage.not_restored) };
+  if (hasFailedComparison(view.coverage)) {
+    const differences = nameOpenDifferences(view.rebuild?.comparison);
+    return { state: 'failed', summary: differences ?? 'The rebuild differs from production.' };
+  }
+  return said === 'no' ? { state: 'incomplete', summary: `${name} is not recovered.` } : null;
+}
+
 /** Returns null while the run is unfinished. */
 export function judgeRun(view: RunView): RunOutcome | null {
   if (view.finished_at === null) return null;
   const isLive = view.mode === 'live';
   const noun = isLive ? 'Recovery' : 'Rehearsal';
   const name = systemName(view.system);
-  const isRecovered = isServiceRecovered(view);
   const time = recoveryTimeOf(view);
   const where = view.rebuild?.server == null ? '' : ` on ${view.rebuild.server.replace(/^.*@/u, '')}`;
   const recovered = isLive ? `${name} is recovered${where}.` : `Recovery time of ${name}: ${formatRecoveryTime(time)}.`;
   const comparison = view.rebuild?.comparison;
-  const differences = nameOpenDifferences(comparison);
   const warnings = [
     ...(view.left_behind ?? []).map((left) => toSentence(`Cleanup was incomplete for ${left}`)),
     ...objectiveWarnings(view),
     ...stepWarnings(view),
     ...(view.open_warnings ?? []),
   ];
-  const fail = (state: string, summary: string): RunOutcome => ({
-    result: 'failure',
-    title: `${noun} ${state}`,
-    summary,
-    warnings,
-    ok: false,
-    grade: 'failed',
-  });
-  if (view.state !== 'succeeded') {
-    const reason = view.aborted === undefined ? '' : ` Reason: ${toSentence(view.aborted)}`;
-    const summary = `The run was aborted ${isRecovered ? 'after' : 'before'} ${name} was ${isLive ? 'recovered' : 'restored in the sandbox'}.${reason}`;
-    return fail('aborted', summary);
-  }
-  if (view.left_behind !== undefined) return fail('failed', 'The sandbox was not fully removed.');
-  if (view.coverage?.not_restored !== undefined)
-    return fail('incomplete', describeUnrestored(view.coverage.not_restored));
-  if (hasFailedComparison(view.coverage)) return fail('failed', differences ?? 'The rebuild differs from production.');
   const said = view.closing?.works[view.system] ?? null;
-  if (said === 'no') return fail('incomplete', `${name} is not recovered.`);
+  const failure = findFailure(view, said);
+  if (failure !== null) {
+    const title = `${noun} ${failure.state}`;
+    return { result: 'failure', title, summary: failure.summary, warnings, ok: false, grade: 'failed' };
+  }
   warnings.unshift(...describeOpenFindings({ findings: view.findings, comparison }));
   if (isDataUnverified(view.coverage)) warnings.unshift(DATA_NOT_VERIFIED);
   if (said === 'partly') warnings.unshift('It was closed as partly recovered.');

@@ -77,7 +77,7 @@ export function readImportedKit({ journal, dataDir }: Folder, now: number): KitS
     number,
     made_at,
     is_locked,
-    missing: damage === undefined ? missing : [...missing, 'its damaged files'],
+    missing: damage === undefined ? missing : [...missing, 'its corrupt files'],
     opened_by: adopted?.opened_by ?? null,
     systems,
     ...(changes.length === 0 ? {} : { changes }),

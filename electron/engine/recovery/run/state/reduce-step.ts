@@ -1,5 +1,4 @@
 /** The reducer for step events. */
-import type { StepStatus } from '../../../../contract/run.ts';
 import { startsOver } from '../../../../contract/step.ts';
 import { recordSentMessage } from './cadence.ts';
 import type { BlobReference, RunEventOf, RunEvent } from '../../../../contract/run/events.ts';
@@ -10,7 +9,6 @@ import {
   type InlineOrBlob,
   type RunState,
   type StepState,
-  type TimeInterval,
   approvalRequirement,
   approvers,
   addPresentPerson,
@@ -19,6 +17,7 @@ import {
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { describeManualCompletion, downServicesOf, stepLabel } from './describe-step.ts';
 import { mayRetryByItself, revisionForRetry } from './retry-terms.ts';
+import { begin, close, finish, halts, open, rest } from './step-transitions.ts';
 import { isWithheld } from './unrestored.ts';
 
 export type StepEvent = Extract<RunEvent, { type: `step.${string}` | 'comms.sent' }>;
@@ -237,40 +236,6 @@ export function continueAfterHostKey(run: RunState, data: RunEventOf<'host.accep
   }
 }
 
-function open(run: RunState, step: StepState, what: TimeInterval['what'], at: ClockReading): void {
-  run.stretches.push({ what, step: step.plan.path, attempt: step.attempts, from: at, to: null });
-}
-
-function close(run: RunState, step: StepState, at: ClockReading): void {
-  for (let i = run.stretches.length - 1; i >= 0; i -= 1) {
-    const stretch = run.stretches[i];
-    if (stretch !== undefined && stretch.step === step.plan.path) {
-      if (stretch.to !== null) return; // a step has at most one open interval
-      stretch.to = at;
-    }
-  }
-}
-
-function begin(run: RunState, step: StepState, at: ClockReading): void {
-  close(run, step, at);
-  step.startedAt ??= at;
-  step.finishedAt = null;
-  step.reason = null;
-}
-
-/** Sets the step to `state`, with no pending prompt and nothing running. */
-function rest(run: RunState, step: StepState, state: StepStatus, at: ClockReading): void {
-  close(run, step, at);
-  step.state = state;
-  step.waitingFor = null;
-  step.waitingSince = null;
-  step.waitingDetail = null;
-  step.lacks = [];
-  step.retrying = null;
-  step.quietSince = null;
-  step.effect = null;
-}
-
 function waits(run: RunState, step: StepState, data: RunEventOf<'step.waiting'>['data'], at: ClockReading): void {
   if (step.state === 'deferred') step.reoffered = true;
   rest(run, step, 'waiting', at);
@@ -382,30 +347,6 @@ function kept<T>(inline: T | null, blob: BlobReference | null): InlineOrBlob<T> 
   return blob === null ? null : { blob };
 }
 
-function halts(run: RunState, step: StepState, state: 'failed' | 'unknown', reason: string, at: ClockReading): void {
-  step.looked = null;
-  rest(run, step, state, at);
-  step.startedAt ??= at;
-  step.finishedAt = at;
-  step.reason = reason;
-  step.retryable = false;
-  step.released = false;
-  step.confirmed = false;
-  step.isTargetChanged = false;
-  step.byHand = null;
-  step.pasted = null;
-  open(run, step, 'halted', at);
-}
-
-function finish(run: RunState, step: StepState, state: StepStatus, reason: string | null, at: ClockReading): void {
-  if (state === 'overridden' && step.reason !== null) step.failure = step.reason;
-  rest(run, step, state, at);
-  step.reason = reason;
-  step.undoing = null;
-  step.finishedAt = at;
-  if (state === 'succeeded' && restoresService(run.plan, step.plan)) run.restoredAt ??= at;
-}
-
 /** Completes the operator's part of a step. Any `verify` assertions still have to run. */
 function completeManualPart(
   run: RunState,
@@ -503,11 +444,12 @@ function retried(run: RunState, step: StepState, at: ClockReading): void {
  * itself.
  */
 function repeats(run: RunState, step: StepState, reason: string, at: ClockReading): void {
-  // Its condition is evaluated again.
-  if (step.state === 'skipped') step.offPath = false;
+  // Its condition is evaluated again, which a released step would pass over.
+  const wasSkipped = step.state === 'skipped';
+  if (wasSkipped) step.offPath = false;
   rest(run, step, 'pending', at);
   Object.assign(step, {
-    released: !hasAttendedLines(run),
+    released: !hasAttendedLines(run) && !wasSkipped,
     confirmed: false,
     repeated: true,
     called: null,

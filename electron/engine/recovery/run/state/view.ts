@@ -96,10 +96,9 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     ...(run.createdRoles.length === 0 ? {} : { created_roles: [...run.createdRoles] }),
     ...ofRebuild,
     ...(run.created.what === undefined ? {} : { what: run.created.what }),
-    ...(run.aborted === null ? {} : { aborted: run.aborted }),
+    ...viewEnding(run),
     ...(run.approvalHistory.length === 0 ? {} : { approval_history: [...run.approvalHistory] }),
     interruptions: run.interruptions,
-    ...(run.closing === null ? {} : { closing: run.closing }),
     targets: [],
     commands: run.commands.map((command) => ({
       ...command,
@@ -143,6 +142,11 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     ...(run.exercise === null ? {} : { exercise: viewExercise(run, run.exercise, now, forecast.restored) }),
   };
 }
+
+const viewEnding = ({ aborted, closing }: RunState): Pick<RunView, 'aborted' | 'closing'> => ({
+  ...(aborted === null ? {} : { aborted }),
+  ...(closing === null ? {} : { closing }),
+});
 
 function viewRebuild(run: RunState, sources: RunViewSources): Pick<RunView, 'rebuild'> {
   if (!isRebuild(run.plan)) return {};
