@@ -53,6 +53,12 @@ it.each(['x509: certificate signed by unknown authority', 'Proxy Authentication 
   },
 );
 
+it('a restic repository is only corrupt after an error that concerns its data', () => {
+  const classify = (output: string) => classifyResticError({ at: '/mnt/nas/restic' }, output);
+  expect(() => classify('Fatal: Input/output error')).toThrow(expect.objectContaining({ reason: 'not-understood' }));
+  expect(classify('Fatal: repository contains errors')).toMatchObject({ fault: 'corrupt' });
+});
+
 describe('with a corporate CA', () => {
   it('the webhook trusts a CA that was specified after the process started', async () => {
     const request = { address: new URL(url), headers: {}, body: '' };
