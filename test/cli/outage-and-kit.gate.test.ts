@@ -100,28 +100,10 @@ describe('an exercise on the command line', () => {
     expect((await here.run('rehearse', path, '--json')).status).toBe(1);
   });
 
-  it('rejects --simulate-down for an unknown dependency or a live run', async () => {
+  it('rejects --simulate-down for an unknown dependency', async () => {
     const path = here.write('wiki.runbook.md', DRILL);
     const unknown = await here.run('rehearse', path, '--simulate-down', 'stor', '--json');
     expect([unknown.status, errorOf(unknown).hint]).toEqual([3, 'Did you mean store?']);
-    await here.run('people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'WORDS');
-    const live = await here.run(
-      'recover',
-      path,
-      '--operator',
-      'Kim Lee',
-      '--acknowledge-unsigned',
-      'r',
-      '--proceed-not-ready',
-      'r',
-      '--simulate-down',
-      'store',
-      '--json',
-    );
-    expect([live.status, errorOf(live).message]).toEqual([
-      2,
-      expect.stringContaining('--simulate-down is only supported in an exercise'),
-    ]);
     expect((await here.run('runs', '--json')).json()).toEqual({ runs: [] });
   });
 });

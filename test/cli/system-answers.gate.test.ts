@@ -17,7 +17,7 @@ it('status says "Data only" of a system whose backups restore, and what its reco
   expect(stdout).not.toMatch(/RTO.*: met|recovered/u);
   expect(await status()).toMatch(new RegExp(`Till: Data only\\.[^]*${time} \\(RTO 2 h\\)\\n +Data loss: +\\d`, 'u'));
   await cli.run('report', 'last', '-o', 'report.html');
-  expect(readFileSync(join(cli.folder, 'report.html'), 'utf8')).toContain(`${time}. Only a full rehearsal is compared`);
+  expect(readFileSync(join(cli.folder, 'report.html'), 'utf8')).toContain(`${time.replace(':', ' of Till:')}.`);
   expect((await cli.run('status', '--json')).json()).toMatchObject({
     systems: [{ system: 'till', verdict: 'data-only', rto_s: 7200 }],
   });

@@ -21,6 +21,9 @@ import {
 import { missingIn, readShown, Shipped } from './shipped.ts';
 import { whatIsGone } from './what-is-gone.ts';
 
+/** Earlier releases added these to a saved system when they read it. Its files never had them. */
+const UNUSED_PARAMETER = / parameter (?:work|keyring)$/u;
+
 const RELEASES = releasesWith('company.json');
 const Kept = z.object({
   at: z.iso.datetime(),
@@ -79,7 +82,7 @@ describe.each(RELEASES)('the company of release %s', (release) => {
     const shown = await good('runbook', 'show', runbookOf(system), '--json');
     const now = readShown(shown);
     const then = saved.find(({ id }) => id === now.id) ?? expect.fail(`${now.id} was not recorded`);
-    expect(missingIn(then, now)).toEqual([]);
+    expect(missingIn(then, now).filter((line) => !UNUSED_PARAMETER.test(line))).toEqual([]);
     expect(now.steps).toEqual(then.steps);
   });
 

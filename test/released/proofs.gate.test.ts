@@ -16,6 +16,9 @@ import { readRecorded, releasesWith, unpackHome } from './archives.ts';
 import { backUpTill, INSTALLED, PROOF_VIEWS, PROOFS_ENV, PROOFS_HOME } from './proofs-home.ts';
 import { whatIsGone } from './what-is-gone.ts';
 
+/** Earlier releases added these to a saved system when they read it. Its files never had them. */
+const FORMER_NAME = /\.(?:work|keyring): gone$|\.former\.removed: /u;
+
 const RELEASES = releasesWith('proofs.json');
 const Kept = z.object({ at: z.iso.datetime(), views: z.record(z.string(), z.unknown()) });
 const installed = ROOT.replace(/\/$/u, '');
@@ -43,7 +46,8 @@ describe.each(RELEASES)('restore tests of release %s', (release) => {
     vi.useFakeTimers({ now: Date.parse(at), toFake: ['Date'] });
     const { status, stdout, stderr } = await call(...argv, '--json');
     expect(status, stderr).toBe(0);
-    expect(whatIsGone(views[name], JSON.parse(stdout.replaceAll(installed, INSTALLED)))).toEqual([]);
+    const gone = whatIsGone(views[name], JSON.parse(stdout.replaceAll(installed, INSTALLED)));
+    expect(gone.filter((line) => !FORMER_NAME.test(line))).toEqual([]);
   });
 
   it('an altered test report does not verify', async () => {

@@ -39,6 +39,9 @@ const PlanStatus = z.looseObject({ state: z.string(), changes: z.array(z.object(
 const Systems = z.object({ systems: z.array(SystemRow) });
 const Intact = z.array(z.looseObject({ problems: z.tuple([]) })).min(1);
 
+/** Results of laxer rules expire, and the checks run again. */
+const EXPIRED_RESULT = /^\.verdict: .* is "not-checked"$|^\.comparisons\.backup: .* is null$/u;
+
 const SUBJECTS = {
   board: subjectOfProject({ compose: 'board' }),
   ledger: subjectOfUnits([]),
@@ -122,7 +125,9 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
     const isOutdatedPlan = name === 'plan' && PlanStatus.parse(JSON.parse(stdout)).state === 'outdated';
     expect(status, stderr).toBe(isOutdatedPlan ? 1 : views[name]?.status);
     const gone = whatIsGone(comparable(JSON.stringify(views[name]?.said)), comparable(stdout));
-    expect(name === 'keys' ? gone.filter((line) => !SAMPLE_VERDICT.test(line)) : gone).toEqual([]);
+    const isExpired = release === 'af35d23' && name.startsWith('comparison ');
+    const lasting = isExpired ? gone.filter((line) => !EXPIRED_RESULT.test(line)) : gone;
+    expect(name === 'keys' ? lasting.filter((line) => !SAMPLE_VERDICT.test(line)) : lasting).toEqual([]);
   });
 
   it.runIf(hasExpiredChecks)('its systems are listed, and their snapshot checks must run again', async () => {

@@ -3,7 +3,6 @@ import { EngineError } from '../../contract/errors.ts';
 import { type IncidentStart, LATEST } from '../../contract/incident-start.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { listChoices, selectSystems, siteKeyOf } from '../../engine/features/start-incident/select-systems.ts';
-import { refuseSimulatedInLiveRun } from '../../engine/audit-log/service-status/outage.ts';
 import { refuseStrayClusterOptions } from '../rebuild-options.ts';
 import { readRunParams, readStartFields, type RunOptions } from '../run-options.ts';
 import type { Session } from '../session.ts';
@@ -34,7 +33,6 @@ export async function readRequest(
   options: RecoverOptions,
 ): Promise<IncidentStart> {
   refuseStrayClusterOptions(options);
-  refuseSimulatedInLiveRun(options.simulateDown ?? []);
   if (options.restorePoint !== undefined && options.time !== undefined)
     throw new EngineError('usage', '--restore-point and --time cannot be combined.', { hint: 'Remove one of them.' });
   const isSeveral = isForSeveral(names, options);

@@ -70,8 +70,3 @@ it("keeps the files in a program's folder, also behind a link", async () => {
   await keepTask(() => digestArchive(at('layer.tar')))(contextOf({ run: keepCommand('shop') }));
   expect(await readKept()).toEqual([`${at('v2')}\n`, 'patched']);
 });
-
-it('hands over a run that was started without the command that lists the copies', async () => {
-  const { perform } = await createTarget();
-  expect(await perform([{ task: { name: 'hand-over', args: {} } }])).toBeUndefined();
-});

@@ -134,7 +134,7 @@ function countDependents({ runbooks }: ServiceDependency): number {
   return runbooks.reduce((sum, { dependents }) => sum + dependents.length, 0);
 }
 
-export function refuseSimulatedInLiveRun(services: readonly string[]): void {
+function refuseSimulatedInLiveRun(services: readonly string[]): void {
   if (services.length > 0)
     throw new EngineError(
       'usage',

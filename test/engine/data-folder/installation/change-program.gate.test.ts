@@ -52,7 +52,7 @@ function standInProgram(
   writeFileSync(
     commandLineOf(program),
     `const word = process.argv[2];
-    if (word === 'drill' && ${drillFails}) { console.error('The restore failed.'); process.exit(1); }
+    if (word === 'exercises' && ${drillFails}) { console.error('The restore failed.'); process.exit(1); }
     console.log(word === '--version' ? '${says}' : ${JSON.stringify(JSON.stringify({ event_types }))});`,
   );
   return program;

@@ -119,7 +119,7 @@ function noEarlyCopy(offers: readonly RestorePointOffer[]): EngineError | null {
   if (late === undefined) return null;
   const doubt = late.isPartial === true ? ' One of its locations could not be listed.' : '';
   return new EngineError('waiting', `Backup ${late.title}: ${late.problem ?? ''}${doubt} Nothing was changed.`, {
-    hint: `Try again, or accept a later backup with --param ${late.name}=latest.`,
+    hint: `Try again, or accept a later backup with "--param ${late.name}=latest".`,
   });
 }
 
