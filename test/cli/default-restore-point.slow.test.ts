@@ -1,6 +1,6 @@
 /** Recovers on a laptop that has tested the third backup, but not the fourth. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync, truncateSync, utimesSync } from 'node:fs';
+import { existsSync, readFileSync, truncateSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { UNTESTED_REASON } from '../../electron/contract/vocabulary.ts';
@@ -38,6 +38,27 @@ it.each([
   expect(readFileSync(join(cli.folder, 'live/day.txt'), 'utf8')).toBe(restored);
   const created = [...openFolder(cli).journal.events({ types: ['run.created'] })];
   expect(created).toMatchObject([{ data: { proceeded_not_ready: reason } }]);
+});
+
+it('stops unattended if only a backup from after the incident start has not failed', async () => {
+  const cli = await prepare();
+  const path = join(cli.folder, 'backups', copyOfDay(1));
+  const made = new Date('2026-03-01T02:00:00Z');
+  truncateSync(path, 514);
+  utimesSync(path, made, made);
+  const args = [...RECOVER, '--incident-start', '2026-03-01T12:00:00Z'];
+
+  // The second start already knows the result of the test.
+  expect((await cli.run(...args)).status).toBe(5);
+  const refused = await cli.run(...args);
+  expect(refused.status, refused.stderr).toBe(5);
+  expect(refused.stderr).toContain('may contain the damage');
+  expect(existsSync(join(cli.folder, 'live'))).toBe(false);
+
+  const point = /--restore-point (\d\S+Z)/u.exec(refused.stderr)?.[1] ?? '';
+  const accepted = await cli.run(...args, '--restore-point', point);
+  expect(accepted.status, accepted.stderr).toBe(0);
+  expect(readFileSync(join(cli.folder, 'live/day.txt'), 'utf8')).toBe('day 4');
 });
 
 it('does not ask for a restore point in a terminal after --restore-point latest', async () => {

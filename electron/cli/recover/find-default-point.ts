@@ -1,4 +1,5 @@
 /** Tests the default restore point before a recovery starts, so that one that fails gives way to an earlier one. */
+import { isLateBackup } from '../../contract/copies.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 import { LATEST } from '../../contract/incident-start.ts';
@@ -10,7 +11,9 @@ import {
   type RestoreTimeline,
   selectRestorePoint,
 } from '../../contract/restore-timeline.ts';
+import { pickBackups } from '../../contract/timeline/pick-backups.ts';
 import { findNextTest, keyOfCopy, listUntested } from '../../contract/timeline/test-points.ts';
+import { systemName } from '../../contract/wording.ts';
 import type { IncidentPlan } from '../../engine/features/start-incident/plan-incident.ts';
 import { proveOfferedRestorePoint } from '../../engine/features/test-and-restore/prove-offered-restore-point.ts';
 import { commonRestorePoint } from '../../engine/recovery/incident/view-conduct.ts';
@@ -21,7 +24,7 @@ import type { StartDraft } from './start-draft.ts';
 /** A large backup takes hours to test, and its restore verifies it anyway. */
 const PATIENCE_MINUTES = 2;
 
-/** @throws EngineError `waiting` if an unattended recovery from an attack has no backup from before it */
+/** @throws EngineError `waiting` if an unattended recovery would have to restore a backup that may hold the damage */
 export async function findDefaultPoint(
   draft: StartDraft,
   options: RunOptions,
@@ -39,11 +42,23 @@ export async function findDefaultPoint(
   const isInherited = plan.joined !== undefined && commonRestorePoint(plan.joined) !== null;
   if (request.restore_point === LATEST ? plan.timeline.signs.length > 0 : isInherited) return;
   if (plan.is_attack && !isAttended && overrides.length === 0) refuseLateBackups(plan);
-  if (!isWorthTesting(plan, options)) return;
+  const tested = isWorthTesting(plan, options) ? await replanAfterTests(draft, plan, options, isAttended) : plan;
+  if (!isAttended) refuseLateFallback(draft, tested);
+}
+
+async function replanAfterTests(
+  draft: StartDraft,
+  plan: IncidentPlan,
+  options: RunOptions,
+  isAttended: boolean,
+): Promise<IncidentPlan> {
+  const { request } = draft;
   await search(draft, plan, isAttended);
   // The operator may have denied an attack before the tests found its signs.
   if (request.is_attack === false) request.is_attack = options.attack;
-  if (!keepsLatest(await draft.plan(), options)) request.restore_point = undefined;
+  const tested = await draft.plan();
+  if (!keepsLatest(tested, options)) request.restore_point = undefined;
+  return tested;
 }
 
 /** The latest backup may be in a kit or a located folder, where a run would not look by itself. */
@@ -124,6 +139,26 @@ function refuseLateBackups(plan: IncidentPlan): void {
   throw new EngineError('waiting', `No restore point is from before the attack. ${late.text}`, {
     hint: 'Name a folder with older backups with --backups, or select a restore point with --restore-point TIME.',
   });
+}
+
+/** Only a person can decide between backups that have failed and one that may hold the damage. */
+function refuseLateFallback(draft: StartDraft, plan: IncidentPlan): void {
+  const at = proposeRestorePoint(plan.timeline, plan);
+  if (at === null) return;
+  const start = Date.parse(plan.outage_at);
+  for (const system of plan.timeline.systems) {
+    const given = draft.paramsOf(system.system);
+    for (const { track, point } of pickBackups(system, Date.parse(at)).backups) {
+      if (!isLateBackup(point, start) || (track.param !== null && track.param in given)) continue;
+      const earlier = track.points.filter((one) => !isLateBackup(one, start));
+      if (earlier.length === 0 || earlier.some(({ status }) => status !== 'failed')) continue;
+      throw new EngineError(
+        'waiting',
+        `Backup “${track.title}” of ${systemName(system.system)}: every restore point from before the incident has failed its test, and ${point.name} may contain the damage. Nothing was changed.`,
+        { hint: `Name a folder with other backups with --backups, or accept it with --restore-point ${at}.` },
+      );
+    }
+  }
 }
 
 /** Lists the parameters that select a backup or a point in time by themselves. */
