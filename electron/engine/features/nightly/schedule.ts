@@ -73,7 +73,6 @@ export async function composeTimer(host: DataFolderOptions, request: TimerReques
     ...option('--data-dir', host.dataDir),
     ...option('--runbooks', request.runbooks),
     ...option('--device-passphrase-file', request.devicePassphraseFile),
-    // The former name also works after a rollback to an older version.
     ...option('--vault-passphrase-file', request.vaultPassphraseFile),
   ];
   const job = { at: request.at, argv, path: toolEnvironment(host.env, [])['PATH'] ?? '', limit_s };
