@@ -38,3 +38,16 @@ it('only warns while the second location has the backup', async () => {
   rmSync(backups, { recursive: true });
   expect((await ledger.status()).verdict).toBe('at-risk');
 });
+
+it('exits with 1 only while a system is not ready', async () => {
+  const ledger = prepareLedger();
+  await ledger.add();
+  await ledger.run('ready', 'ledger');
+  const readExitStatuses = async () => [
+    (await ledger.run('status')).status,
+    (await ledger.run('status', 'ledger')).status,
+  ];
+  expect(await readExitStatuses()).toEqual([0, 0]);
+  rmSync(ledger.backups, { recursive: true });
+  expect(await readExitStatuses()).toEqual([1, 1]);
+});

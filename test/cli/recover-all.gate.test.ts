@@ -224,7 +224,7 @@ it('asks each question once at a terminal, and resumes after a kill', async () =
   await second.at('Passphrase for Kim', PASSPHRASE);
   await second.at('The first page opens');
   await second.at('Type yes', 'yes');
-  // No step of these runbooks shows that the service works, so only the operator can say so.
+  // These runbooks name no decisive step, so they count once every step has run as written.
   await second.at('Login and Wiki are recovered');
   await second.at('Is Login working again?', '');
   expect([(await second.end()).status, order()]).toEqual([0, ['login', 'wiki']]);

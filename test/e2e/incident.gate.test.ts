@@ -269,10 +269,14 @@ describe('an incident of 30 systems from the command “incident open”', () =>
     await row('Service 30').waitFor({ state: 'detached' });
   });
 
-  it('ends red if it is closed while systems are down', async () => {
+  it('takes the time of the restored data, and ends red if it is closed while systems are down', async () => {
     await fromMenu(INCIDENT.close);
+    const hourAgo = new Date(Date.now() - 3_600_000).toISOString().slice(11, 16);
+    await write(page, page.getByLabel(CLOSING.dataAsOf.label), hourAgo);
     await write(page, page.getByLabel('Your name'), NINA.name);
+    await look('thirty-closing');
     await enterToShow(page, page.locator('.outcome'));
+    expect(await command('runs', '--json')).toMatch(new RegExp(`"stated_by": ?"${NINA.name}"`, 'u'));
     expect(await text(page.locator('.outcome.c-red'))).toMatch(
       /Rehearsal incomplete.*24 other systems are not recovered/u,
     );
