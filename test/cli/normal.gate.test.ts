@@ -121,6 +121,7 @@ it('releases the routine jobs with one command, and makes the first backup only 
   expect(await cli.run('normal', 'release', '--routine', '--yes')).toMatchObject({ status: 0 });
   expect(await states()).toMatchObject({ 'notes/index': 'done', 'notes/outgoing-mail': 'open', 'notes/save': 'open' });
   expect(await states()).toMatchObject({ 'notes/keeper': 'open' });
+  expect((await cli.run('normal', 'release', '--routine', '--yes')).stderr).toContain('Nothing was released');
   expect(stdout).toMatch(/Release keeper.*prunes\s+no\s+backups/su);
 
   const backUpNow = () => cli.run('normal', 'verify', '--back-up', '--yes', '--runbooks', at('books'));

@@ -96,6 +96,8 @@ async function release(session: Session, ids: string[], options: ReleaseOptions)
   const wanted = [...ids, ...selected.map(({ id }) => id)];
   const jobs = wanted.map((id) => findJob(folder, incident, id));
   const paused = jobs.filter(({ rebuild }) => rebuild !== undefined);
+  if (routine && paused.length === 0)
+    terminal.progress('Nothing was released, because no paused job is known to be routine. Release the jobs by name.');
   const agreed: string[] = [];
   for (const { id, job } of paused) {
     terminal.progress(`${id} on ${job.site}. ${job.caution}`);
