@@ -38,6 +38,18 @@ it('fails the first test of documents that were encrypted in place', async () =>
   expect((await proveIn(place, 'scans/nas')).proof.evidence['fault']).toBe('ransomware');
 });
 
+it('does not verify encrypted documents without a clean backup, until a person accepts them', async () => {
+  shellIn(
+    place,
+    `mkdir -p vault/nas vault/files; cd vault; for n in $(seq 30); do head -c 4000 /dev/urandom > files/$n.pdf; done
+    for day in 01 02; do tar -cf nas/files-2020-05-$day.tar files; done`,
+  );
+  const { status, proof } = await proveIn(place, 'vault/nas');
+  expect([status, proof.outcome]).toEqual([1, 'unknown']);
+  expect((await place.run('prove', '--accept', proof.comparison?.id ?? '')).status).toBe(0);
+  expect((await proveIn(place, 'vault/nas')).proof.outcome).toBe('pass');
+});
+
 it('does not blame the latest backup for a truncated one before it', async () => {
   const { proof } = await proveIn(place, writeNights('cut', 'truncate -s 300 nas/*'));
   expect([proof.outcome, proof.comparison]).toEqual(['pass', undefined]);

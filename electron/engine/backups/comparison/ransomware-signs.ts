@@ -88,7 +88,7 @@ function findSignsWithoutHistory({ locked, notes, unreadable, renamed }: Content
 }
 
 /**
- * Without a reference backup, unreadable documents only cause a warning, because some applications encrypt uploads and keep the
+ * Without a reference backup, unreadable documents raise no alarm, because some applications encrypt uploads and keep the
  * file names.
  */
 export function findSignsInFirstBackup({ content }: FileCounts): FoundChange[] {

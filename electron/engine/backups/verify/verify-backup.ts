@@ -46,7 +46,10 @@ export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'nam
    * stored.
    */
   against?: CountedCopy | 'nothing' | undefined;
-  /** Only called if no reference backup is stored. That restore point is then read to become one. */
+  /**
+   * Only called if no reference backup is stored. That restore point is then read to become one. Absent if the caller has
+   * another reference.
+   */
   findPrevious?: (() => Promise<PreviousPoint | undefined>) | undefined;
   /** If the backup's changes concern only some of its systems, the result is this one's. Defaults to an affected one. */
   forSystem?: string | undefined;
@@ -97,8 +100,15 @@ export async function verifyBackup(
   const compare = (own?: Partial<ComparisonOptions>) =>
     compareWithReference(kept, series, copy, { ...options, ...own });
   const compared = compareForSystems(compare, context, suspicious, request.forSystem);
-  return withComparison({ ...verdict, summary: `${verdict.summary}${note}` }, compared, copy.name);
+  const judged = withComparison({ ...verdict, summary: `${verdict.summary}${note}` }, compared, copy.name);
+  const hasOtherReference = request.findPrevious === undefined || (context.witnesses ?? []).length > 0;
+  if (hasOtherReference || !looksEncrypted(compared.comparison) || !isVerified(judged.outcome)) return judged;
+  return { ...judged, outcome: 'unknown', evidence: { ...judged.evidence, reason: 'random-data' } };
 }
+
+/** Without a clean backup to compare with, only a person can tell an application's encryption from an attacker's. */
+const looksEncrypted = (comparison: Comparison | null): boolean =>
+  comparison?.before === null && needsAccepting(comparison) && comparison.changes.some(({ kind }) => kind === 'noise');
 
 interface TestedBackup {
   spec: BackupSpec;

@@ -101,7 +101,7 @@ function listWarnings({ backup, copy: named, warnOf }: RestoreTestRequest, copy:
  */
 function comparingOf(request: RestoreTestRequest, copy: DatedRestorePoint): VerifyRequest {
   const { backup, choice, against, time, hasReference = false } = request;
-  const findPrevious = async () => (hasReference ? undefined : findPreviousPoint(backup, copy));
+  const findPrevious = hasReference ? undefined : async () => findPreviousPoint(backup, copy);
   const isDrawn = choice !== undefined && choice.by !== 'newest' && choice.by !== 'person';
   return { pattern: backup.pattern, findPrevious, against: isDrawn || time !== undefined ? 'nothing' : against };
 }
