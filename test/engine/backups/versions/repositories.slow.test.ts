@@ -165,7 +165,7 @@ describe('restic without a password', SLOW, () => {
     laptop.shell(BACK_UP);
     const saved = await laptop.run('prove', 'repo', '--save', '--into', 'own', ...UNLOCK);
     expect(saved.status, saved.stdout + saved.stderr).toBe(0);
-    const [file = ''] = globSync(join(laptop.folder, 'own/**/system.yaml'));
+    const [file = ''] = globSync(join(laptop.folder, 'own/*.system.yaml'));
     expect(readFileSync(file, 'utf8')).not.toMatch(/^secrets:/mu);
     const night = await laptop.run('prove', '--all', ...UNLOCK);
     expect(night.status, night.stdout + night.stderr).toBe(0);
