@@ -101,14 +101,18 @@ export async function verifyBackup(
     compareWithReference(kept, series, copy, { ...options, ...own });
   const compared = compareForSystems(compare, context, suspicious, request.forSystem);
   const judged = withComparison({ ...verdict, summary: `${verdict.summary}${note}` }, compared, copy.name);
-  const hasOtherReference = request.findPrevious === undefined || (context.witnesses ?? []).length > 0;
-  if (hasOtherReference || !looksEncrypted(compared.comparison) || !isVerified(judged.outcome)) return judged;
-  return { ...judged, outcome: 'unknown', evidence: { ...judged.evidence, reason: 'random-data' } };
+  return hasOtherReference(request, context) ? judged : doubtEncrypted(judged, compared.comparison);
 }
 
+const hasOtherReference = ({ findPrevious }: VerifyRequest, { witnesses = [] }: BackupContext): boolean =>
+  findPrevious === undefined || witnesses.length > 0;
+
 /** Without a clean backup to compare with, only a person can tell an application's encryption from an attacker's. */
-const looksEncrypted = (comparison: Comparison | null): boolean =>
-  comparison?.before === null && needsAccepting(comparison) && comparison.changes.some(({ kind }) => kind === 'noise');
+function doubtEncrypted(result: BackupResult, comparison: Comparison | null): BackupResult {
+  if (comparison?.before !== null || !needsAccepting(comparison) || !isVerified(result.outcome)) return result;
+  if (!comparison.changes.some(({ kind }) => kind === 'noise')) return result;
+  return { ...result, outcome: 'unknown', evidence: { ...result.evidence, reason: 'random-data' } };
+}
 
 interface TestedBackup {
   spec: BackupSpec;
