@@ -80,6 +80,12 @@ describe('a backup', () => {
       'warn',
       `sqlite3 site/app.db "CREATE TABLE scans(path TEXT); INSERT INTO scans SELECT 'scan' || value || '.pdf' FROM generate_series(1, 30)"; ${PACK}`,
     ],
+    ['whose documents are truncated', 'fail', `sed -i '1i %PDF-1.4' site/uploads/*; ${PACK}`],
+    [
+      'with placeholders for documents',
+      'warn',
+      `for pdf in site/uploads/*; do echo "%PDF-1.4 $pdf" > $pdf; done; ${PACK}`,
+    ],
     ['whose documents are empty', 'fail', `truncate -s 0 site/uploads/*; ${PACK}`],
     ['with a link for its uploads', 'warn', `rm -r site/uploads; ln -s /mnt/disk/uploads site/uploads; ${PACK}`],
     ['with a link to its own uploads', 'pass', `ln -s /srv/site/uploads site/media; ${PACK}`],

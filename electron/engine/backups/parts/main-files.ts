@@ -35,6 +35,8 @@ const MIN_IN_GROUP = 3;
 const MIN_IDENTICAL = 5;
 /** Fewer broken documents than this may be placeholders. */
 const MIN_LOST_DOCUMENTS = 20;
+/** An interrupted copy leaves at least one sector, so a smaller document without its end may be a placeholder. */
+const SECTOR_BYTES = 512;
 /** In a backup with more files than this, a single small file is not the main content. */
 const MAX_IN_SMALL_BACKUP = 50;
 const LARGE_SHARE = 0.1;
@@ -204,7 +206,9 @@ function judgeGroup(group: readonly ScannedFile[], backup: Backup): FileFinding 
   const all = countOf(group.length, ...first.type.called);
   const count = (usual?.length ?? 0).toLocaleString('en-US');
   const isCertain = flaw === 'error-message' && flawed.length * 10 >= group.length * 9;
-  const isData = first.type.family === 'document' ? isMain || flawed.length >= MIN_LOST_DOCUMENTS : flaw !== 'empty';
+  const arePlaceholders = flawed.every((one) => one.flaw === 'truncated' && one.size < SECTOR_BYTES);
+  const areLostDocuments = (isMain && !arePlaceholders) || flawed.length >= MIN_LOST_DOCUMENTS;
+  const isData = first.type.family === 'document' ? areLostDocuments : flaw !== 'empty';
   const lesserRole = isData ? 'data' : 'large';
   return {
     fault: FLAWS[flaw].fault,
