@@ -25,14 +25,14 @@ describe('a step that fails', () => {
   });
 
   it.each([
-    ['skip', 'skipped'],
-    ['override', 'overridden'],
-    ['done', 'succeeded'],
-  ])('%s: the next step runs, and the audit log records who decided and why', async (what, state) => {
+    ['skip', 'skipped', 1],
+    ['override', 'overridden', 1],
+    ['done', 'succeeded', 0],
+  ])('%s: the next step runs, and the audit log records who decided and why', async (what, state, exit) => {
     const lab = openLab();
     const done = await lab.drive(breaks + after, { answers: say(what) });
     expect(done.run.steps.map((one) => one.state)).toEqual([state, 'succeeded']);
-    expect(done).toMatchObject({ state: 'succeeded', exit: 1 });
+    expect(done).toMatchObject({ state: 'succeeded', exit });
     expect(done.step('breaks').reason).toContain('because');
     const [event] = lab
       .events(done.live.id)

@@ -119,8 +119,8 @@ describe('a run from a failed laptop', () => {
       taken_over: {
         run,
         device: first.journal.device.name,
-        operator: 'Mira Holm',
-        by: 'Jonas Weidmann',
+        operator: 'Mira Holm (not authenticated)',
+        by: 'Jonas Weidmann (not authenticated)',
         reason: 'The first laptop smokes',
         runbook: 'same',
         stranger: 'Mira handed me the stick',
@@ -162,14 +162,14 @@ describe('a run from a failed laptop', () => {
     const live = await second.imported.takeOver(run, request());
     const report = second.reports.ofRun(live.id);
     expect(report.execution.find(({ id }) => id === 'look')).toMatchObject({
-      executor: `Mira Holm, on ${first.journal.device.name}`,
+      executor: `Mira Holm (not authenticated), on ${first.journal.device.name}`,
       output: { size: 7 },
       exit_codes: [0],
     });
     expect(report.deviations).toContainEqual(
       expect.objectContaining({
         what: `Taken over from ${first.journal.device.name}, run ${run}`,
-        who: 'Jonas Weidmann: “The first laptop smokes”, from a laptop with an untrusted key: “Mira handed me the stick”',
+        who: 'Jonas Weidmann (not authenticated): “The first laptop smokes”, from a laptop with an untrusted key: “Mira handed me the stick”',
       }),
     );
     expect(report.people).toMatchObject([
