@@ -242,7 +242,7 @@ describe('a tabletop that release 85f2703 signed as met, with an objective that 
   it('still verifies, keeps its action item, does not pass, and accepts another signature', async () => {
     execFileSync('tar', ['-xzf', join(ROOT, 'test/released/signed-tabletop.tar.gz')], { cwd: here.folder });
     await good('report', 'verify', 'earlier.json');
-    expect((await good('report', 'last', '--format', 'md')).stdout).toContain('**Rehearsal complete');
+    expect((await good('report', 'last', '--format', 'md')).stdout).toContain('**Met.');
     expect(await items()).toMatchObject([{ title: LESSON.text, owner: LESSON.owner, closed: false }]);
     expect((await here.run('exercises', 'score', 'last')).status).toBe(1);
     expect(YearReport.parse((await good('report', 'year', '2026', '--json')).json()).tests).toMatchObject([

@@ -89,7 +89,7 @@ describe('exit statuses', () => {
 
   it('are listed on every help page, with an example', async () => {
     for (const command of [
-      ['run'],
+      ['recover'],
       ['ready'],
       ['audit-log', 'verify'],
       ['people', 'enroll'],
@@ -154,7 +154,7 @@ describe('an unattended run', () => {
       'failures: { fails: [{ do: retry, reason: once more, by: Jo }, { do: skip, reason: not needed, by: Jo }] }\n',
     );
     const done = await run('resume', 'last', '--answers', answers, '--json');
-    expect(done.status, done.stderr).toBe(0);
+    expect(done.status, done.stderr).toBe(1);
     expect(runOf(done).steps).toMatchObject([
       { id: 'fails', state: 'skipped', attempts: 2 },
       { id: 'after', state: 'succeeded' },

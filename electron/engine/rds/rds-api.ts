@@ -5,7 +5,7 @@ import type { AwsRegion } from '../../contract/rds.ts';
 import { lastErrorLine, type ProgramHost, requireProgram, runProgram } from '../backups/core/run-program.ts';
 import { parseJson } from '../base/platform/attempt.ts';
 import type { Clock } from '../base/platform/clock.ts';
-import { toArgv } from '../runbooks/system-file/targets/command-wrappers.ts';
+import { toArgv } from '../base/shell/placed-command.ts';
 import { awsRegion } from '../runbooks/system-file/targets/aws.ts';
 
 const CALL_MS = 5 * 60_000;

@@ -2,7 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { asRoot, toArgv, withSudo } from '../../../electron/engine/runbooks/system-file/targets/command-wrappers.ts';
+import { connectPostgres } from '../../../electron/engine/databases/postgres/connect.ts';
+import { asRoot, withSudo } from '../../../electron/engine/runbooks/system-file/targets/command-wrappers.ts';
+import { toArgv } from '../../../electron/engine/base/shell/placed-command.ts';
 import { commandFolder } from '../../support/command-folder.ts';
 
 it.skipIf(process.platform === 'win32')('uses sudo only if the login is not root', () => {
@@ -30,4 +32,14 @@ it.skipIf(process.platform === 'win32').each([asRoot, withSudo])('gives sudo no 
   const [program = '', ...args] = argv.map((word) => word.replace('{{secret_file:token}}', file));
   const shown = execFileSync(program, args, { env: { PATH: `${cli.folder}:/usr/bin:/bin` }, encoding: 'utf8' });
   expect(shown).toBe('sudo has: \nmade-up-token\n');
+});
+
+it('lets the account of a database load its password, so that sudo does not log it', () => {
+  const place = { postgres: 'shop', password: 'db_password' };
+  const { argv, env } = connectPostgres(place, { parent: { ssh: 'kim@db.example.com' }, resolvePath: String }).enter({
+    argv: ['psql'],
+    env: {},
+  });
+  expect([argv.slice(0, 6), env]).toEqual([['sudo', '-n', '-u', 'postgres', '--', 'sh'], {}]);
+  expect(argv).toContain('{{secret_file:db_password}}');
 });

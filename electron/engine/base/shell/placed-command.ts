@@ -57,6 +57,35 @@ export function withPlainSettings({ argv, env, cwd, ...rest }: PlacedCommand): P
   };
 }
 
+/**
+ * Returns the complete command as an argv. Secrets are loaded into variables from files, so they never appear in an
+ * argument.
+ */
+export function toArgv(command: PlacedCommand): string[] {
+  const { argv, env } = withPlainSettings(command);
+  return Object.entries(env).reduce<string[]>(
+    (inner, [name, value]) =>
+      typeof value === 'string' ? inner : ['sh', '-c', secretLoader(name), `{{secret_file:${value.secret}}}`, ...inner],
+    [...argv],
+  );
+}
+
+const secretLoader = (name: string): string => `${name}=$(cat "$0") && export ${name} && exec "$@"`;
+
+/** Strips the prefix added by `toArgv`, so the linter only sees the author's command. */
+export function withoutSecretLoader(argv: readonly string[]): readonly string[] {
+  const [shell, option, script = ''] = argv;
+  const isLoader = shell === 'sh' && option === '-c' && script === secretLoader(/^\w+/u.exec(script)?.[0] ?? '');
+  return isLoader && argv.length > 4 ? withoutSecretLoader(argv.slice(4)) : argv;
+}
+
+/** sudo logs the value of each variable that it is told to keep, so the other account must load the secrets itself. */
+export const withLoadedSecrets = (command: PlacedCommand): PlacedCommand => ({
+  ...withPlainSettings(command),
+  argv: toArgv(command),
+  env: {},
+});
+
 /** Runs the command as another user on the same host. */
 export function asAccount(command: PlacedCommand, account: string, isRoot: boolean): PlacedCommand {
   const inner = withPlainSettings(command);

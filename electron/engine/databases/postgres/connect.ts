@@ -1,6 +1,12 @@
 /** Reaches a PostgreSQL target with its standard clients. */
 import type { DatabaseTarget } from '../../../contract/databases.ts';
-import { programOf, withOptions, asAccount, withQuotedValues } from '../../base/shell/placed-command.ts';
+import {
+  programOf,
+  withOptions,
+  asAccount,
+  withLoadedSecrets,
+  withQuotedValues,
+} from '../../base/shell/placed-command.ts';
 import type { TargetBehaviour } from '../../base/shell/target-behaviour.ts';
 import type { ClientSetting } from '../engine.ts';
 import { ANSWERS_ONE, databaseTitle, withLoginScript, STANDARD_QUOTES } from '../core/connect.ts';
@@ -65,7 +71,9 @@ export function connectPostgres(place: DatabaseTarget<'postgres'>, { parent }: C
       if (place.password_from_env === true)
         return withLoginScript(inner, RUN_CLIENT, [user ?? '', host ?? '', String(port ?? '')]);
       if (account === undefined) return inner;
-      return asAccount(inner, account, machine?.sudo === true || machine?.ssh.startsWith('root@') === true);
+      const isRoot = machine?.sudo === true || machine?.ssh.startsWith('root@') === true;
+      // Only an SSH host gets a secret's file in a place that the account can read.
+      return asAccount(machine === null || isRoot ? inner : withLoadedSecrets(inner), account, isRoot);
     },
     // Connect to `postgres`, because the target database may be what was lost.
     test: { run: [...ask(['SELECT 1']), '--dbname=postgres'], verify: ANSWERS_ONE },

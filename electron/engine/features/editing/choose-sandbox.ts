@@ -8,7 +8,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { bootsOwnSoftware } from '../../runbooks/system-file/platforms/models.ts';
 import { ResolvedTargets, wrapForTarget } from '../../runbooks/system-file/resolved-targets.ts';
-import { toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
+import { toArgv } from '../../base/shell/placed-command.ts';
 import { Machine } from '../../sandbox/machine.ts';
 import { readGuest, startHost, spaceForGuests } from '../../sandbox/rebuild-host.ts';
 import { hostSpecOf, listChoices, readGraph } from '../start-incident/select-systems.ts';

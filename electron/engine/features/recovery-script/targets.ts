@@ -1,10 +1,10 @@
 /** Generates the shell function `on`, which runs a command on a target with the same wrappers as a run. */
 import type { TargetOf } from '../../../contract/system.ts';
-import { asRoot, rootlessPrefix, toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
+import { asRoot, rootlessPrefix } from '../../runbooks/system-file/targets/command-wrappers.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
-import type { PlacedCommand } from '../../base/shell/placed-command.ts';
+import { type PlacedCommand, toArgv } from '../../base/shell/placed-command.ts';
 import type { RunbookValues } from './runbook-values.ts';
 import { ARGUMENTS, quote, quoteAll, toIdentifier } from './shell-syntax.ts';
 

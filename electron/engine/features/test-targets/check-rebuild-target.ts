@@ -14,7 +14,7 @@ import { runWithSecrets } from '../../checks/readiness/run-with-secrets.ts';
 import { paramsOfScope, runbookFolder } from '../../recovery/run/manager/start.ts';
 import { fillTemplate } from '../../runbooks/format/template.ts';
 import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
-import { toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
+import { toArgv } from '../../base/shell/placed-command.ts';
 import { requireSnapshots } from '../../runbooks/system-file/rebuild/compile-rebuild.ts';
 import { hostsOf } from '../../runbooks/system-file/rebuild/host-params.ts';
 import { inspectServer } from '../../platforms/kubernetes/steps/outside-databases.ts';

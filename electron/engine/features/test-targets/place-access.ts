@@ -5,7 +5,7 @@ import { toolEnvironment } from '../../base/tool/environment.ts';
 import { runWithSecrets } from '../../checks/readiness/run-with-secrets.ts';
 import { withToolbox } from '../../checks/readiness/readiness.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
-import { toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
+import { toArgv } from '../../base/shell/placed-command.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { wrapForTarget } from '../../runbooks/system-file/resolved-targets.ts';
 import { fillAroundSecretFiles, fillTemplate, withoutEmptyOptions } from '../../runbooks/format/template.ts';

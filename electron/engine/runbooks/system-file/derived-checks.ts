@@ -11,7 +11,7 @@ import { evaluateExpression, valueTypes } from '../format/expression.ts';
 import { neededPrograms } from '../format/needed-programs.ts';
 import { checkOfBackup } from './backups.ts';
 import { isClaim } from './targets/claim.ts';
-import { toArgv } from './targets/command-wrappers.ts';
+import { toArgv } from '../../base/shell/placed-command.ts';
 import type { ResolvedTarget } from './targets/target-behaviour.ts';
 import { describePlace, machineOf, wrapForTarget, ResolvedTargets } from './resolved-targets.ts';
 import { deriveSnapshotChecks } from './snapshot-checks.ts';

@@ -2,10 +2,9 @@
 import type { Assertion, OutputAssertion, WaitUntil } from '../../../contract/assertion.ts';
 import type { EnvValue } from '../../../contract/step.ts';
 import type { Expected, WrittenAssertion, WrittenStage, WrittenWait } from '../../../contract/written-step.ts';
-import type { PlacedCommand } from '../../base/shell/placed-command.ts';
+import { type PlacedCommand, toArgv } from '../../base/shell/placed-command.ts';
 import { destructiveEffectOfLine } from '../format/commands.ts';
 import { kindOf } from './targets/behaviour-of.ts';
-import { toArgv } from './targets/command-wrappers.ts';
 import { TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
 import { machineOf, wrapForTarget, type ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';
 

@@ -16,7 +16,7 @@ import {
   type RebuildTarget,
   type SiteActions,
 } from '../../../runbooks/system-file/rebuild/rebuild-target.ts';
-import { toArgv } from '../../../runbooks/system-file/targets/command-wrappers.ts';
+import { toArgv } from '../../../base/shell/placed-command.ts';
 import {
   task,
   type TaskArgs,

@@ -5,7 +5,7 @@
 import { quoteValue } from '../../../../contract/quoting.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { CommandTarget } from '../../../../contract/run/unplanned.ts';
-import { toArgv } from '../../../runbooks/system-file/targets/command-wrappers.ts';
+import { toArgv } from '../../../base/shell/placed-command.ts';
 import { TargetError, type ResolvedTarget } from '../../../runbooks/system-file/targets/target-behaviour.ts';
 import {
   describePlace,

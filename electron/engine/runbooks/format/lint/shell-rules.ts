@@ -1,7 +1,7 @@
 /** Lint rules for shell syntax, which has no effect because commands run without a shell. */
 import { isReadByShell, isShell, kubectlVerb, inlineShellScript, isLocalWrapper } from '../commands.ts';
 import type { RunbookDraft } from '../draft.ts';
-import { withoutSecretLoader } from '../../system-file/targets/command-wrappers.ts';
+import { withoutSecretLoader } from '../../../base/shell/placed-command.ts';
 import { TEXT_TOOLS } from './secret-rules.ts';
 import { type ProgramUse, type CommandRule, isInnermost, positionalArguments, optionValues } from './subject.ts';
 import { ENTER_ROOTLESS } from '../../../base/shell/enter-rootless.ts';

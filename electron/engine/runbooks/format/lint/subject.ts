@@ -4,7 +4,7 @@ import type { CheckBlock } from '../../../../contract/check.ts';
 import type { Step } from '../../../../contract/runbook.ts';
 import { type StartedProgram, type StepCommandLine, commandLinesOf, programsStartedBy } from '../commands.ts';
 import type { RunbookDraft, FieldLocator } from '../draft.ts';
-import { withoutSecretLoader } from '../../system-file/targets/command-wrappers.ts';
+import { withoutSecretLoader } from '../../../base/shell/placed-command.ts';
 import type { FieldPath } from '../../../base/files/lint-finding.ts';
 import { actionsOf, assertionsIn } from '../../../../contract/step.ts';
 

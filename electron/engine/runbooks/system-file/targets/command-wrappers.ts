@@ -1,38 +1,16 @@
 /** Command wrappers shared by several target types. */
 import { quoteTemplate, shellCommand } from '../../../../contract/quoting.ts';
-import { type PlacedCommand, withPlainSettings, asAccount, programOf } from '../../../base/shell/placed-command.ts';
+import {
+  type PlacedCommand,
+  withPlainSettings,
+  asAccount,
+  programOf,
+  toArgv,
+  withLoadedSecrets,
+} from '../../../base/shell/placed-command.ts';
 import { secretFilesIn } from '../../format/template.ts';
 import { TargetError } from './target-behaviour.ts';
 import { ENTER_ROOTLESS } from '../../../base/shell/enter-rootless.ts';
-
-/**
- * Returns the complete command as an argv. Secrets are loaded into variables from files, so they never appear in an
- * argument.
- */
-export function toArgv(command: PlacedCommand): string[] {
-  const { argv, env } = withPlainSettings(command);
-  return Object.entries(env).reduce<string[]>(
-    (inner, [name, value]) =>
-      typeof value === 'string' ? inner : ['sh', '-c', secretLoader(name), `{{secret_file:${value.secret}}}`, ...inner],
-    [...argv],
-  );
-}
-
-const secretLoader = (name: string): string => `${name}=$(cat "$0") && export ${name} && exec "$@"`;
-
-/** Strips the prefix added by `toArgv`, so the linter only sees the author's command. */
-export function withoutSecretLoader(argv: readonly string[]): readonly string[] {
-  const [shell, option, script = ''] = argv;
-  const isLoader = shell === 'sh' && option === '-c' && script === secretLoader(/^\w+/u.exec(script)?.[0] ?? '');
-  return isLoader && argv.length > 4 ? withoutSecretLoader(argv.slice(4)) : argv;
-}
-
-/** sudo logs the value of each variable that it is told to keep, so root loads the secrets itself. */
-const withLoadedSecrets = (command: PlacedCommand): PlacedCommand => ({
-  ...withPlainSettings(command),
-  argv: toArgv(command),
-  env: {},
-});
 
 export const withSudo = (command: PlacedCommand): PlacedCommand => asAccount(withLoadedSecrets(command), 'root', false);
 

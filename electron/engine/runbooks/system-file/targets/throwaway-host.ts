@@ -2,7 +2,7 @@
 import { SANDBOX_ADDRESS } from '../../../../contract/application.ts';
 import { MACHINE_ANSWERS, type TargetBehaviour } from '../../../base/shell/target-behaviour.ts';
 import { secretFilesIn } from '../../format/template.ts';
-import { toArgv } from './command-wrappers.ts';
+import { toArgv } from '../../../base/shell/placed-command.ts';
 import type { ResolvedTarget } from './target-behaviour.ts';
 
 export const THROWAWAY_LOGIN = `root@${SANDBOX_ADDRESS}`;
