@@ -1,13 +1,6 @@
 /** Command wrappers shared by several target types. */
 import { quoteTemplate, shellCommand } from '../../../../contract/quoting.ts';
-import {
-  type PlacedCommand,
-  withPlainSettings,
-  asAccount,
-  programOf,
-  toArgv,
-  withLoadedSecrets,
-} from '../../../base/shell/placed-command.ts';
+import { type PlacedCommand, asAccount, programOf, withLoadedSecrets } from '../../../base/shell/placed-command.ts';
 import { secretFilesIn } from '../../format/template.ts';
 import { TargetError } from './target-behaviour.ts';
 import { ENTER_ROOTLESS } from '../../../base/shell/enter-rootless.ts';
