@@ -24,8 +24,6 @@ export interface PausedRun {
 }
 
 /** A run does not remember its answers file. */
-export const abortArgs = (id: string): string[] => ['abort', id, '--reason', 'TEXT', '--by', 'NAME'];
-
 export const resumeArgs = (id: string, answers: string | null, ...options: string[]): string[] => [
   'resume',
   id,

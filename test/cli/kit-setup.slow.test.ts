@@ -59,7 +59,7 @@ it('packs the signed runbooks, and names the one that it leaves out', () => {
   expect(packed).toContain('wiki-restore reads its backup from /nas/wiki.tar');
 });
 
-it('says that a backup next to its runbook is not encrypted', async () => {
+it('leaves out a backup next to its runbook if it cannot be encrypted', async () => {
   const laptop = freshLaptop();
   mkdirSync(join(laptop.folder, 'wiki'));
   laptop.write('wiki/wiki.tar', 'pages');
@@ -67,7 +67,8 @@ it('says that a backup next to its runbook is not encrypted', async () => {
   const runbook = wikiRunbook(`${CHECK.replace('/nas/', './')}## Work\n${step}`);
   await laptop.run('runbook', 'add', laptop.write('wiki/wiki.runbook.md', runbook), '--sign');
   const { stdout } = await laptop.run('kit', 'pack', join(laptop.folder, 'kit'), '--no-program', '--with-backups');
-  expect(stdout).toContain('Blackstart did not encrypt it');
+  expect(stdout).toContain('The kit has no secrets or backups');
+  expect(existsSync(join(laptop.folder, 'kit/runbooks/added/wiki/wiki.tar'))).toBe(false);
 });
 
 it.runIf(mayMountImage)('counts a kit as being on this laptop until a copy on another disk is verified', async () => {

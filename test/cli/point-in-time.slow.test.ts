@@ -196,7 +196,8 @@ describe('in a bucket with a private CA', () => {
     const { second } = history.times;
     for (const mode of ['rehearsal', 'live'] as const) {
       const run = await bench.run(mode, '--time', second);
-      expect(run.status, run.why).toBe(0);
+      // The rehearsal leaves out a step, and no step is marked as the decisive one.
+      expect(run.status, run.why).toBe(mode === 'live' ? 0 : 1);
       expect(run.events('rpo.measured')).toMatchObject([
         { newest_at: second, newest_of: 'wal' },
         { newest_of: 'copy' },

@@ -80,9 +80,8 @@ it('fails a recent backup of stale data, and restores live only into a new folde
   const restored = cli.write('shop-restored/shop.db', 'newer data');
   expect((await live()).status).toBe(1);
   expect(readFileSync(restored, 'utf8')).toBe('newer data');
-  const answers = cli.write('answers.yaml', 'notes: { check-file: Written for an earlier version. }');
-  const chosen = ['--param', `backup=${older}`, '--param', `folder=${cli.folder}/other`, '--answers', answers];
-  await cli.run('ready', 'shop-restore', ...chosen.slice(0, 4));
+  const chosen = ['--param', `backup=${older}`, '--param', `folder=${cli.folder}/other`];
+  await cli.run('ready', 'shop-restore', ...chosen);
   // The checks only tested the latest backup, so the restore step verifies this one.
   expect(await live(...chosen)).toMatchObject({ status: 0 });
   const count = execFileSync('sqlite3', [`${cli.folder}/other/shop.db`, 'SELECT count(*) FROM "my {{orders}}"']);

@@ -90,8 +90,8 @@ it('reports something new through the read-only key, and then adds only that', S
   });
 
   await host.run(`sed -i '/^capabilities=/s/ inventory / /' /usr/local/bin/blackstart-read-wiki`);
-  await run('system', 'refresh', '--skip-checks');
-  expect((await readServer('status')).problems.join()).toContain('system access --all --install');
+  const outdated = await run('system', 'refresh', '--skip-checks');
+  expect(outdated.stdout + outdated.stderr).toMatch(/too old.*system access .*--install/su);
 
   expect(errorOf(await run(...ADD, '--master-key', 'KEY')).code).toBe('usage');
   const again = await run(...ADD, '--yes', '--exclude', 'blog/notes=Only drafts');

@@ -7,7 +7,6 @@ import { readRuns } from '../../engine/data-folder/open/runs-reader.ts';
 import type { BasicSession } from '../session.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { printRunComparison } from '../comparison-text.ts';
-import { abortArgs } from '../how-to-resume.ts';
 
 interface FoundRun {
   view: RunView;
@@ -38,7 +37,7 @@ export function statusCommand(): CliCommand {
       if (isOwn && document.abort_only === true)
         terminal.line(
           'This run cannot be resumed, because another version of Blackstart started it. To abort it, run:',
-          `  ${typed(abortArgs(document.id))}`,
+          `  ${typed(['abort', document.id, '--reason', 'TEXT', '--by', 'NAME'])}`,
         );
       else if (isOwn && document.finished_at === null)
         terminal.line(
