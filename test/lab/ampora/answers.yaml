@@ -6,12 +6,9 @@ decisions:
   choose-key-source: kit
   choose-tls: corporate
 confirmations:
-  tell-executives: { note: Told Helena Brandt by phone. }
-  tell-customers: { note: Put on the status page. }
   issue-leaf: { note: The pair in the kit is valid., checklist: [true, true, true] }
   log-in: { note: The sandbox has no identity provider; the break-glass account was used. }
   dashboard: { note: 'Agents, configurations and audit events compared with the database.', evidence: [DASHBOARD], checklist: [true, true, true] }
   agent-reconnects: { note: The agent's certificate was verified; the sandbox has no agents. }
   small-rollout: { note: The sandbox has no agents to roll out to. }
-  tell-restored: { note: Put on the status page. }
   lessons: { note: The health endpoints of the sandbox read the restored database. }

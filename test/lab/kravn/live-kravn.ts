@@ -199,7 +199,6 @@ function answersOf(engine: string, photo: string): Answers {
       ...Object.fromEntries(noted.map((id) => [id, { note }])),
       'stop-writers': { note, checklist: ticked(2) },
       'log-in': { note, evidence: [photo], checklist: ticked(3) },
-      'ha-checklist': { note, checklist: ticked(6) },
     },
     point_of_no_return: typed('write-database-url'),
   };

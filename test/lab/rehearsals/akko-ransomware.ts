@@ -84,7 +84,6 @@ export function compromiseAnswers(place: RehearsalPlace, damage: string, more: A
       'restore-database/tell-restored': { note: 'Told by phone.' },
       'restore-database/note-number': { note: 'In the drill log.', checklist: ticked(3) },
       'file-adr': { note: 'Stands for the decision record.', evidence: [record], checklist: ticked(4) },
-      'hand-over': { note: 'By hand.' },
     },
     approvals: {
       ...more.approvals,

@@ -17,7 +17,6 @@ export function failoverAnswers(
       'really-gone': { note: 'Asked from two places.', checklist: ticked(3) },
       'pre-recovery/incident-details': { note: 'A rehearsal: the namespace was removed.', checklist: ticked(4) },
       'pre-recovery/right-runbook': { note: 'It fits.', checklist: ticked(3) },
-      'pre-recovery/rights-suffice': { note: 'The cluster is gone; the credentials of the DR region are at hand.' },
       'user-logs-in': { note: 'The lab has no users; the health endpoint counts them.' },
       'uploads-there': { note: 'The lab has no uploads.' },
       'backups-run': { note: 'The lab has no backup job.' },
