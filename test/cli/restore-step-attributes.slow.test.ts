@@ -2,7 +2,12 @@
 /** Tests that the `restore` step keeps extended attributes and ACLs. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ATTRIBUTES_LOST } from '../../electron/contract/run/lost-attributes.ts';
-import { createAttributedFolder, listAttributes, portableAttributes } from '../support/file-attributes.ts';
+import {
+  createAttributedFolder,
+  listAttributes,
+  portableAttributes,
+  shareWithSamba,
+} from '../support/file-attributes.ts';
 import { resticInitStandIn } from '../support/restic.ts';
 import { RestoreBench } from '../support/restore-step.ts';
 import { shellIn } from '../support/restore.ts';
@@ -43,6 +48,7 @@ it.each([
   ['restic', `RESTIC_PASSWORD=${KEY} restic -q --no-cache -r restic backup media`],
 ])('restores them from %s, without those that grant privileges', async (path, backUp) => {
   if (path === 'restic') resticInitStandIn(bench.at(path), KEY);
+  shareWithSamba(bench.at('media'));
   sh(backUp);
   expect(await restore(path, path === 'restic' ? { key: 'key' } : {})).not.toContain(ATTRIBUTES_LOST);
   expect(listAttributes(bench.at('live/media'))).toEqual(portableAttributes(bench.at('media')));
@@ -85,6 +91,11 @@ with tarfile.open('bsd.tar', 'w') as archive:
     expect.stringMatching(/^system.posix_acl_access tool .*0200060067120000/u),
     'user.a b= tool ff00',
   ]);
+});
+
+it('leaves out the attributes of macOS without a warning', async () => {
+  sh('tar --format=pax --pax-option=SCHILY.xattr.com.apple.quarantine:=0081 -cf mac.tar media');
+  expect(await restore('mac.tar')).not.toContain(ATTRIBUTES_LOST);
 });
 
 it('restores the files with a warning if the target has BusyBox tar', async ({ onTestFinished }) => {

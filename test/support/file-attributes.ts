@@ -25,6 +25,16 @@ except PermissionError:
     pass
 `;
 
+const SHARE = String.raw`
+import os, sys
+os.chdir(sys.argv[1])
+if os.getuid() == 0:
+    for path in ['.', 'shared', 'shared/plain']:
+        os.setxattr(path, 'security.NTACL', b'\4\0\xff' + path.encode())
+    for name in ['security.SMACK64EXEC', 'security.apparmor', 'security.sehash']:
+        os.setxattr('tool', name, b'label')
+`;
+
 const LIST = `
 import glob, os
 for path in ['.', *glob.glob('**', recursive=True)]:
@@ -37,8 +47,13 @@ export function createAttributedFolder(path: string): void {
   execFileSync(PYTHON, ['-c', CREATE, path]);
 }
 
+/** Adds Windows ACLs to such a folder, and labels that a restore must not set. Both need root. */
+export function shareWithSamba(path: string): void {
+  execFileSync(PYTHON, ['-c', SHARE, path]);
+}
+
 export const listAttributes = (cwd: string): string[] =>
   execFileSync(PYTHON, ['-c', LIST], { cwd, encoding: 'utf8' }).split('\n').filter(Boolean).sort();
 
 export const portableAttributes = (folder: string): string[] =>
-  listAttributes(folder).filter((line) => /^(?:user|system)\./u.test(line));
+  listAttributes(folder).filter((line) => /^(?:user\.|system\.|security\.NTACL )/u.test(line));

@@ -1,4 +1,5 @@
 /** Selects the extended attributes and POSIX ACLs that a restore keeps, and gives them one form. */
+import { CAPABILITY_ATTRIBUTE, isRefusedAttribute } from '../../base/files/attribute-rules.ts';
 
 /** Pax records as GNU tar reads them. Each character of a value is one byte. */
 export type FileAttributes = ReadonlyMap<string, string>;
@@ -6,8 +7,10 @@ export type FileAttributes = ReadonlyMap<string, string>;
 export const XATTR = 'SCHILY.xattr.';
 export const ACL = 'SCHILY.acl.';
 /** It is only read for a warning, because it would give privileges to a program from an untrusted backup. */
-export const CAPABILITY = `${XATTR}security.capability`;
+export const CAPABILITY = `${XATTR}${CAPABILITY_ATTRIBUTE}`;
 
+/** Linux rejects the names of other systems, such as `com.apple.quarantine`. POSIX ACLs have their own records. */
+const LINUX_ATTRIBUTE = /^(?:user|security|btrfs|system(?!\.posix_acl_))\.[^\0]+$/u;
 const ACL_ENTRY_BYTES = 8;
 /** The tags of linux/posix_acl.h. */
 const ACL_TAGS = new Map([
@@ -19,14 +22,18 @@ const ACL_TAGS = new Map([
   [0x20, 'other:'],
 ]);
 
-/** SELinux labels and `trusted.*` belong to the old host, and would let a backup configure the new one. */
+function isRestored(record: string): boolean {
+  const name = record.slice(XATTR.length);
+  return record.startsWith(XATTR) && LINUX_ATTRIBUTE.test(name) && !isRefusedAttribute(name);
+}
+
 export function selectAttributes(records: ReadonlyMap<string, string>): FileAttributes | undefined {
   if (records.size === 0) return undefined;
   const selected = new Map<string, string>();
   for (const [key, value] of records) {
     const isEncoded = key.startsWith('LIBARCHIVE.xattr.');
     const name = unescapeName(key.replace(/^LIBARCHIVE\./u, 'SCHILY.'));
-    if (name !== CAPABILITY && (!name.startsWith(`${XATTR}user.`) || name.includes('\0'))) continue;
+    if (name !== CAPABILITY && !isRestored(name)) continue;
     selected.set(escapeName(name), isEncoded ? Buffer.from(value, 'base64').toString('latin1') : value);
   }
   for (const kind of ['access', 'default']) {

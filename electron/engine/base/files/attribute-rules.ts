@@ -2,6 +2,7 @@
  * Defines which extended attributes a backup may set on a target. A backup is untrusted, so it sets none that grants a
  * Unix privilege or configures the host. All others are restored, including POSIX ACLs and Samba's `security.NTACL`.
  */
+import { shellWord } from '../../../contract/quoting.ts';
 
 export const CAPABILITY_ATTRIBUTE = 'security.capability';
 
@@ -25,6 +26,15 @@ export const TAR_ATTRIBUTE_OPTIONS: readonly string[] = [
   '--xattrs',
   '--xattrs-include=*',
   ...REFUSED_ATTRIBUTES.map((pattern) => `--xattrs-exclude=${pattern}`),
+];
+
+/** Defines a shell function that runs tar with these options. */
+export const TAR_WITH_ATTRIBUTES = `tar_with_attributes() { tar ${TAR_ATTRIBUTE_OPTIONS.map(shellWord).join(' ')} "$@"; }`;
+
+/** A NAS or a file system gives these to whatever it stores, so they are not read from a backup that is a plain folder. */
+export const TAR_WITHOUT_STORAGE_ATTRIBUTES: readonly string[] = [
+  '--xattrs-exclude=system.nfs4_*',
+  '--xattrs-exclude=btrfs.*',
 ];
 
 export const isRefusedAttribute = (name: string): boolean =>

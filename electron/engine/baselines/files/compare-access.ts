@@ -1,7 +1,9 @@
 /** Compares the owners, modes, attributes and mounts of a rebuilt system's files with production's. */
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import { formatBytes } from '../../../contract/wording.ts';
+import type { Occasion } from '../occasion.ts';
 import { type Cells, different, expected, matching, notCompared } from '../rows.ts';
+import { compareAttributes } from './compare-attributes.ts';
 import { describeAmount, listSome, nameOfItem } from './labels.ts';
 import type { Account, MeasuredMount, MeasuredTree, TreeEntry } from './measured.ts';
 import { isLossy, isRuntimeFile } from './paths.ts';
@@ -13,10 +15,9 @@ const NOBODY = 65_534;
 
 const ownerOf = ({ uid, gid }: Pick<TreeEntry, 'uid' | 'gid'>): string => `${uid}:${gid}`;
 const modeOf = ({ mode }: Pick<TreeEntry, 'mode'>): string => mode.toString(8).padStart(3, '0');
-const attributesOf = ({ attributes = [] }: TreeEntry): string => attributes.join(', ') || 'None';
 const distinct = (values: readonly string[]): string[] => [...new Set(values)].sort();
 
-export function compareAccess(production: MeasuredTree, rebuilt: MeasuredTree): ComparisonRow[] {
+export function compareAccess(production: MeasuredTree, rebuilt: MeasuredTree, { subject }: Occasion): ComparisonRow[] {
   const { item } = production;
   const index = new TreeIndex(rebuilt);
   const pairs = production.named.flatMap((entry): Pair[] => {
@@ -31,14 +32,10 @@ export function compareAccess(production: MeasuredTree, rebuilt: MeasuredTree): 
   const measurable = production.host?.ids ?? Infinity;
   const isKnown = (before: number, now: number): boolean => before < ids && (before !== NOBODY || now < measurable);
   const ownable = pairs.filter(([before, now]) => isKnown(before.uid, now.uid) && isKnown(before.gid, now.gid));
-  const attributed = pairs.filter(([{ attributes = [] }]) => attributes.length > 0);
-  const stripped = attributed.filter(([before, now]) =>
-    before.attributes?.some((name) => now.attributes?.includes(name) === false),
-  );
   const rows = [
     ...compareProperty(item, 'Owners', ownable, ownerOf),
     ...compareProperty(item, 'Modes', pairs, modeOf),
-    ...compareProperty(item, 'Extended attributes', stripped, attributesOf),
+    ...compareAttributes(item, pairs, subject === 'rehearsal'),
     ...compareDetached(production, rebuilt),
   ];
   const cells: Cells = {
@@ -49,8 +46,6 @@ export function compareAccess(production: MeasuredTree, rebuilt: MeasuredTree): 
   };
   if (ownable.length < pairs.length)
     rows.push(notCompared(cells, `A sandbox only has the user and group ids below ${Math.min(ids, measurable)}.`));
-  if (attributed.length > 0 && attributed.every(([, now]) => now.attributes === undefined))
-    rows.push(notCompared(cells, 'Extended attributes were not read. Install GNU tar on the host.'));
   if (rows.length > 0 || pairs.length === 0) return rows;
   const hasNewIds = pairs.some(([, now]) => now.new_owner !== undefined);
   return [hasNewIds ? expected(cells, 'the same accounts have other ids here') : matching(cells)];

@@ -110,7 +110,7 @@ function compareTree(
   const isBackup = occasion.subject === 'backup';
   // The content of a rebuilt system is compared with its backup.
   if (!isBackup && occasion.reference === 'production')
-    return [...compareAccess(expected, found), ...comparePipes(expected, found)];
+    return [...compareAccess(expected, found, occasion), ...comparePipes(expected, found)];
   if (found.incomplete !== undefined) return [notCompared(cells, found.incomplete)];
 
   // Only a baseline from after the backup shows what still exists.

@@ -74,14 +74,24 @@ function compareEntry(before: ListedPath, after: ListedPath | undefined, sides: 
   return pairs.filter((pair) => pair.before !== pair.after);
 }
 
-/** Names in different backups cannot share a file, so each data folder is compared by itself. */
+const isSameVersion = (before: ListedPath, after: ListedPath | undefined): boolean =>
+  after?.size === before.size && after.modified === before.modified;
+
+/** Returns the names of each file that is in several data folders. */
+export function findLinksAcrossFolders(production: readonly ListedPath[], dataFolders: readonly string[]): string[][] {
+  const inData = production.filter(({ inode, path }) => inode !== '' && folderOf(path, dataFolders) !== '');
+  const files = [...Map.groupBy(inData, ({ inode }) => inode).values()].map((names) => names.map(({ path }) => path));
+  return files.filter((paths) => new Set(paths.map((path) => folderOf(path, dataFolders))).size > 1);
+}
+
+/** A name from a backup never shares its file with one from the snapshot, or with another version. */
 function findBrokenLinks({ production, rebuilt, dataFolders }: DiskSides): Map<string, Mismatch> {
-  const linked = production.filter(({ inode, path }) => inode !== '' && rebuilt.has(path));
+  const isData = ({ path }: ListedPath): boolean => folderOf(path, dataFolders) !== '';
+  const isComparable = (one: ListedPath): boolean =>
+    isData(one) ? isSameVersion(one, rebuilt.get(one.path)) : rebuilt.has(one.path);
+  const linked = production.filter((one) => one.inode !== '' && isComparable(one));
   const broken = new Map<string, Mismatch>();
-  for (const [first, ...others] of Map.groupBy(
-    linked,
-    (one) => `${one.inode} ${folderOf(one.path, dataFolders)}`,
-  ).values()) {
+  for (const [first, ...others] of Map.groupBy(linked, (one) => `${one.inode} ${isData(one)}`).values()) {
     const inode = rebuilt.get(first?.path ?? '')?.inode;
     for (const { path } of others.filter((other) => inode === '' || rebuilt.get(other.path)?.inode !== inode))
       broken.set(path, { property: 'links', path, before: `linked to ${first?.path}`, after: 'a copy' });
@@ -92,10 +102,8 @@ function findBrokenLinks({ production, rebuilt, dataFolders }: DiskSides): Map<s
 /** Leaves out what is due to the time at which the file was backed up or copied. */
 function withoutLater(found: Mismatch[], before: ListedPath, sides: DiskSides): Mismatch[] {
   const after = sides.rebuilt.get(before.path);
-  if (folderOf(before.path, sides.dataFolders) !== '') {
-    const isSameVersion = after?.size === before.size && after.modified === before.modified;
-    return found.filter(({ property }) => isSameVersion && (property === 'capabilities' || property === 'links'));
-  }
+  if (folderOf(before.path, sides.dataFolders) !== '')
+    return found.filter(({ property }) => isSameVersion(before, after) && ['capabilities', 'links'].includes(property));
   if (STEADY.test(before.path)) return found;
   const isBusy = before.path.startsWith('/var/') && before.modified > sides.listedAt - BUSY_SECONDS;
   const isRewritten = after !== undefined && after.modified >= sides.listedAt;

@@ -1,5 +1,6 @@
 /** Restores a folder using only standard Linux utilities, including the BusyBox versions. */
 import type { StepAction } from '../../../contract/step.ts';
+import { TAR_WITH_ATTRIBUTES } from '../../base/files/attribute-rules.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import {
   keptName,
@@ -90,7 +91,7 @@ export function intoFolder(target: LoadTarget): StepAction[] {
       {
         title: 'Extract the files with their extended attributes and ACLs (if they have any)',
         only_if: ifAttributes(true),
-        run: there(script([EXTRACT], fresh, fact('acl_option'), fact('transfer')), true),
+        run: there(script([TAR_WITH_ATTRIBUTES, EXTRACT], fresh, fact('acl_option'), fact('transfer')), true),
         stdin: stagedFile(target, 'data'),
         capture: { [named(ATTRIBUTES_OUTCOME)]: { regex: '^Attributes: (.+)$', type: 'string' } },
       },
@@ -103,7 +104,7 @@ export function intoFolder(target: LoadTarget): StepAction[] {
       {
         title: "Set the folder's extended attributes and ACLs (if it has any)",
         only_if: ifAttributes(true),
-        run: there(script([TOP_ATTRIBUTES], path, fresh, fact('form'))),
+        run: there(script([TAR_WITH_ATTRIBUTES, TOP_ATTRIBUTES], path, fresh, fact('form'))),
       },
       {
         title: "Set the folder's owner and mode",

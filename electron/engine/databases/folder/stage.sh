@@ -1,5 +1,6 @@
 #!/bin/bash
 # Packs an unpacked folder, or one file, for the load actions. See ManualStaging.
+# shellcheck disable=SC2154 # staging.ts sets attribute_options.
 if [ -d "${BACKUP:?}" ]; then
   fact form folder
   top=$BACKUP
@@ -43,15 +44,16 @@ fact transfer ''
 
 # With --acls, tar would write the account names of this computer instead of ids.
 fact acl_option xattrs
-options=(--numeric-owner --xattrs '--xattrs-include=user.*' '--xattrs-include=system.posix_acl_*')
-tar -Pcvvvf /dev/null "${options[@]}" --xattrs-include=security.capability "$BACKUP" > listing
-if grep -q '^  x: [0-9]* security' listing; then
+tar -Pcvvvf /dev/null --xattrs --xattrs-include=security.capability "$BACKUP" > listing
+if grep -q '^  x: ' listing; then
   echo 'Warning: file capabilities are not restored. If you trust the files, use setcap.' >&2
 fi
-if [ -n "${USER_IDS-}${GROUP_IDS-}" ] && grep -q '^  x: [0-9]* system' listing; then
+options=(--numeric-owner "${attribute_options[@]}")
+tar -Pcvvvf /dev/null "${options[@]}" "$BACKUP" > listing
+if [ -n "${USER_IDS-}${GROUP_IDS-}" ] && grep -q '^  x: [0-9]* system.posix_acl_' listing; then
   echo "ACTION NEEDED: the ACLs in ${TARGET-} have production's ids, and some accounts have other ids now. Check them with getfacl." >&2
 fi
-if grep -qE '^  x: [0-9]* (user|system)' listing; then
+if grep -q '^  x: ' listing; then
   fact attributes true
 else
   fact attributes false

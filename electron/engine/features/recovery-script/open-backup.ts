@@ -4,6 +4,7 @@ import { dirname, resolve } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
 import type { Backup } from '../../../contract/system.ts';
+import { TAR_WITH_ATTRIBUTES } from '../../base/files/attribute-rules.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { repositoryOf } from '../../backups/formats/formats.ts';
 import { hasPassword } from '../../backups/recognise/describe-backup.ts';
@@ -225,8 +226,10 @@ export class BackupOpener {
       // The format takes a path that starts with a variable for a relative one.
       const absolute = (word: string): string => (word.startsWith(`../${this.#source.at}`) ? word.slice(3) : word);
       if (argv[0] === 'borg') return argv.map(absolute).toSpliced(2, 0, '--numeric-ids');
-      const preserving = ['--numeric-owner', '--xattrs', '--acls'];
-      return argv[0] === 'tar' ? [...argv, ...preserving, '-vR', '--index-file=tar.log', ...incremental] : argv;
+      if (argv[0] !== 'tar') return argv;
+      this.#procedure.include(TAR_WITH_ATTRIBUTES);
+      const options = ['--numeric-owner', '--acls', '-vR', '--index-file=tar.log', ...incremental];
+      return ['tar_with_attributes', ...argv.slice(1), ...options];
     };
     const { run, pipe } = command;
     return { ...command, ...(run && { run: adapt(run) }), ...(pipe && { pipe: pipe.map(adapt) }) };
@@ -308,7 +311,10 @@ export class BackupOpener {
     );
     if (this.use.isCopy && wal !== undefined)
       list.ask(`${this.use.variable}_WAL`, 'the path of a copy of the WAL archive');
-    if (this.use.isCopy && level.engine === 'folder') list.run(`unpack_copy ${this.use.variable}`);
+    if (this.use.isCopy && level.engine === 'folder') {
+      this.#procedure.include(TAR_WITH_ATTRIBUTES);
+      list.run(`unpack_copy ${this.use.variable}`);
+    }
     if (this.#caForServer !== undefined)
       list.run(this.#procedure.line(['install', '-m', '644', this.#caForServer, '.']));
     list.run(...this.#login(), ...this.#unlock());

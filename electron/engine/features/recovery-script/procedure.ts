@@ -32,7 +32,7 @@ export const CONTEXT = 'CONTEXT';
 
 /** Every Linux system has these, or its shell does. */
 const BASIC_PROGRAMS =
-  /^(?:on|sh|bash|env|cat|cp|mv|rm|ls|dd|mkdir|chmod|chown|touch|install|tee|echo|printf|test|true|sleep|date|find|xargs|grep|sed|awk|sort|head|tail|wc|tr|tar|gzip|sha256sum|sudo|runuser|systemctl|ssh|ssh-add|scp|sftp|docker|podman)$/u;
+  /^(?:on|sh|bash|env|cat|cp|mv|rm|ls|dd|mkdir|chmod|chown|touch|install|tee|echo|printf|test|true|sleep|date|find|xargs|grep|sed|awk|sort|head|tail|wc|tr|tar|tar_with_attributes|gzip|sha256sum|sudo|runuser|systemctl|ssh|ssh-add|scp|sftp|docker|podman)$/u;
 
 /** A kubeconfig would be lost with the laptop, and a rebuild goes to another cluster or login. */
 function withoutLaptop({ places = {}, ...system }: SystemFile, isNewSite: boolean): SystemFile {

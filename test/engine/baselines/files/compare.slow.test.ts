@@ -406,6 +406,41 @@ onLinux('a rebuilt volume', () => {
   });
 });
 
+describe.runIf(process.platform === 'linux' && process.getuid?.() === 0)('the attributes of a rebuilt volume', () => {
+  const set = (path: string, name: string): string => `python3 -c "import os; os.setxattr('${path}', '${name}', b'a')"`;
+  // The empty file is never in the sample of contents.
+  const SHARE = `touch scans/2020/payroll; ${set('scans/2020/payroll', 'security.NTACL')}`;
+
+  async function compare(more: string, subject: Occasion['subject'], options = '', afterwards = '') {
+    const volume = new Volume(more);
+    volume.backUp(options);
+    const baseline = await volume.measure();
+    volume.run(`mkdir ../new; cd ../new; tar -xpf ../backup.tar ${options}; ${afterwards || ':'}`);
+    const found = await measureFolder(join(volume.top, 'new'), { rebuiltFrom: [baseline] });
+    const rows = compareFiles({ expected: baseline, found, history: [] }, { ...OCCASION, subject });
+    return rows.map((row) => (row.result === 'matches' ? row.result : `${row.result} ${row.production}: ${row.found}`));
+  }
+
+  it('reports those that were lost, and those that are never restored', async () => {
+    expect(await compare(`${SHARE}; ${set('notes', 'trusted.mark')}`, 'live')).toEqual([
+      'different security.NTACL: Missing (scans/2020/payroll)',
+      'different trusted.mark: Missing: never set from a backup (notes)',
+    ]);
+  });
+
+  it('does not compare those that a sandbox cannot set', async () => {
+    expect(await compare(`${SHARE}; ${set('notes', 'user.type')}`, 'rehearsal')).toEqual([
+      'different user.type: Missing (notes)',
+      'not-compared security.NTACL: Not set (scans/2020/payroll)',
+    ]);
+  });
+
+  it('accepts names that the baseline does not list', async () => {
+    const label = set('scans/2020/payroll', 'security.apparmor');
+    expect(await compare(SHARE, 'live', "--xattrs --xattrs-include='*'", label)).toEqual(['matches']);
+  });
+});
+
 onLinux('a service that removes restored files when it starts', () => {
   it.each([
     ['was restored', 'rm a.dcl', true, 'not-compared'],

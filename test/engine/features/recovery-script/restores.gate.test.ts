@@ -12,7 +12,12 @@ import { type Source, startSource } from '../../../support/postgres.ts';
 import { flatSteps, followSteps, shellCheck, stepsIn, writeStepFiles } from '../../../support/printed-steps.ts';
 import { makeBench } from '../../../support/probe.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
-import { createAttributedFolder, listAttributes, portableAttributes } from '../../../support/file-attributes.ts';
+import {
+  createAttributedFolder,
+  listAttributes,
+  portableAttributes,
+  shareWithSamba,
+} from '../../../support/file-attributes.ts';
 
 let cli: CommandFolder;
 const at = (...names: string[]): string => join(cli.folder, ...names);
@@ -219,6 +224,7 @@ it('leaves a folder intact for an archive that is cut between two files', async 
 
 it('restores extended attributes and ACLs', async () => {
   createAttributedFolder(at('source'));
+  shareWithSamba(at('source'));
   shell('tar --xattrs --acls -cf source.tar -C source .');
   const { restore } = await printRestore('files.tar', { folder: at('live') }, { backup: { only: '.' } });
   await restore(readFileSync(at('source.tar')));

@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest';
-import { compareDisks, type Deviation } from '../../../../electron/engine/baselines/host/compare-disks.ts';
+import {
+  compareDisks,
+  type Deviation,
+  findLinksAcrossFolders,
+} from '../../../../electron/engine/baselines/host/compare-disks.ts';
 import type { ListedPath } from '../../../../electron/engine/baselines/host/disk-listing.ts';
 
 const LISTED_AT = 1_800_000_000;
@@ -52,4 +56,19 @@ it("expects a capability in the data only if the backup has production's version
   const program = { path: '/srv/app/server', capabilities: 'cap_net_raw=ep' };
   expect(compare(program, { capabilities: '' })).toEqual(['Capabilities on the disk: /srv/app/server: none']);
   expect(compare(program, { capabilities: '', modified: 0 })).toEqual(['matches']);
+});
+
+it('expects hard links across data folders, between the files that have the same version as in production', () => {
+  const inodes = { '/srv/in/a': '1', '/srv/out/a': '1', '/opt/a': '1', '/srv/in/b': '2', '/srv/in/c': '2' };
+  const production = Object.entries(inodes).map(([path, inode]) => ({ ...FILE, path, inode }));
+  const dataFolders = ['/srv/in', '/srv/out'];
+  expect(findLinksAcrossFolders(production, dataFolders)).toEqual([['/srv/in/a', '/srv/out/a']]);
+  const compareWith = (first: Partial<ListedPath>): string[] => {
+    const rebuilt = new Map(production.map((one) => [one.path, one.path === '/srv/in/a' ? { ...one, ...first } : one]));
+    const sides = { production, rebuilt, dataFolders, listedAt: LISTED_AT, deviations: [], expectOwner: () => null };
+    return compareDisks(sides).flatMap(({ result, found }) => (result === 'different' ? found : []));
+  };
+  expect(compareWith({})).toEqual([]);
+  expect(compareWith({ inode: '' })).toEqual(['/srv/out/a: a copy']);
+  expect(compareWith({ inode: '', modified: 0 })).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import { existsSync, statSync, symlinkSync } from 'node:fs';
+import { chmodSync, existsSync, statSync, symlinkSync, utimesSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { archiveOf } from '../../../../electron/engine/snapshots/store/files-archive.ts';
 import { requestOf, TargetFolder, type Texts, toFiles } from '../../../support/merge-program.ts';
@@ -34,6 +34,32 @@ it('gives no capability to a program with other content than in production', asy
   const capabilities = [{ path: '/srv/app/probe', value: 'cap_net_raw=ep', digest: '0'.repeat(64) }];
   const target = await TargetFolder.create({ '/srv/app/probe': 'Replaced' }, requestOf({}, {}, { capabilities }));
   expect((await complete(target))('todo')).toEqual([expect.stringMatching(/probe differs.*cap_net_raw=ep/u)]);
+});
+
+it("links the names of one of production's files, unless they differ or are outside the data", async () => {
+  const files = {
+    '/home/film': 'Film',
+    '/srv/app/film': 'Film',
+    '/srv/app/edited': 'Cut!',
+    '/srv/app/private': 'Film',
+    '/srv/app/older': 'Film',
+    '/etc/film': 'Film',
+    '/home/song': 'Film',
+    '/srv/app/song': 'Film',
+  };
+  const names = Object.keys(files);
+  const hardLinks = [['/home/gone', ...names.slice(0, -2), '/srv/app/way/film'], names.slice(-2)];
+  const target = await TargetFolder.create(files, { ...requestOf({}), hardLinks });
+  for (const path of names) utimesSync(target.at(path), 1, path.endsWith('older') ? 1 : 2);
+  chmodSync(target.at('/srv/app/private'), 0o400);
+  symlinkSync('../../etc', target.at('/srv/app/way'));
+  await complete(target);
+  expect((await complete(target))('note')).toEqual([]);
+  const byInode = Map.groupBy(names, (path) => statSync(target.at(path)).ino);
+  expect([...byInode.values()].filter(({ length }) => length > 1)).toEqual([
+    ['/home/film', '/srv/app/film'],
+    ['/home/song', '/srv/app/song'],
+  ]);
 });
 
 it('creates a swap file once, and names one that does not fit', async () => {

@@ -1,4 +1,9 @@
 /** Reads the extended attributes and ACLs of a folder on this laptop with GNU tar, because Node has no call for them. */
+import {
+  CAPABILITY_ATTRIBUTE,
+  TAR_ATTRIBUTE_OPTIONS,
+  TAR_WITHOUT_STORAGE_ATTRIBUTES,
+} from '../../../base/files/attribute-rules.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
 import type { BackupContext } from '../../core/context.ts';
@@ -8,8 +13,9 @@ import { ownersOnDisk } from '../../streamed/file-owners.ts';
 import { FileListing } from '../../transfer/file-listing.ts';
 import { printedBy, streamTarOutput } from './printed-tar.ts';
 
-const PATTERNS = ['user.*', 'system.posix_acl_*', 'security.capability'];
-const CREATE = ['--create', '--xattrs', ...PATTERNS.map((pattern) => `--xattrs-include=${pattern}`)];
+/** Capabilities are read too, so that the restore can name the files that lose them. */
+const OPTIONS = TAR_ATTRIBUTE_OPTIONS.filter((option) => !option.endsWith(CAPABILITY_ATTRIBUTE));
+const CREATE = ['--create', ...OPTIONS, ...TAR_WITHOUT_STORAGE_ATTRIBUTES];
 const ENV = { LC_ALL: 'C', TAR_OPTIONS: '' };
 const ATTRIBUTE_LINE = '\n  x: ';
 

@@ -205,5 +205,6 @@ select_location() {
 unpack_copy() {
   local _folder=$WORK/$1
   [ -f "${!1}" ] || return 0
-  mkdir "$_folder" && tar --numeric-owner --xattrs --acls -xpf "${!1}" -C "$_folder" && printf -v "$1" %s "$_folder"
+  mkdir "$_folder" && tar_with_attributes --numeric-owner --acls -xpf "${!1}" -C "$_folder" &&
+    printf -v "$1" %s "$_folder"
 }

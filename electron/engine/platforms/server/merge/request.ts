@@ -22,6 +22,8 @@ export interface MergeRequest {
   settings: readonly ConfigFile[];
   /** The files that production has gained since the accepted snapshot, and that must not come back. */
   reverted?: readonly string[];
+  /** The names of each file that is in several data folders. Only `complete-data` reads them. */
+  hardLinks?: readonly (readonly string[])[];
 }
 
 /** Of several names for an id, the first counts. */
@@ -57,6 +59,8 @@ function listsOf(request: MergeRequest): Record<string, readonly string[]> {
     disabled: setup.disabled,
     interface: [setup.interface],
     'data-folders': dataFolders,
+    // An empty entry ends the names of a file.
+    'hard-links': request.hardLinks?.flatMap((names) => [...names, '']) ?? [],
     'sparse-files': setup.sparse_files ?? [],
     'swap-files': swapFiles.map(({ path, bytes }) => `${bytes} ${path}`),
     capabilities: server.capabilities?.map(({ digest, value, path }) => [digest, value, path].join('\t')) ?? [],

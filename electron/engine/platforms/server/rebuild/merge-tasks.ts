@@ -13,6 +13,7 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { listDeviations } from '../merge/deviations.ts';
 import { findReversion, listDropped, withAcceptedFiles, withAcceptedPackages } from './accepted-version.ts';
 import { compareDiskBeforeStart, forgetDiskComparison } from './disk-comparison.ts';
+import { listHardLinks } from './hard-links.ts';
 import { isJobsOnly } from './jobs-only.ts';
 import { addressesOf } from '../site/join-site.ts';
 import { type MovedZones, moveZones } from '../site/zones.ts';
@@ -49,6 +50,11 @@ async function openAdaptedRequest(context: TaskContext): Promise<MergeRequest & 
 export async function uploadProgram(context: TaskContext): Promise<void> {
   const archive = await programArchive(await openRequest(context));
   await callMerge(context, ['upload'], { archive });
+}
+
+/** The other steps leave them out, because the listing of a large disk is slow to unpack. */
+export async function programWithHardLinks(context: TaskContext): Promise<Buffer> {
+  return programArchive({ ...(await openRequest(context)), hardLinks: listHardLinks(context) });
 }
 
 const layersOf = ({ store, snapshot }: TaskContext, wanted: StoredLayer['kind']): StoredLayer[] =>
@@ -136,7 +142,7 @@ export const completeData: RebuildTask = async (context) => {
   if (isJobsOnly(context)) return {};
   const snapshot = context.snapshot();
   const layers = selectLayersInData(listStoredLayers(context.store.images, snapshot), snapshot);
-  await uploadProgram(context);
+  await callMerge(context, ['upload'], { archive: await programWithHardLinks(context) });
   await callMerge(context, ['complete-data'], { layers });
   return {};
 };

@@ -1,7 +1,7 @@
 /** The kit's files for the merge of a whole server. What depends on the target is computed there. */
-import { accountsArchive, type MergeRequest, ownerNamesOf, programArchive, settingsArchive } from '../merge/request.ts';
+import { accountsArchive, type MergeRequest, ownerNamesOf, settingsArchive } from '../merge/request.ts';
 import { MAX_PEOPLE } from '../rebuild/inspect-server.ts';
-import { openRequest, selectLayersInData } from '../rebuild/merge-tasks.ts';
+import { openRequest, programWithHardLinks, selectLayersInData } from '../rebuild/merge-tasks.ts';
 import { serverOf } from '../rebuild/server-snapshot.ts';
 import { SERVER } from '../rebuild/tasks.ts';
 import { KIT_PATHS } from '../../../runbooks/kit/kit-layout.ts';
@@ -70,7 +70,7 @@ export function addMergeFiles(rebuild: Rebuild): void {
   procedure.file('group.txt', () => formatIds(names.groups));
   procedure.file('call-merge.sh', () => `#!/bin/sh\n# shellcheck disable=SC2086\n${CALL_MERGE}\n`);
   procedure.file('fill-addresses.sh', async (open) => addressScript(rebuild, await requestOf(open)));
-  procedure.secretFile('merge.tar', async (open) => programArchive(await requestOf(open)));
+  procedure.secretFile('merge.tar', (open) => programWithHardLinks(offlineContext(rebuild, { open })));
   procedure.secretFile('accounts.tar', async (open) => accountsArchive(await requestOf(open)));
   procedure.secretFile('settings.tar', async (open) => {
     const request = await requestOf(open);

@@ -101,7 +101,7 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
     startDatabase: () => [initialise, units.startDatabases],
     start: () => [
       merge(
-        'Add what the backups lack: home folders, holes, capabilities and swap',
+        'Add what the backups lack: home folders, hard links, holes, capabilities and swap',
         'server-complete-data',
         'upload, complete-data',
       ),

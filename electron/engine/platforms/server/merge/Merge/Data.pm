@@ -6,12 +6,12 @@ use feature 'signatures';
 no warnings 'experimental::signatures';
 use Cwd qw(realpath);
 use File::Basename qw(dirname);
-use List::Util qw(any);
+use List::Util qw(any first);
 use Merge::Files qw(at is_booted is_folder is_present is_real is_sandbox matching move names_in read_file read_lines
   remove write_file);
 use Merge::OwnAccounts;
-use Merge::Programs qw(output_of run try_output_of try_run uninterrupted);
-use Merge::Record qw(answer requested set_aside);
+use Merge::Programs qw(output_of run succeeds try_output_of try_run uninterrupted);
+use Merge::Record qw(answer list_some requested set_aside);
 use Merge::Stage qw(stage_input);
 
 my $STAGE = '/settings.blackstart-stage';
@@ -24,6 +24,7 @@ sub complete() {
   add_missing("$STAGE/root$_", $_) for grep { is_folder("$STAGE/root$_") } requested('data-folders');
   remove($STAGE);
   set_aside($_) for grep { is_in_data($_) && is_real(dirname($_)) && !is_folder($_) } requested('reverted');
+  restore_hard_links();
   dig_holes();
   set_capabilities();
   uninterrupted('Adding swap' => \&add_swap_files) unless is_sandbox();
@@ -53,6 +54,33 @@ sub add_missing($from, $to) {
 
 # A link from a backup must not direct a change to another file.
 sub is_plain_file($path) { return -f at($path) && is_real($path) }
+
+# Each folder is restored by itself, so a file with names in several of them has come back as copies.
+sub restore_hard_links() {
+  my (@earlier, @failed);
+  for my $path (requested('hard-links')) {
+    @earlier = () if $path eq '';
+    next unless is_in_data($path) && is_plain_file($path);
+    my $source = first { is_copy($_, $path) } @earlier;
+    if (!defined $source) {
+      push @earlier, $path;
+    } elsif (!is_linked($source, $path) && !succeeds(qw(ln -fT --), at($source), at($path))) {
+      push @failed, $path;
+    }
+  }
+  answer(note => 'Warning: these hard links could not be created, and are copies: ' . list_some(@failed)) if @failed;
+}
+
+sub status_of($path, @fields) { return join ' ', (stat at($path))[@fields] }
+
+sub is_linked($one, $other) { return status_of($one, 0, 1) eq status_of($other, 0, 1) }
+
+# The mode, owner, group, size and time must match too, so that a link changes nobody's access.
+sub is_copy($one, $other) {
+  my @fields = (2, 4, 5, 7, 9);
+  return 0 if status_of($one, @fields) ne status_of($other, @fields);
+  return is_linked($one, $other) || succeeds(qw(cmp -s --), at($one), at($other));
+}
 
 # Only zeros are removed, but a program that has the file open might just be replacing them.
 sub dig_holes() {

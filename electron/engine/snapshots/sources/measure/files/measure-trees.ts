@@ -49,7 +49,8 @@ export const LISTING_LIMITS = { maxBytes: 64 * 1024 ** 3, timeoutMs: (LISTING_S 
 /** The exit statuses of the verb `tree`, and that of timeout. */
 const STATUS = { noFolder: 66, noPrintf: 69, timedOut: 124 };
 const MAX_BIRTHS = 2_000;
-const MAX_FOLDER_ATTRIBUTES = 100;
+/** The attributes of a thousand paths cost the host about 0.1 s. */
+const MAX_ATTRIBUTED = { folders: 1_000, files: 2_000 };
 /** Every item gets this much. It is enough to find a database server's folder in a backup. */
 const SMALL_BUDGET: Budget = { characters: 20_000, fingerprints: 4_000 };
 
@@ -157,13 +158,18 @@ async function measureTree(
   return { entry: { ...tree, ...extent, item: item.id, key_id: keyIdOf(key), host: facts }, spent: builder.spent };
 }
 
+function outermostFirst(entries: readonly TreeEntry[]): TreeEntry[] {
+  const byDepth = Map.groupBy(entries, ({ path }) => lineageOf(path).length);
+  return [...byDepth].sort(([a], [b]) => a - b).flatMap(([, level]) => level);
+}
+
 function selectDetails(named: readonly TreeEntry[], sample: readonly TreeEntry[]): WantedDetails {
-  const folders = named.filter(({ type }) => type === 'folder');
-  const outermost = folders.toSorted((a, b) => lineageOf(a.path).length - lineageOf(b.path).length);
+  const folders = outermostFirst(named.filter(({ type }) => type === 'folder'));
+  const files = outermostFirst(named.filter(({ type }) => type === 'file'));
   return {
     digests: sample,
-    births: [...outermost.slice(0, 1), ...named.toSorted((a, b) => b.ctime - a.ctime).slice(0, MAX_BIRTHS)],
-    attributes: [...outermost.slice(0, MAX_FOLDER_ATTRIBUTES), ...sample],
+    births: [...folders.slice(0, 1), ...named.toSorted((a, b) => b.ctime - a.ctime).slice(0, MAX_BIRTHS)],
+    attributes: [...folders.slice(0, MAX_ATTRIBUTED.folders), ...files.slice(0, MAX_ATTRIBUTED.files), ...sample],
   };
 }
 

@@ -7,8 +7,6 @@ import type { ProductionHost } from '../../production-host.ts';
 
 /** The script's time for a request grows with the square of its arguments, and a command line has a limit. */
 const BATCH = 250;
-/** Labels of security modules and marks of file systems belong to the host. */
-const PORTABLE_ATTRIBUTE = /^(?:user\.(?!overlay\.|containers\.)|system\.posix_acl_|security\.capability$)/u;
 const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
 
 export interface WantedDetails {
@@ -83,8 +81,8 @@ export function parseAttributes(listing: string): Map<string, string[]> {
       current = [];
       byFile.set(unquote(quoted), current);
     }
-    const name = /^ {2}x: \d+ (.{1,255})$/u.exec(line)?.[1] ?? '';
-    if (PORTABLE_ATTRIBUTE.test(name) && current.length < FILE_LIMITS.list) current.push(name);
+    const name = /^ {2}x: \d+ (.{1,255})$/u.exec(line)?.[1];
+    if (name !== undefined && current.length < FILE_LIMITS.list) current.push(name);
   }
   for (const names of byFile.values()) names.sort();
   return byFile;
