@@ -5,7 +5,7 @@
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import { countOf } from '../../../contract/wording.ts';
 import { listSome } from '../files/labels.ts';
-import { type Cells, different, expected, matching } from '../rows.ts';
+import { type Cells, different, expected, matching, notCompared } from '../rows.ts';
 import type { ListedPath } from './disk-listing.ts';
 
 export interface Deviation {
@@ -23,6 +23,8 @@ export interface DiskSides {
   deviations: readonly Deviation[];
   /** They come from backups. Other rows compare their files, owners and modes, and date each against the backup. */
   dataFolders: readonly string[];
+  /** A sandbox mounts each data folder by itself, so it cannot link a file across them. */
+  isSandbox?: boolean;
   /** Returns production's owner with the ids of the rebuilt server, or null if one side cannot represent them. */
   expectOwner(entry: ListedPath): string | null;
 }
@@ -85,13 +87,14 @@ export function findLinksAcrossFolders(production: readonly ListedPath[], dataFo
 }
 
 /** A name from a backup never shares its file with one from the snapshot, or with another version. */
-function findBrokenLinks({ production, rebuilt, dataFolders }: DiskSides): Map<string, Mismatch> {
+function findBrokenLinks({ production, rebuilt, dataFolders, isSandbox }: DiskSides): Map<string, Mismatch> {
   const isData = ({ path }: ListedPath): boolean => folderOf(path, dataFolders) !== '';
   const isComparable = (one: ListedPath): boolean =>
     isData(one) ? isSameVersion(one, rebuilt.get(one.path)) : rebuilt.has(one.path);
+  const scopeOf = (one: ListedPath) => (isSandbox === true ? folderOf(one.path, dataFolders) : isData(one));
   const linked = production.filter((one) => one.inode !== '' && isComparable(one));
   const broken = new Map<string, Mismatch>();
-  for (const [first, ...others] of Map.groupBy(linked, (one) => `${one.inode} ${isData(one)}`).values()) {
+  for (const [first, ...others] of Map.groupBy(linked, (one) => `${one.inode} ${scopeOf(one)}`).values()) {
     const inode = rebuilt.get(first?.path ?? '')?.inode;
     for (const { path } of others.filter((other) => inode === '' || rebuilt.get(other.path)?.inode !== inode))
       broken.set(path, { property: 'links', path, before: `linked to ${first?.path}`, after: 'a copy' });
@@ -121,7 +124,21 @@ function reportMismatches(property: Property, mismatches: readonly Mismatch[]): 
   return different(cells, { identity: ['disk', property, ...paths.slice(0, MAX_IDENTIFYING)], effect: 'at-risk' });
 }
 
-export function compareDisks(sides: DiskSides): ComparisonRow[] {
+function reportUnlinkable({ production, dataFolders, isSandbox }: DiskSides): ComparisonRow[] {
+  const files = isSandbox === true ? findLinksAcrossFolders(production, dataFolders) : [];
+  if (files.length === 0) return [];
+  const cells: Cells = {
+    part: 'files',
+    item: 'Hard links across data folders',
+    production: countOf(files.length, 'file', 'files'),
+    found: 'Copies',
+  };
+  return [notCompared(cells, 'The sandbox mounts each folder separately. A live rebuild compares this.')];
+}
+
+export const compareDisks = (sides: DiskSides): ComparisonRow[] => [...comparePaths(sides), ...reportUnlinkable(sides)];
+
+function comparePaths(sides: DiskSides): ComparisonRow[] {
   const brokenLinks = findBrokenLinks(sides);
   const open: Mismatch[] = [];
   const declared = new Map<string, number>();

@@ -63,12 +63,13 @@ it('expects hard links across data folders, between the files that have the same
   const production = Object.entries(inodes).map(([path, inode]) => ({ ...FILE, path, inode }));
   const dataFolders = ['/srv/in', '/srv/out'];
   expect(findLinksAcrossFolders(production, dataFolders)).toEqual([['/srv/in/a', '/srv/out/a']]);
-  const compareWith = (first: Partial<ListedPath>): string[] => {
+  const compareWith = (first: Partial<ListedPath>, isSandbox = false): string[] => {
     const rebuilt = new Map(production.map((one) => [one.path, one.path === '/srv/in/a' ? { ...one, ...first } : one]));
     const sides = { production, rebuilt, dataFolders, listedAt: LISTED_AT, deviations: [], expectOwner: () => null };
-    return compareDisks(sides).flatMap(({ result, found }) => (result === 'different' ? found : []));
+    return compareDisks({ ...sides, isSandbox }).flatMap(({ result, found }) => (result === 'matches' ? [] : found));
   };
   expect(compareWith({})).toEqual([]);
   expect(compareWith({ inode: '' })).toEqual(['/srv/out/a: a copy']);
   expect(compareWith({ inode: '', modified: 0 })).toEqual([]);
+  expect(compareWith({ inode: '' }, true)).toEqual(['Copies']);
 });

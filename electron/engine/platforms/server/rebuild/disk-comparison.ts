@@ -94,7 +94,8 @@ async function compareWith(
   if (at === null)
     throw new EngineError('bad', 'The rebuilt server could not be listed.', { hint: 'Check its disks.' });
   const expectOwner = ownerExpectation(context);
-  const rows = compareDisks({ production, listedAt: disk.at, rebuilt, deviations, dataFolders: folders, expectOwner });
+  const sides = { production, listedAt: disk.at, rebuilt, deviations, dataFolders: folders, expectOwner };
+  const rows = compareDisks({ ...sides, isSandbox: !context.isLive });
   if (disk.unlisted > 0)
     rows.push(
       notCompared(CELLS, `A baseline has no room for ${countOf(disk.unlisted, 'further path', 'further paths')}.`),

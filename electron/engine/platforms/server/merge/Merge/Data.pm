@@ -24,7 +24,7 @@ sub complete() {
   add_missing("$STAGE/root$_", $_) for grep { is_folder("$STAGE/root$_") } requested('data-folders');
   remove($STAGE);
   set_aside($_) for grep { is_in_data($_) && is_real(dirname($_)) && !is_folder($_) } requested('reverted');
-  restore_hard_links();
+  restore_hard_links() unless is_sandbox();
   dig_holes();
   set_capabilities();
   uninterrupted('Adding swap' => \&add_swap_files) unless is_sandbox();
