@@ -158,7 +158,7 @@ describe('a restore in place', () => {
         'SERVER=ssh://root@shop.example.com:2222',
         'age -d -i "$KEY" "$KIT"/secrets/shop/s3-backups.age > "$RAM"/s3.env',
         'aws --endpoint-url=https://s3.example.com s3 cp s3://backups/shop/"$BACKUP_FILES" ./"$BACKUP_FILES"',
-        expect.stringContaining('zstd -dc ./"$BACKUP_FILES" | tar --extract'),
+        expect.stringContaining('zstd -dc ./"$BACKUP_FILES" | tar_with_attributes --extract'),
         'restore_files shop-files',
       ]),
     );
