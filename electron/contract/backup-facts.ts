@@ -135,6 +135,10 @@ const RESTORE = {
   no_password: z.boolean(),
   /** The files were read and counted, but not written. The restore is not timed in that case. */
   streamed: z.boolean(),
+  /** Set if only changed files and a part of the rest were read. All the data was read at or after this time. */
+  all_read_since: Text,
+  /** Comes with `all_read_since`: the size of the files that this test has read. */
+  read_bytes: Count,
   /** Whether all temporary database servers were isolated from the network. Absent if none was started. */
   server_isolated: z.boolean(),
   /** The name of production's image, if the backup was tested in it. */
@@ -242,6 +246,10 @@ export function factsOf(evidence: Evidence): BackupFacts {
     Object.entries(evidence).filter(([name, value]) => SCHEMAS.get(name)?.safeParse(value).success === true),
   );
 }
+
+/** Says how much was read of files that were not extracted. It completes "The backup was …". */
+export const describeRead = ({ all_read_since: since }: BackupFacts): string =>
+  since === undefined ? 'read in full' : 'read in rotation';
 
 /** Returns the nested dump or archive that the data loss is measured from, if there is one. */
 export function findOldestPart({ restored_parts: recorded }: Evidence) {

@@ -11,7 +11,7 @@ import { parseSnapshots } from '../../../electron/engine/backups/formats/restic/
 import { parseEntry } from '../../../electron/engine/backups/target-fetch/fetched-tree.ts';
 import { CannotFetch } from '../../../electron/engine/backups/target-fetch/work-folder.ts';
 import { FaultError } from '../../../electron/engine/backups/core/fault.ts';
-import { listArchive } from '../../../electron/engine/backups/formats/borg/borg.ts';
+import { listArchive } from '../../../electron/engine/backups/formats/borg/list-archive.ts';
 import { chunksOf, fuzzText, streamOf, type TextParser } from '../../support/fuzz.ts';
 
 function readMysql(text: string, chunkBytes: number): unknown[] {
@@ -59,10 +59,17 @@ it.each<TextParser>([
   },
   {
     name: "Borg's listing",
-    sample: 'd 0 healthy srv\0l 0 healthy srv/b\0- 12 healthy srv/a b\0p 0 healthy srv/pipe\0',
+    sample: [
+      ['', 'd 0', 'srv'],
+      ['a b', 'l 0', 'srv/b'],
+      ['', '- 12', 'srv/a b'],
+      ['', 'p 0', 'srv/pipe'],
+    ]
+      .map(([source, kind, path]) => `${source}\0${kind} healthy 9 2026-04-25T10:00:00 2026-04-25T10:00:00 ${path}\0`)
+      .join(''),
     finds: '"specials":["srv/pipe"],"size":12',
     refusals: [FaultError],
-    read: (text) => listArchive(async () => text, 'daily'),
+    read: (text) => listArchive(() => streamOf(Buffer.from(text), 50), 'daily'),
   },
   {
     name: "Borg's list of owners",

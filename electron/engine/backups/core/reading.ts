@@ -53,6 +53,8 @@ export interface ReadTask {
   tap?: FileTap | undefined;
   /** True if each pass fetches or decrypts the backup again. */
   isCostlyToRead?: boolean | undefined;
+  /** Identifies a repository from one test to the next, even if this read uses a mirror. Absent for a nested one. */
+  address?: string | undefined;
   /** Called at most once. The reader stops its server and removes its files afterwards. */
   use(copy: OpenCopy): Promise<void>;
 }

@@ -21,9 +21,22 @@ export interface KeptRead {
   release(): Promise<void>;
 }
 
+/** A repository of this size or more is read in rotation. */
+export const ROTATED_FROM_BYTES = 1e9;
+
+/** With it, a large repository is read in one pass that writes only the files that the checks open. */
+export interface Rotation {
+  fromBytes: number;
+  /** A night skips what earlier tests have read. An addition reads all files, and leaves the rest to the nights. */
+  purpose: 'night' | 'addition';
+  /** Selects the files whose digests the later tests of a shared read will need. */
+  digestsFile?: ((name: string, size: number) => boolean) | undefined;
+}
+
 /** It does not notice later corruption, so it must not outlive one addition, night or round of checks. */
 export class SharedReads {
-  /** The addresses of the repositories in which all data has been verified. */
+  rotation: Rotation | undefined;
+  /** The addresses of the repositories in which all data has been verified, or those of their parts. */
   readonly intact = new Set<string>();
   /** What a repository's program has printed. The key has everything that the output depends on. */
   readonly outputs = new Map<string, ToolOutcome>();

@@ -21,6 +21,7 @@ import type { BackupSpec } from '../core/spec.ts';
 import { type ReadTask, exactTiming } from '../core/reading.ts';
 import { type SelectedSeries, selectSeries } from './select-series.ts';
 import { type SelectableSnapshot, streamSelection } from './stream-selection.ts';
+import { chooseReadMode, readInRotation, type RotatedSnapshot } from './read-in-rotation.ts';
 import { withoutLocalScheme } from '../../../contract/repository-address.ts';
 
 /** Each method throws FaultError if the backup is at fault, or InconclusiveError for a local problem. */
@@ -34,8 +35,12 @@ export interface SnapshotReader {
   hosts?: BackupContext['hosts'];
   /** If two snapshots have the same time, the later one in the list counts as newer. */
   list(): Promise<RepositoryRestorePoint[]>;
+  /** Returns the size of a snapshot that this process has opened before. */
+  knownSize?(snapshot: RepositoryRestorePoint): number | undefined;
   open(snapshot: RepositoryRestorePoint): Promise<OpenedSnapshot>;
   check?(): Promise<void>;
+  /** Returns the size of the whole repository. */
+  measure?(): number;
 }
 
 export type SnapshotWork<T> = (spec: BackupSpec, reader: SnapshotReader) => Promise<T>;
@@ -47,6 +52,8 @@ export interface OpenedSnapshot extends Pick<Caveats, 'loss'> {
   pass?: FilePass;
   /** Set if the tool can stream selected files, and authenticates what it outputs. */
   selectable?: SelectableSnapshot;
+  /** Set if the tool can also tell which files have changed. */
+  rotated?: RotatedSnapshot;
   restore(target: string, context: BackupContext): Promise<void>;
 }
 
@@ -86,6 +93,8 @@ export async function listSnapshots(
     const { copies, hostNote } = await chooseSnapshots(spec, reader);
     const [newest, ...older] = copies;
     if (newest === undefined) return { copies, hostNote };
+    const size = reader.knownSize?.(newest);
+    if (size !== undefined) return { copies: [{ ...newest, size }, ...older], hostNote };
     const opened = await reader.open(newest).catch((thrown: unknown) => {
       // A broken snapshot is still listed. Its restore test reports the fault.
       if (thrown instanceof FaultError && thrown.fault !== 'wrong-key') return newest;
@@ -149,6 +158,11 @@ async function readLatest(
   const intact = levelVerified(reader.program, reader.intact);
   const selectable = isStreamedRestore(task) ? opened.selectable : undefined;
   if (selectable !== undefined && (await streamSelection(task, selectable, reader.program))) return;
+  const { rotated } = opened;
+  const ofRepository = async (): Promise<number> => reader.measure?.() ?? size;
+  const mode =
+    rotated && (await chooseReadMode(task, { ofRepository, countEntries: async () => rotated.entries.length }));
+  if (rotated && mode && (await readInRotation(task, rotated, mode))) return;
   if (reader.check !== undefined) {
     reading.begin('intact');
     context.progress('verifying the repository');

@@ -51,7 +51,8 @@ export function judgeLevels(climb: LevelResults, wording: Wording): CheckVerdict
   const loss = findLoss(levels);
   if (loss !== undefined) return judgeLoss(climb, loss, wording);
   const level = highestLevel(levels);
-  const done = facts.streamed === true ? 'fully readable (not extracted)' : 'restorable';
+  const readable = facts.all_read_since === undefined ? 'fully readable' : 'readable';
+  const done = facts.streamed === true ? `${readable} (not extracted)` : 'restorable';
   const texts = describeLevels(facts.not_loaded === true ? 'fully readable' : done);
   // The laptop's disk is no fault of the backup. The unverified level has a warning.
   const isExcused = facts.not_loaded === true && levels.restored?.ok === null;

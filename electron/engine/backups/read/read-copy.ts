@@ -22,8 +22,11 @@ import { takeLocalCopy, type TakenFile } from './taken-copy.ts';
 import { readShared } from './read-shared.ts';
 import type { StoredBytes } from '../core/backup-input.ts';
 import { dateBackup, nameWithDate } from '../names/made-at.ts';
-import { parseRepositoryAddress } from '../../../contract/repository-address.ts';
+import { isRemoteLocation, parseRepositoryAddress, withoutLocalScheme } from '../../../contract/repository-address.ts';
 import { findAddressProblem } from '../sources/repository/address-problem.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { firstFailed } from '../core/ladder.ts';
+import { forgetReads } from '../streamed/read-history.ts';
 
 export interface ReadRequest extends Omit<ReadTask, 'reading' | 'use'> {
   use(copy: OpenCopy, reading: Reading): Promise<void>;
@@ -65,7 +68,19 @@ export async function readCopy({ isPart, read: readBackup = readOnce, ...request
 function readOnce(task: ReadTask, isPart: boolean): Promise<CheckVerdict | null> {
   // A file is shared once it has been selected from its series.
   if (isPart || !('repository' in FORMATS[task.spec.engine])) return readByLocation(task, isPart);
-  return readShared(task, (shared) => readByLocation(shared, false));
+  return readShared(task, readRepository);
+}
+
+/** Whoever finds a fault, the next night must not pass by reading another part of the repository. */
+async function readRepository(task: ReadTask): Promise<CheckVerdict | null> {
+  const { spec, context, reading } = task;
+  const place = isRemoteLocation(spec.at) ? spec.at : context.resolve(withoutLocalScheme(spec.at));
+  const address = place.replace(/\/+$/u, '');
+  try {
+    return await readByLocation({ ...task, address }, false);
+  } finally {
+    if (firstFailed(reading.levels)?.fault === 'damaged') attempt(() => forgetReads(context.dataDir, address));
+  }
 }
 
 /** Returns a verdict if there is nothing to read, or null otherwise. */

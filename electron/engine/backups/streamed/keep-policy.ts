@@ -12,7 +12,7 @@ const MANIFEST =
   /^(?:[^/]+\/){0,3}(?:manifest\.json|backup\.json|meta(?:data)?\.json|backup_information\.yml|pct\.conf)$/u;
 const MAX_MANIFEST_BYTES = 16 * MIB;
 const MAX_SPARE_BYTES = 16 * MIB;
-const LARGEST_SPARE = 4 * MIB;
+export const LARGEST_SPARE = 4 * MIB;
 const LARGEST_IN_RESTORE = 64 * MIB;
 
 /**
@@ -34,6 +34,9 @@ const RESTORE_LIMITS: Record<KeptAs, number> = {
 let bytesOfRestores = 0;
 
 export const diskBytesOf = (size: number): number => Math.ceil(size / BLOCK_BYTES) * BLOCK_BYTES;
+
+export const isManifestOrList = (name: string, size: number): boolean =>
+  size <= MAX_MANIFEST_BYTES && (MANIFEST.test(name) || (/sum/iu.test(name) && isChecksumList(name)));
 
 /** The only read of a backup must also give the restore time. A tar archive has no index that is cheaper to read. */
 export const extractsOnTheWay = (task: ReadTask): boolean =>
@@ -65,8 +68,7 @@ export class KeepPolicy {
   /** Reserves the space for a file that is worth keeping. */
   keeps(name: string, size: number, isPart: boolean): boolean {
     if (isPart && size <= this.#largestPart(name) && this.reserve('part', size)) return true;
-    const isList = size <= MAX_MANIFEST_BYTES && (MANIFEST.test(name) || (/sum/iu.test(name) && isChecksumList(name)));
-    if ((isList || mayBeSettings({ name, size })) && this.reserve('settings', size)) return true;
+    if ((isManifestOrList(name, size) || mayBeSettings({ name, size })) && this.reserve('settings', size)) return true;
     const isSpare = readsOnce(this.#task) && size <= LARGEST_SPARE && this.#spareBytes + size <= MAX_SPARE_BYTES;
     return isSpare && this.reserve('spare', size);
   }

@@ -89,13 +89,13 @@ export class StreamedFiles implements RestoredFiles {
   readonly #pass: FilePass<unknown>;
   readonly #folder: string;
   readonly #task: ReadTask;
-  readonly #tree = new EntryTree();
-  readonly #keptHeads = new KeptHeads();
-  readonly #kept: KeptFiles;
+  protected readonly tree = new EntryTree();
+  protected readonly keptHeads = new KeptHeads();
+  protected readonly kept: KeptFiles;
   readonly #writer: FileWriter;
-  readonly #large: LargeParts;
-  readonly #decompression: PassDecompression;
-  #places = 0;
+  protected readonly large: LargeParts;
+  protected readonly decompression: PassDecompression;
+  protected places = 0;
   #heads = new Map<number, Buffer>();
   /** Symlinks and empty folders, keyed by the nearest ancestor folder that contains a file. */
   #fileless = new Map<string, string[]>();
@@ -107,10 +107,10 @@ export class StreamedFiles implements RestoredFiles {
     this.#folder = join(scratch, 'restored');
     mkdirSync(this.#folder, { mode: 0o700 });
     this.#task = task;
-    this.#kept = new KeptFiles(this.#folder, task);
-    this.#writer = this.#kept.writer;
-    this.#large = new LargeParts(pass, scratch, this.#kept.policy, task.context);
-    this.#decompression = new PassDecompression(task);
+    this.kept = new KeptFiles(this.#folder, task);
+    this.#writer = this.kept.writer;
+    this.large = new LargeParts(pass, scratch, this.kept.policy, task.context);
+    this.decompression = new PassDecompression(task);
     this.startedAt = task.context.clock.uptime();
     this.omitted = pass.omitted;
     const isOnDisk = (name: string): boolean => this.#writer.written.has(name);
@@ -118,18 +118,22 @@ export class StreamedFiles implements RestoredFiles {
       isRestore: task.isRestore === true,
       isOnDisk,
       // The margin is for the restores that run in parallel.
-      canFetch: (names) => this.#kept.policy.fits(2 * bytesOf(this.#missing(names))),
-      largePart: (name) => (isOnDisk(name) ? undefined : this.#large.find(this.#tree.files.get(name))),
-      decompressed: this.#decompression.results,
-      diskBytes: () => this.#kept.policy.bytes,
-      trim: () => this.#kept.trim(),
+      canFetch: (names) => this.kept.policy.fits(2 * bytesOf(this.#missing(names))),
+      largePart: (name) => (isOnDisk(name) ? undefined : this.large.find(this.tree.files.get(name))),
+      decompressed: this.decompression.results,
+      diskBytes: () => this.kept.policy.bytes,
+      trim: () => this.kept.trim(),
     };
   }
 
   /** Runs the first pass. Call `requirePlain` before fetching any file. */
   async read<Result>(first: FilePass<Result>): Promise<Result> {
-    const visit: EntryVisitor = (entry) => this.#visit(entry);
-    visit.ready = () => this.#decompression.ready();
+    const visit: EntryVisitor = (entry) => {
+      this.#task.context.signal.throwIfAborted();
+      this.#writer.finish();
+      return this.visit(entry);
+    };
+    visit.ready = () => this.decompression.ready();
     try {
       const result = await first(visit, this.#task.context, false);
       this.#writer.finish();
@@ -140,44 +144,44 @@ export class StreamedFiles implements RestoredFiles {
       return result;
     } finally {
       this.#writer.abandon();
-      await this.#decompression.finish();
+      await this.decompression.finish();
     }
   }
 
   /** Returns the disk space to the other restores. The caller removes the folder. */
   close(): void {
-    const { policy } = this.#kept;
+    const { policy } = this.kept;
     policy.count(-policy.bytes);
   }
 
   requirePlain(): void {
-    this.#tree.requirePlain();
+    this.tree.requirePlain();
   }
 
   head(name: string): Buffer | null {
     if (this.#writer.written.has(name)) return readHead(join(this.#folder, name));
-    return this.#heads.get(this.#tree.files.get(name)?.place ?? -1) ?? null;
+    return this.#heads.get(this.tree.files.get(name)?.place ?? -1) ?? null;
   }
 
   links(): ReadonlyMap<string, string> {
-    return this.#tree.symlinks;
+    return this.tree.symlinks;
   }
 
   folders(): Iterable<string> {
-    return this.#tree.folders.keys();
+    return this.tree.folders.keys();
   }
 
   outline(): Outline {
-    return this.#pass.outline?.() ?? { folders: this.#tree.folders, links: [...this.#tree.symlinks.keys()] };
+    return this.#pass.outline?.() ?? { folders: this.tree.folders, links: [...this.tree.symlinks.keys()] };
   }
 
   sample(): SampledFile[] {
-    return this.#keptHeads.sample();
+    return this.keptHeads.sample();
   }
 
   onDisk(names: readonly string[]): Promise<string> {
     const fetched = this.#fetching.then(async () => {
-      this.#kept.pin(names);
+      this.kept.pin(names);
       await this.#fetch(this.#missing(names));
       this.#makeFileless(names);
       return this.#folder;
@@ -186,25 +190,23 @@ export class StreamedFiles implements RestoredFiles {
     return fetched;
   }
 
-  #visit(entry: PassedEntry): ContentSink | null {
+  protected visit(entry: PassedEntry): ContentSink | null {
     const { context, wantedFiles, isRestore, tap } = this.#task;
-    context.signal.throwIfAborted();
-    this.#writer.finish();
-    const place = this.#places++;
-    const name = this.#tree.add(entry, place);
+    const place = this.places++;
+    const name = this.tree.add(entry, place);
     if (name === null) return null;
-    this.#decompression.results.delete(name);
+    this.decompression.results.delete(name);
     const scan = this.#scans.begin(name, entry);
     const digest = this.#digests.begin(name, entry, context);
     const foreseen = wantedFiles?.has(name) === true ? 'content' : predictPart(name);
-    const write = this.#kept.offer(name, entry, foreseen === 'content');
+    const write = this.kept.offer(name, entry, foreseen === 'content');
     if (entry.type !== 'file') return null;
-    const head = this.#keptHeads.offer(place, name, entry.size, foreseen !== null);
+    const head = this.keptHeads.offer(place, name, entry.size, foreseen !== null);
     const mayBeOpened = foreseen === 'content' || (foreseen === 'head' && isRestore === true);
-    const store = write ?? (mayBeOpened ? this.#large.begin(place, entry) : null);
+    const store = write ?? (mayBeOpened ? this.large.begin(place, entry) : null);
     // A part is checked when it is opened, but a restore does not open those that it sends as files.
     const needsCheck = tap !== undefined || (isRestore !== true && foreseen !== 'content');
-    const decompress = write === null && scan !== null && needsCheck ? this.#decompression.begin(name, entry) : null;
+    const decompress = write === null && scan !== null && needsCheck ? this.decompression.begin(name, entry) : null;
     if (head === null && scan === null && digest === null) return store;
     return (chunk, at) => {
       if (head !== null && at < head.length) chunk.copy(head, at);
@@ -217,10 +219,10 @@ export class StreamedFiles implements RestoredFiles {
 
   async #readBeginning(name: string): Promise<void> {
     const visit: EntryVisitor = (entry) => {
-      const place = this.#places++;
-      this.#tree.add(entry, place);
-      const head = this.#keptHeads.offer(place, name, entry.size, true);
-      const store = this.#large.begin(place, entry);
+      const place = this.places++;
+      this.tree.add(entry, place);
+      const head = this.keptHeads.offer(place, name, entry.size, true);
+      const store = this.large.begin(place, entry);
       return (chunk, at) => {
         if (head !== null && at < head.length) chunk.copy(head, at);
         store?.(chunk, at);
@@ -235,9 +237,9 @@ export class StreamedFiles implements RestoredFiles {
   }
 
   #settle(): void {
-    const { files, folders, symlinks } = this.#tree;
+    const { files, folders, symlinks } = this.tree;
     this.list = [...files.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1));
-    this.#heads = this.#keptHeads.byPlace();
+    this.#heads = this.keptHeads.byPlace();
     const filled = foldersAround([files.keys()]);
     const nearestFilled = (name: string): string =>
       name === '' || filled.has(name) ? name : nearestFilled(parentOf(name));
@@ -252,7 +254,7 @@ export class StreamedFiles implements RestoredFiles {
 
   #missing(names: readonly string[]): StreamedFile[] {
     const missing = [...new Set(names)].filter((name) => !this.#writer.written.has(name));
-    return missing.flatMap((name) => this.#tree.files.get(name) ?? []);
+    return missing.flatMap((name) => this.tree.files.get(name) ?? []);
   }
 
   async #fetch(missing: readonly StreamedFile[]): Promise<void> {
@@ -265,7 +267,7 @@ export class StreamedFiles implements RestoredFiles {
     try {
       await withFreeSpace(this.#task.context, bytes, (guarded) => readAgain(this.#pass, missing, { begin }, guarded));
       this.#writer.finish();
-      this.#kept.policy.count(bytes);
+      this.kept.policy.count(bytes);
     } finally {
       this.#writer.abandon();
     }
@@ -279,7 +281,7 @@ export class StreamedFiles implements RestoredFiles {
     for (const folder of foldersAround([names])) {
       for (const name of this.#fileless.get(folder) ?? []) {
         const path = join(this.#folder, name);
-        const target = this.#tree.symlinks.get(name);
+        const target = this.tree.symlinks.get(name);
         attempt(() => {
           mkdirSync(target === undefined ? path : dirname(path), { recursive: true });
           if (target !== undefined && process.platform === 'linux') symlinkSync(target, path);

@@ -38,7 +38,7 @@ import type { Production } from '../system-plan/match-contents.ts';
 import { awaitsUnsealKeys, findUsableContents } from './usable-contents.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { sampledIn } from '../../baselines/files/measure-backup.ts';
-import { SharedReads } from '../../backups/core/shared-reads.ts';
+import { ROTATED_FROM_BYTES, SharedReads } from '../../backups/core/shared-reads.ts';
 import { readSharedPassphrase, sharedCredentialOf } from './known-passphrases.ts';
 import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
@@ -123,6 +123,7 @@ export class FoundBackups {
     this.#jobs = new JobRepositories(folder);
     this.images = new EarlyImages(folder.dataDir);
     this.reads = new SharedReads(folder.dataDir);
+    this.reads.rotation = { purpose: 'addition', fromBytes: ROTATED_FROM_BYTES };
   }
 
   /**

@@ -1,10 +1,16 @@
 /** Lays out the test report of a backup check from its entry in the audit log. */
 import { h } from 'hastscript';
-import { type BackupFacts, factsOf, type LevelRecord } from '../../../contract/backup-facts.ts';
+import { describeRead, type BackupFacts, factsOf, type LevelRecord } from '../../../contract/backup-facts.ts';
 import { NOT_ISOLATED } from '../../../contract/isolation.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { ProofLevel } from '../../../contract/vocabulary.ts';
-import { formatBytes, formatElapsed, formatUtcDateTime, PROOF_LEVEL_NAMES } from '../../../contract/wording.ts';
+import {
+  capitalize,
+  formatBytes,
+  formatElapsed,
+  formatUtcDateTime,
+  PROOF_LEVEL_NAMES,
+} from '../../../contract/wording.ts';
 import type { RecordedTest } from '../../../contract/year.ts';
 import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import type { Paper } from '../../base/document/paper.ts';
@@ -43,14 +49,14 @@ function readFacts(journal: JournalReader, evidence: Evidence): BackupFacts | un
   return full === null ? undefined : factsOf(full);
 }
 
-function describeResult({ result }: RecordedTest, { streamed }: BackupFacts): string {
+function describeResult({ result }: RecordedTest, facts: BackupFacts): string {
   if (result === 'failed') return 'failed its restore test';
   if (result === 'inconclusive') return 'is not verified';
-  return streamed === true ? 'was read in full' : 'was restored';
+  return facts.streamed === true ? `was ${describeRead(facts)}` : 'was restored';
 }
 
-function nameLevel({ level }: LevelRecord, { streamed }: BackupFacts): string {
-  if (level === 'restored' && streamed === true) return 'Read in full';
+function nameLevel({ level }: LevelRecord, facts: BackupFacts): string {
+  if (level === 'restored' && facts.streamed === true) return capitalize(describeRead(facts));
   const known = ProofLevel.safeParse(level).data;
   return known === undefined ? level : PROOF_LEVEL_NAMES[known];
 }

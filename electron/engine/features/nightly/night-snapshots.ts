@@ -41,6 +41,9 @@ import { awaitsSandbox } from '../../checks/readiness/sandbox-restores.ts';
 import { loadsInRehearsal } from '../system-plan/sandbox-target.ts';
 import { prerequisiteOf } from '../../../contract/prerequisites.ts';
 import { measureSteps } from '../../recovery/run/rules/rehearsed-times.ts';
+import { sampledIn } from '../../baselines/files/measure-backup.ts';
+import { BaselineStore } from '../../baselines/store.ts';
+import { filesOfBaselines } from '../../snapshots/checks/comparison/restore-measurement.ts';
 
 const NOT_EXAMINED = 'The system was not refreshed, checked or rehearsed.';
 
@@ -63,6 +66,16 @@ export function listSnapshotSystems(folder: DataFolder, skip: readonly string[])
       systems.altered.set(system, `${NOT_EXAMINED} ${entry.signature.reason ?? ''} ${howToSign(folder, entry.path)}`);
   }
   return systems;
+}
+
+/** Selects the files that any system's comparison with production digests, so that one read serves them all. */
+export function selectSampledFiles(
+  { dataDir, options }: DataFolder,
+  files: readonly OwnSystemFile[],
+): ReturnType<typeof sampledIn> {
+  const baselines = new BaselineStore(dataDir);
+  const selected = files.flatMap(({ definition }) => baselines.around(definition.system, options.clock.now()) ?? []);
+  return sampledIn(selected.flatMap(filesOfBaselines));
 }
 
 /** Also renews the quick checks that would otherwise expire. The backups have been tested, and the rest need a person. */

@@ -43,6 +43,7 @@ import {
   listSnapshotSystems,
   pruneUnneeded,
   rehearseSnapshots,
+  selectSampledFiles,
 } from './night-snapshots.ts';
 import { type SnapshotWork, withFindings } from './night-systems.ts';
 import { withEscrowedKeys } from './night-keys.ts';
@@ -57,7 +58,7 @@ import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 import { judgeClock } from '../../audit-log/journal/judge-clock.ts';
 import { warnOfClock } from '../../../contract/wrong-clock.ts';
 import { sharedScopeOf } from '../../backups/core/restore-scope.ts';
-import { type SharedReads, withSharedReads } from '../../backups/core/shared-reads.ts';
+import { ROTATED_FROM_BYTES, type SharedReads, withSharedReads } from '../../backups/core/shared-reads.ts';
 import { listOtherBackups } from '../../checks/readiness/related-checks.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 import { checkRemoteDisks } from './night-disk-space.ts';
@@ -80,6 +81,8 @@ export interface NightlyRunRequest {
   olderEvery?: number | undefined;
   /** Names in the format `RUNBOOK` or `RUNBOOK/CHECK`. */
   skip?: readonly string[];
+  /** The size from which a repository is read in rotation. Only tests set it. */
+  rotatedFromBytes?: number;
   signal: AbortSignal;
   onBackup?: (backup: OwnBackup) => void;
   onApplication?: (runbook: Runbook) => void;
@@ -130,6 +133,8 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
     request.onSnapshot?.(file.definition.system, 'refresh');
     refreshed.set(file, await refreshSystem(folder, file, { by: null, signal: request.signal }));
   }
+  const fromBytes = request.rotatedFromBytes ?? ROTATED_FROM_BYTES;
+  reads.rotation = { purpose: 'night', fromBytes, digestsFile: selectSampledFiles(folder, trusted) };
   for (const { path, runbook, error, signature } of listOwnEntries(folder)) {
     if (runbook === null) items.push(toItem(path, null, unknown('runbook-invalid', describeError(error))));
     for (const own of backupsOf(folder, runbook)) {
@@ -508,13 +513,15 @@ function toItem(runbook: string, check: string | null, result: ProbeResult): Nig
 }
 
 function describeBriefly({ outcome, evidence }: ProbeResult): string {
-  const { fault, reason, changes, databases_not_restored: unopened } = factsOf(evidence);
+  const { fault, reason, changes, databases_not_restored: unopened, all_read_since: since } = factsOf(evidence);
   const alarm = findAlarm(evidence);
   if (alarm !== undefined) return `FAILED (${RANSOMWARE.toLowerCase()}; ${describeLastClean(alarm)})`;
   if (outcome === 'warn' && changes !== undefined) return 'verified, but differs from the previous backup';
   if (outcome === 'warn' && unopened !== undefined)
     return 'verified with a warning (a database in the backup was not restored)';
   if (typeof evidence['weakness'] === 'string') return `verified with a warning. ${evidence['weakness']}`;
+  if (outcome === 'pass' && since !== undefined)
+    return `verified (read in rotation, all of it since ${since.slice(0, 10)})`;
   if (isVerified(outcome)) return outcome === 'pass' ? 'verified' : 'verified with a warning';
   const cause = outcome === 'fail' ? fault : reason;
   return `${outcome === 'fail' ? 'FAILED' : 'NOT verified'}${cause === undefined ? '' : ` (${cause.replaceAll('-', ' ')})`}`;

@@ -21,7 +21,7 @@ import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import { section, SIGN_MANUALLY } from './paper.ts';
 import { describeNodeOutcome, flattenTree, partDisplayName } from '../../../contract/proof-tree.ts';
 import { formatCompared } from '../../../contract/comparison.ts';
-import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
+import { describeRead, factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import { describeLeftOut } from '../../../contract/comparison.ts';
 import { describeRecovery } from '../../backups/contents/postgres-files/recovery-target.ts';
 import { formatCount } from '../../backups/comparison/change.ts';
@@ -82,7 +82,7 @@ function headline({ backup, outcome, level, checks, evidence }: BackupProof): st
   if (outcome === 'fail' || checks.some(({ ok }) => !ok)) return `${subject} failed its restore test`;
   if (outcome === 'unknown' || !isRestoredLevel(level)) return `${subject} is not verified`;
   if (factsOf(evidence).streamed === true)
-    return `${subject} was read in full${outcome === 'warn' ? ', with a warning' : ''}`;
+    return `${subject} was ${describeRead(factsOf(evidence))}${outcome === 'warn' ? ', with a warning' : ''}`;
   return outcome === 'warn' ? `${subject} was restored, with a warning` : `${subject} can be restored`;
 }
 
@@ -229,7 +229,10 @@ function timeSection(proof: BackupProof, target: number | null): Element[] {
   if (factsOf(proof.evidence).streamed === true)
     return [
       section('Recovery time', [
-        h('p', 'All files were read and counted, but not extracted. Restore time was not measured.'),
+        h(
+          'p',
+          `The files were ${describeRead(factsOf(proof.evidence))}, but not extracted. Restore time was not measured.`,
+        ),
       ]),
     ];
   if (times === null) return [];
@@ -255,7 +258,7 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook, che
     .map(({ title, found }) => `${title} (${shorten(found, 60)})`);
   const { sha256, streamed } = factsOf(evidence);
   const named = level === null ? 'none' : PROOF_LEVEL_NAMES[level].toLowerCase();
-  const reached = level === 'restored' && streamed === true ? 'read in full' : named;
+  const reached = level === 'restored' && streamed === true ? describeRead(factsOf(evidence)) : named;
   const format = [
     backup.engine ?? 'not recognised',
     ...(backup.version === null ? [] : [`version ${backup.version}`]),

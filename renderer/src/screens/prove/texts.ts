@@ -26,7 +26,7 @@ import {
   needsAccepting,
   RANSOMWARE,
 } from '../../../../electron/contract/comparison.ts';
-import { factsOf } from '../../../../electron/contract/backup-facts.ts';
+import { describeRead, factsOf } from '../../../../electron/contract/backup-facts.ts';
 
 export const formatCount = (count: number): string => count.toLocaleString('en-US');
 export const formatMoment = (at: string): string => `${formatShortDay(at, Date.now())} ${formatHourMinute(at)}`;
@@ -193,7 +193,7 @@ export const RESULT = {
   head: ({ backup, outcome, summary, evidence, comparison }: BackupProof, isRestored: boolean) => {
     const took = factsOf(evidence).restore_ms;
     const restored = `was restored${took === undefined ? '' : ` in ${formatElapsed(took)}`}`;
-    const done = factsOf(evidence).streamed === true ? 'was read in full' : restored;
+    const done = factsOf(evidence).streamed === true ? `was ${describeRead(factsOf(evidence))}` : restored;
     if (findAlarm(evidence) !== undefined)
       return { title: `${RANSOMWARE} in ${named(backup.name)}`, detail: sentence(summary) };
     if (comparison?.before != null && needsAccepting(comparison))

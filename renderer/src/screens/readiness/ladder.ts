@@ -3,7 +3,8 @@ import type { CheckResult } from '../../../../electron/contract/readiness.ts';
 import { ProofLevel } from '../../../../electron/contract/vocabulary.ts';
 import { countsAsBackup } from '../../components/Measures.tsx';
 import { BACKUP, LEVEL_MEANINGS } from './texts.ts';
-import { factsOf } from '../../../../electron/contract/backup-facts.ts';
+import { capitalize } from '../../../../electron/contract/wording.ts';
+import { describeRead, factsOf } from '../../../../electron/contract/backup-facts.ts';
 
 export interface LadderLevel {
   level: ProofLevel;
@@ -47,7 +48,9 @@ export function ladderLevels(check: Pick<CheckResult, 'evidence' | 'outcome'>): 
       return { level, state: 'open', detail: check.outcome === 'pass' ? BACKUP.notAsked : BACKUP.notVerified };
     return {
       level,
-      ...(level === 'restored' && factsOf(check.evidence).streamed === true ? { name: BACKUP.readInFull } : {}),
+      ...(level === 'restored' && factsOf(check.evidence).streamed === true
+        ? { name: capitalize(describeRead(factsOf(check.evidence))) }
+        : {}),
       state: countsAsBackup(level) ? 'counts' : 'proven',
       detail: trial?.detail ?? LEVEL_MEANINGS[level],
     };

@@ -76,7 +76,6 @@ export function validFor(check: CheckResult, now: number): string {
 
 /** Verification levels and restore speed. */
 export const BACKUP = {
-  readInFull: 'Read in full',
   created: (time: string) => `created ${time}`,
   label: (title: string, level: string | null) => `Restore test of ${title}: ${level ?? 'not verified'}`,
   hint: 'A backup is verified once it reaches “Restored”',

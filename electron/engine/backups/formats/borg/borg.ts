@@ -24,13 +24,14 @@ import {
 } from '../read-snapshots.ts';
 import { BORG_2 } from '../unopened-kinds.ts';
 import { RecentResult } from '../recent-result.ts';
-import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
+import { BACKUP_SECRET, type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import { type CheckVerdict, InconclusiveError } from '../../core/outcome.ts';
 import { hostPattern, type HostStay, isSameHost } from '../../names/host-stays.ts';
 import { isRepositoryAddress, parseRepositoryAddress } from '../../../../contract/repository-address.ts';
 import { withBackend } from '../../sources/repository/with-backend.ts';
-import { plainPath } from '../../streamed/entry-tree.ts';
-import { type ListedEntry, pathsTo } from '../plan-extraction.ts';
+import { type RotatedSnapshot, sizeOfFolder } from '../read-in-rotation.ts';
+import { checkSegments } from './check-segments.ts';
+import { type BorgListing, listArchive } from './list-archive.ts';
 import { type BorgRunner, borgRunner, withoutPlaceholders, type BorgFolders } from './run-borg.ts';
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
 import { openSelectable } from './selected-pass.ts';
@@ -41,51 +42,23 @@ const LAST_SEGMENTS = 3;
 const Archives = z.object({
   archives: z.array(z.object({ id: z.string(), name: z.string(), start: z.string(), hostname: z.string().optional() })),
 });
-
-interface BorgListing {
-  entries: ListedEntry[];
-  /** The devices and FIFOs, which are never extracted. */
-  specials: string[];
-  size: number;
-  loss?: string;
-}
-
-const ITEM = /(\S) (\d+) (\w*) ([^\0]*)\0/gu;
-const TYPES: Record<string, ListedEntry['type']> = { '-': 'file', h: 'file', d: 'folder', l: 'symlink' };
-
-/**
- * Lists a Borg archive, which reads no file contents.
- * @throws FaultError if the archive cannot be restored safely
- */
-export async function listArchive(
-  run: (args: readonly string[]) => Promise<string>,
-  archive: string,
-): Promise<BorgListing> {
-  const listed = await run(['list', '--format', '{type} {size} {health} {path}{NUL}', archive]);
-  const listing: BorgListing = { entries: [], specials: [], size: 0 };
-  const links = new Set<string>();
-  for (const [, letter = '', bytes, health, path = ''] of listed.matchAll(ITEM)) {
-    if (health === 'broken') listing.loss = 'a repair replaced lost data in its files with zeros';
-    if (pathsTo(path).some((above) => links.has(above)))
-      throw new FaultError(
-        'the archive contains a path through a symlink, which could be written outside the target folder',
-      );
-    const type = TYPES[letter] ?? 'special';
-    if (type === 'symlink') links.add(path);
-    if ('bcp'.includes(letter) && !path.includes('\n')) listing.specials.push(path);
-    listing.entries.push({ name: plainPath(path) ?? path, type, size: type === 'file' ? Number(bytes) : 0 });
-    listing.size += Number(bytes);
-  }
-  return listing;
-}
+const Repository = Archives.extend({
+  repository: z.object({ id: z.string() }),
+  encryption: z.object({ mode: z.string() }),
+});
 
 interface ArchiveList {
   archives: RepositoryRestorePoint[];
   /** By name. An id is a digest of the archive's content. */
   ids: ReadonlyMap<string, string>;
+  /** It is random, but not encrypted. */
+  repositoryId: string;
+  isEncrypted: boolean;
 }
 
 const listings = new RecentResult<BorgListing>();
+/** A listing is only kept for a short time, and most callers need nothing else of it. */
+const sizes = new Map<string, number>();
 const ARCHIVE_LISTS = new WeakMap<JointRead, Map<string, Promise<ArchiveList>>>();
 
 export const borg: RepositoryFormat = {
@@ -155,10 +128,16 @@ function archiveReader(
   run: BorgRunner,
   at: string,
   home: string,
-  { hosts, joint, passwordSecret }: BackupContext,
+  { hosts, joint, passwordSecret, secrets }: BackupContext,
   list: () => Promise<ArchiveList>,
+  checkParts?: RotatedSnapshot['checkParts'],
 ): SnapshotReader {
-  let ids: ArchiveList['ids'] = new Map();
+  let listed: ArchiveList | undefined;
+  const keyOf = ({ name }: RepositoryRestorePoint): string => `${at} ${listed?.ids.get(name)}`;
+  const readSecret = async (): Promise<Buffer> => {
+    const key = listed?.isEncrypted === true ? secrets.get(passwordSecret ?? BACKUP_SECRET) : null;
+    return Buffer.concat([Buffer.from(listed?.repositoryId ?? ''), key?.bytes() ?? new Uint8Array()]);
+  };
   return {
     program: 'borg',
     noun: 'archive',
@@ -171,11 +150,11 @@ function archiveReader(
       // The step that began the listing may have been cancelled.
       const listing = lists?.get(key)?.catch(list) ?? list();
       lists?.set(key, listing);
-      const listed = await listing;
-      ids = listed.ids;
+      listed = await listing;
       return listed.archives;
     },
-    open: ({ name }) => openArchive(run, `::${withoutPlaceholders(name)}`, home, `${at} ${ids.get(name)}`),
+    knownSize: (point) => sizes.get(keyOf(point)),
+    open: (point) => openArchive(run, home, keyOf(point), { point, program: 'borg', readSecret, checkParts }),
   };
 }
 
@@ -193,15 +172,17 @@ async function localReader(at: string, folders: BorgFolders, context: BackupCont
       'cut-off',
     );
   };
+  const checkParts = (parts: readonly number[]) => checkSegments(shadow, parts, folders, context);
   return {
-    ...archiveReader(run, at, folders.home, context, listIfComplete),
+    ...archiveReader(run, at, folders.home, context, listIfComplete, checkParts),
+    measure: () => sizeOfFolder(at),
     intact: 'borg check read all segments and found no missing chunks in any archive',
     check: async () => void (await run(['check'])),
   };
 }
 
 async function listArchives(run: BorgRunner, { hosts }: BackupContext): Promise<ArchiveList> {
-  const { archives } = Archives.parse(JSON.parse(await run(['list', '--json'])));
+  const { archives, repository, encryption } = Repository.parse(JSON.parse(await run(['list', '--json'])));
   const points = archives.map(({ name, start }) => ({
     name,
     size: 0,
@@ -212,6 +193,8 @@ async function listArchives(run: BorgRunner, { hosts }: BackupContext): Promise<
   return {
     archives: stays.length < 2 ? points : await withHosts(points, run, stays),
     ids: new Map(archives.map(({ name, id }) => [name, id])),
+    repositoryId: repository.id,
+    isEncrypted: !/^(?:none|authenticated)/u.test(encryption.mode),
   };
 }
 
@@ -233,13 +216,22 @@ async function withHosts(
 }
 
 /** Flags, ACLs and extended attributes are not set on this laptop, where they could make a file impossible to delete. */
-async function openArchive(run: BorgRunner, archive: string, home: string, key: string): Promise<OpenedSnapshot> {
-  const { entries, specials, size, loss } = await listings.of(key, () => listArchive(run, archive));
+async function openArchive(
+  run: BorgRunner,
+  home: string,
+  key: string,
+  rotated: Omit<RotatedSnapshot, 'entries' | 'pass'>,
+): Promise<OpenedSnapshot> {
+  const archive = `::${withoutPlaceholders(rotated.point.name)}`;
+  const { entries, specials, size, loss } = await listings.of(key, () => listArchive(run.print, archive));
+  const selectable = openSelectable({ run, archive, key, home, entries });
+  sizes.set(key, size);
   return {
     size,
     loss,
     pass: run.passOver(archive),
-    selectable: openSelectable({ run, archive, key, home, entries }),
+    selectable,
+    rotated: { ...rotated, entries, pass: selectable.pass },
     async restore(target, context) {
       const leftOut = join(home, 'left-out');
       writeFileSync(leftOut, specials.map((path) => `pf:${path}\n`).join(''));

@@ -17,7 +17,7 @@ import { shellWord } from '../../../../contract/quoting.ts';
 import type { SshCommand } from '../../sources/repository/ssh-command.ts';
 import { passphraseSecretOf } from '../../../base/secrets/key-passphrase.ts';
 
-/** Large enough for a listing of several million files. */
+/** Large enough for a listing of a million archives. */
 const MAX_LISTED_BYTES = 400 * 1024 * 1024;
 const DAMAGE =
   /integrity ?error|checksum mismatch|mismatch|not found in repository|missing|no manifest|not a valid repository|valid configuration|problems found|errors found|check needed|inconsisten|FileNotFoundError|corrupt/iu;
@@ -126,7 +126,8 @@ export function borgRunner(
       stdin: { file: join(hidden, 'passphrase') },
       keepBytes: MAX_LISTED_BYTES,
     });
-    if (stdout.truncated) throw new InconclusiveError('unsupported', 'The archive contains too many files to list.');
+    if (stdout.truncated)
+      throw new InconclusiveError('unsupported', 'The repository contains too many archives to list.');
     if (ok || ONLY_REPAIRED_FILES.test(stderr.text)) return stdout.text;
     if (options.at(-1) !== LOCK_WAIT || !CANNOT_LOCK.test(stderr.text)) throw classify(stderr.text, args[0]);
     options.push(BYPASS_LOCK);

@@ -9,7 +9,11 @@ import { isFolder } from '../../../base/files/file-access.ts';
 
 const COPIED = /^(?:README|config|nonce|(?:index|hints|integrity)\.\d+)$/u;
 
-export async function makeShadowRepository(source: string, shadow: string): Promise<void> {
+export async function makeShadowRepository(
+  source: string,
+  shadow: string,
+  hasSegment: (segment: number) => boolean = () => true,
+): Promise<void> {
   mkdirSync(join(shadow, 'data'), { recursive: true, mode: 0o700 });
   // Copy the index first, because a concurrent backup only adds segments.
   for (const name of readdirSync(source).filter((one) => COPIED.test(one))) {
@@ -19,7 +23,7 @@ export async function makeShadowRepository(source: string, shadow: string): Prom
   const data = join(source, 'data');
   for (const folder of isFolder(data) ? numbered(data) : []) {
     mkdirSync(join(shadow, 'data', folder));
-    for (const segment of numbered(join(data, folder)))
+    for (const segment of numbered(join(data, folder)).filter((name) => hasSegment(Number(name))))
       symlinkSync(join(data, folder, segment), join(shadow, 'data', folder, segment));
   }
 }

@@ -1,5 +1,6 @@
 /** The `restic` format: a local, S3 or remote repository. Reading, checking and restoring are delegated to restic. */
-import { basename } from 'node:path';
+import { basename, isAbsolute } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { levelVerified, type LevelResult } from '../../core/ladder.ts';
 import { RecentResult } from '../recent-result.ts';
@@ -7,13 +8,14 @@ import { isStreamedRestore, useStreamed, shouldStream, withStreamedFiles } from 
 import { notListable } from '../read-snapshots.ts';
 import { withFreeSpace } from '../../core/with-free-space.ts';
 import { FaultError, faultEmpty } from '../../core/fault.ts';
-import type { RepositoryFormat, RepositoryListing } from '../format.ts';
+import type { RepositoryFormat, RepositoryListing, RepositoryRestorePoint } from '../format.ts';
 import { FILES } from '../../contents/content.ts';
 import { isFile, isFolder } from '../../../base/files/file-access.ts';
 import type { RestoredFiles } from '../../core/restored-files.ts';
 import type { CheckVerdict } from '../../core/outcome.ts';
 import { type ReadTask, exactTiming } from '../../core/reading.ts';
 import { streamSelection } from '../stream-selection.ts';
+import { chooseReadMode, PARTS, readInRotation, type RotatedSnapshot, sizeOfFolder } from '../read-in-rotation.ts';
 import { resticRestore } from './restic-commands.ts';
 import { type Repository, type RepositoryTask, withRestic } from './repository.ts';
 import { findRepairLoss } from './repair-loss.ts';
@@ -81,15 +83,18 @@ async function readRepository(task: RepositoryTask): Promise<null> {
   return null;
 }
 
+type ListedSnapshot = Snapshot & RepositoryRestorePoint;
+
 const nodesOf = (task: RepositoryTask, { id }: Snapshot): ReturnType<typeof listNodes> =>
   listings.of(`${task.spec.at} ${id}`, () => listNodes(task, id));
 
-async function readLatest(task: RepositoryTask, newest: Snapshot, snapshots: readonly Snapshot[]): Promise<void> {
+async function readLatest(task: RepositoryTask, newest: ListedSnapshot, snapshots: readonly Snapshot[]): Promise<void> {
   const { reading } = task;
   try {
     const loss = await findRepairLoss(newest, () => nodesOf(task, newest));
     const note = (size: number): void => noteSnapshot(task, { newest, snapshots, loss }, size);
     if (isStreamedRestore(task)) return await readForRestore(task, newest, note);
+    if (await readIfLarge(task, newest, note)) return;
     const unlisted = await readSnapshot(task, newest, note);
     if (unlisted !== null) reading.set('listed', unlisted);
   } catch (thrown) {
@@ -126,6 +131,49 @@ async function readForRestore(task: RepositoryTask, newest: Snapshot, note: Note
   if (reading.isBroken) return;
   if (await streamSelection(task, openSelectable(task, newest, nodes), 'restic dump')) return;
   await withFreeSpace(context, bytes, (guarded) => extractSnapshot({ ...task, context: guarded }, newest, bytes));
+}
+
+/** Returns false if the snapshot must be read in the usual way. */
+async function readIfLarge(task: RepositoryTask, newest: ListedSnapshot, note: NoteSize): Promise<boolean> {
+  const { location, context, reading } = task;
+  // The usual test reports a snapshot that cannot be counted.
+  const count = async (what: 'total_size' | 'total_file_count'): Promise<number> => {
+    const stats = await askStats(task, newest);
+    return 'ok' in stats ? 0 : stats[what];
+  };
+  // Only a listing of all packs gives the size of a remote repository, so the snapshot's size decides.
+  const isLocal = isAbsolute(location.repository);
+  const mode = await chooseReadMode(task, {
+    ofRepository: async () => (isLocal ? sizeOfFolder(location.repository) : newest.size || count('total_size')),
+    countEntries: () => count('total_file_count'),
+  });
+  if (mode === null) return false;
+  const nodes = await nodesOf(task, newest);
+  note(nodes.reduce((sum, { size }) => sum + size, 0));
+  if (reading.isBroken) return true;
+  const snapshot: RotatedSnapshot = {
+    pass: openSelectable(task, newest, nodes).pass,
+    entries: nodes,
+    point: newest,
+    program: 'restic',
+    // The config has the repository's random id, and is encrypted.
+    readSecret: () => buffer(task.print(context, 'cat', 'config')),
+    checkParts: (parts) => checkParts(task, parts),
+    checksAllData: true,
+  };
+  return readInRotation(task, snapshot, mode);
+}
+
+/** Each call also finds missing packs, and blobs that the index lacks. */
+async function checkParts({ call, explain, context }: Repository, parts: readonly number[]): Promise<void> {
+  const subsets =
+    parts.length === PARTS ? ['--read-data'] : parts.map((part) => `--read-data-subset=${part + 1}/${PARTS}`);
+  for (const options of subsets.length === 0 ? [[]] : subsets.map((subset) => [subset])) {
+    const outcome = await call(context, 'check', ...options);
+    if (outcome.ok) continue;
+    const { detail, fault } = await explain(outcome);
+    throw new FaultError(detail, fault);
+  }
 }
 
 /**

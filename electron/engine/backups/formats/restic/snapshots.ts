@@ -29,7 +29,7 @@ const Snapshots = z
   )
   .nullable();
 export type Snapshot = NonNullable<z.infer<typeof Snapshots>>[number];
-const Stats = z.object({ total_size: z.int() });
+const Stats = z.object({ total_size: z.int(), total_file_count: z.int().default(0) });
 
 /** With `--forget`, restic does not add the tag. */
 export const isTaggedAsRepaired = ({ original, tags }: Snapshot): boolean =>

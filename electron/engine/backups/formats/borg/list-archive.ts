@@ -1,0 +1,53 @@
+/** Lists a Borg archive, which reads no file contents. */
+import { FaultError } from '../../core/fault.ts';
+import { plainPath } from '../../streamed/entry-tree.ts';
+import type { VersionedEntry } from '../../streamed/file-versions.ts';
+import { pathsTo } from '../plan-extraction.ts';
+import { splitOutput } from '../split-output.ts';
+import type { BorgRunner } from './run-borg.ts';
+
+export interface BorgListing {
+  entries: VersionedEntry[];
+  /** The devices and FIFOs, which are never extracted. */
+  specials: string[];
+  size: number;
+  loss?: string;
+}
+
+/** With `--noctime`, only the compressed size shows that a file has other content under the same mtime. */
+const FORMAT = '{source}{NUL}{type} {size} {health} {csize} {isoctime} {isomtime} {path}{NUL}';
+const ITEM = /^(\S) (\d+) (\w*) (\d+ \S+ (\S+)) (.*)$/su;
+const TYPES: Record<string, VersionedEntry['type']> = { '-': 'file', h: 'file', d: 'folder', l: 'symlink' };
+
+/** @throws FaultError if the archive cannot be restored safely */
+export async function listArchive(print: BorgRunner['print'], archive: string): Promise<BorgListing> {
+  const listing: BorgListing = { entries: [], specials: [], size: 0 };
+  const links = new Set<string>();
+  const add = (item: string, source: string): void => {
+    const [, letter, bytes, health, identity = '', mtime = '', path = ''] = ITEM.exec(item) ?? [];
+    if (letter === undefined) return;
+    if (health === 'broken') listing.loss = 'a repair replaced lost data in its files with zeros';
+    if (pathsTo(path).some((above) => links.has(above)))
+      throw new FaultError(
+        'the archive contains a path through a symlink, which could be written outside the target folder',
+      );
+    const type = TYPES[letter] ?? 'special';
+    if (type === 'symlink') links.add(path);
+    if ('bcp'.includes(letter) && !path.includes('\n')) listing.specials.push(path);
+    listing.entries.push({
+      name: plainPath(path) ?? path,
+      type,
+      size: type === 'file' ? Number(bytes) : 0,
+      mtimeMs: Date.parse(/[+-]\d\d:\d\d$/u.test(mtime) ? mtime : `${mtime}Z`) || 0,
+      identity,
+      linkedTo: type === 'file' && source !== '' ? (plainPath(source) ?? source) : undefined,
+    });
+    listing.size += Number(bytes);
+  };
+  let source: string | null = null;
+  await splitOutput(print(['list', '--format', FORMAT, archive]), '\0', (piece) => {
+    if (source !== null) add(piece, source);
+    source = source === null ? piece : null;
+  });
+  return listing;
+}

@@ -1,0 +1,210 @@
+/**
+ * Tests the snapshot of a large repository at the cost of what has changed. A night reads the new and changed files, and
+ * one of seven parts of the rest. It also reads each part that is overdue, so a rotation never has a gap.
+ */
+import { DAY_MS, formatBytes, formatUtcDateTime, iso } from '../../../contract/wording.ts';
+import { sum } from '../../../contract/sum.ts';
+import { listFiles } from '../../base/files/file-access.ts';
+import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
+import { queryFolder } from '../contents/folder-query.ts';
+import { FaultError } from '../core/fault.ts';
+import type { FilePass } from '../core/file-pass.ts';
+import { levelVerified } from '../core/ladder.ts';
+import type { ReadTask } from '../core/reading.ts';
+import type { PathFilter } from '../core/restore-scope.ts';
+import { withFreeSpace } from '../core/with-free-space.ts';
+import { NotStreamable } from '../streamed/entry-tree.ts';
+import { FileVersions, type VersionedEntry } from '../streamed/file-versions.ts';
+import { ListedFiles, type ListedRead } from '../streamed/listed-files.ts';
+import { ReadHistory, type ReadRecord } from '../streamed/read-history.ts';
+import type { RepositoryRestorePoint } from './format.ts';
+import { NOT_LITERAL } from './plan-extraction.ts';
+
+export const PARTS = 7;
+/** Half a day less than a week, because the nights do not start at exactly the same time. */
+const OVERDUE_MS = (PARTS - 0.5) * DAY_MS;
+const ALL_PARTS = Array.from({ length: PARTS }, (_, part) => part);
+/** A search can open many files once. The next test fetches the others if it needs them. */
+const MAX_OPENED = 2000;
+const MAX_EXTRACTED = 10_000;
+
+export interface RotatedSnapshot {
+  point: RepositoryRestorePoint;
+  program: string;
+  entries: readonly VersionedEntry[];
+  /** The program must authenticate what it outputs. */
+  pass(isWanted: PathFilter, isComplete: false): FilePass;
+  /** Returns a value that stays the same, and that nobody knows who cannot read the repository's files. */
+  readSecret(): Promise<Uint8Array>;
+  /**
+   * Verifies the repository's structure, and these parts of its stored data.
+   * @throws FaultError
+   */
+  checkParts?: ((parts: readonly number[]) => Promise<void>) | undefined;
+  /** True if `checkParts` authenticates the data. Otherwise the unchanged files are read in rotation too. */
+  checksAllData?: boolean;
+}
+
+export const sizeOfFolder = (path: string): number => sum(listFiles(path).map(({ size }) => size));
+
+/** `whole` is for a small repository, in which a snapshot has too many files to write them only for the restore time. */
+export type ReadMode = 'rotated' | 'whole';
+
+/**
+ * Returns null if the snapshot is tested in the usual way. A check with `full_size` asks for the restore time, which only
+ * an extraction gives.
+ */
+export async function chooseReadMode(
+  { spec, context, reading, address, isRestore }: ReadTask,
+  size: { ofRepository(): Promise<number>; countEntries(): Promise<number> },
+): Promise<ReadMode | null> {
+  const rotation = context.reads?.rotation;
+  if (rotation === undefined || address === undefined || spec.full_size !== undefined) return null;
+  if (!reading.wants('restored') || isRestore === true) return null;
+  if ((await size.ofRepository()) >= rotation.fromBytes) return 'rotated';
+  return (await size.countEntries()) > MAX_EXTRACTED ? 'whole' : null;
+}
+
+/** @param isLatest An older snapshot does not advance the rotation. */
+function chooseParts(partsMs: readonly number[], now: number, isLatest: boolean): number[] {
+  const ageOf = (part: number): number => now - (partsMs[part] ?? -Infinity);
+  // A time in the future comes from a wrong clock, and says nothing.
+  const overdue = ALL_PARTS.filter((part) => ageOf(part) > OVERDUE_MS || ageOf(part) < 0);
+  if (overdue.length > 0 || !isLatest) return overdue;
+  return [partsMs.indexOf(Math.min(...partsMs))];
+}
+
+interface Plan {
+  earlier: ReadRecord | null;
+  isLatest: boolean;
+  /** The parts that are read again. */
+  parts: number[];
+  /** True if every file is read. */
+  isWhole: boolean;
+}
+
+function planRead({ context }: ReadTask, { point }: RotatedSnapshot, mode: ReadMode, stored: ReadRecord | null): Plan {
+  const isLatest = point.madeMs >= (stored?.madeMs ?? -Infinity) || (stored?.madeMs ?? 0) > context.clock.now();
+  if (mode === 'whole') return { earlier: stored, isLatest, parts: ALL_PARTS, isWhole: true };
+  if (context.reads?.rotation?.purpose !== 'night') return { earlier: stored, isLatest, parts: [], isWhole: true };
+  const parts = chooseParts(stored?.partsMs ?? [], context.clock.now(), isLatest);
+  return { earlier: stored, isLatest, parts, isWhole: parts.length === PARTS };
+}
+
+/**
+ * Returns false if the program cannot stream these files, although it has found no fault.
+ * @throws FaultError or InconclusiveError if the program fails
+ */
+export async function readInRotation(given: ReadTask, snapshot: RotatedSnapshot, mode: ReadMode): Promise<boolean> {
+  const task = { ...given, context: { ...given.context, streamsFiles: true } };
+  const { context, reading, address = '' } = task;
+  const { point } = snapshot;
+  const series = JSON.stringify([point.series, point.host]);
+  const history = new ReadHistory(context.dataDir, address, series, await snapshot.readSecret());
+  const stored = history.load();
+  const plan = planRead(task, snapshot, mode, stored);
+  const now = context.clock.now();
+  const partsMs = ALL_PARTS.map((part) => (plan.parts.includes(part) ? now : (stored?.partsMs[part] ?? now)));
+  const pass = Object.assign(
+    selectPass(snapshot, () => true),
+    { select: (names: readonly string[]) => selectNames(snapshot, names) },
+  );
+  return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
+    const files = new ListedFiles(pass, folder, task);
+    const versions = await readFiles(task, snapshot, plan, files);
+    if (versions === null) return false;
+    const opened = stored?.opened ?? [];
+    if (plan.isLatest) history.save({ madeMs: point.madeMs, partsMs, versions, notes: [...files.notes], opened });
+    recordRead(task, snapshot, plan, { bytes: files.bytesRead, sinceMs: Math.min(...partsMs) });
+    await task.use({ input: null, restored: { query: (question) => queryFolder(files, question), files } });
+    if (plan.isLatest && !reading.isBroken) history.noteOpened([...files.opened].slice(0, MAX_OPENED));
+    return true;
+  });
+}
+
+/** The listing may not have a name as it is stored, so the pass provides all such entries. */
+const selectPass = (snapshot: RotatedSnapshot, isWanted: PathFilter): FilePass =>
+  snapshot.pass((name) => isWanted(name) || NOT_LITERAL.test(name), false);
+
+function selectNames(snapshot: RotatedSnapshot, names: readonly string[]): FilePass {
+  const wanted = new Set(names);
+  const isNamed: PathFilter = (name) => wanted.has(name);
+  return names.some((name) => NOT_LITERAL.test(name)) ? selectPass(snapshot, isNamed) : snapshot.pass(isNamed, false);
+}
+
+/** Returns the versions of the files, or null if they cannot be streamed. The repository is checked meanwhile. */
+async function readFiles(
+  task: ReadTask,
+  snapshot: RotatedSnapshot,
+  plan: Plan,
+  files: ListedFiles,
+): Promise<Buffer | null> {
+  const entries = snapshot.entries.filter(({ name }) => !NOT_LITERAL.test(name));
+  const versions = new FileVersions(entries, plan.earlier?.versions);
+  const read = describeRead(task, snapshot, plan, { entries, versions });
+  task.reading.begin('restored');
+  const results = await Promise.allSettled([
+    checkOnce(task, snapshot, plan.parts),
+    withFreeSpace(task.context, 0, () => files.readListed(read).then(() => files.requirePlain())),
+  ]);
+  const errors = results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
+  if (errors.length === 0) return versions.bytes;
+  const error = errors.find((one) => one instanceof FaultError) ?? errors[0];
+  if (error instanceof NotStreamable) return null;
+  throw error;
+}
+
+function describeRead(
+  { context, wantedFiles = new Set() }: ReadTask,
+  snapshot: RotatedSnapshot,
+  { earlier, parts, isWhole }: Plan,
+  { entries, versions }: { entries: readonly VersionedEntry[]; versions: FileVersions },
+): ListedRead {
+  const earlierNotes = new Map(isWhole ? [] : earlier?.notes);
+  for (const [index, { name }] of entries.entries())
+    if (earlierNotes.has(name) && !versions.isKnown(index)) earlierNotes.delete(name);
+  const rotated = snapshot.checksAllData === true ? [] : parts;
+  const selectors = [context.digestsFile, context.reads?.rotation?.digestsFile];
+  return {
+    entries,
+    earlierNotes,
+    isDue: (index) => isWhole || !versions.isKnown(index) || rotated.includes(versions.partOf(index, PARTS)),
+    opened: new Set([...(earlier?.opened ?? []), ...[...wantedFiles].filter((name) => name !== null)]),
+    isDigested: (name, size) => selectors.some((isSelected) => isSelected?.(name, size) === true),
+    passOf: (isWanted) => selectPass(snapshot, isWanted),
+  };
+}
+
+/** The series of one repository share its check. */
+async function checkOnce({ context, address }: ReadTask, snapshot: RotatedSnapshot, parts: number[]): Promise<void> {
+  const checked = context.reads?.intact ?? new Set();
+  const keyOf = (what: number | 'structure'): string => `${address} ${what}`;
+  const unchecked = parts.filter((part) => !checked.has(keyOf(part)));
+  if (unchecked.length === 0 && checked.has(keyOf('structure'))) return;
+  await snapshot.checkParts?.(unchecked);
+  for (const what of [...unchecked, 'structure' as const]) checked.add(keyOf(what));
+}
+
+function recordRead(
+  { reading }: ReadTask,
+  { program }: RotatedSnapshot,
+  { parts, isWhole }: Plan,
+  { bytes, sinceMs }: { bytes: number; sinceMs: number },
+): void {
+  reading.note({ streamed: true });
+  if (isWhole) {
+    reading.set('intact', levelVerified(program, 'all files were authenticated as they were read'));
+    reading.set('restored', levelVerified(program, 'all files were read and counted, not extracted'));
+    return;
+  }
+  const since = iso(sinceMs);
+  const ofRest = parts.length === 0 ? '' : `, and ${parts.length} of ${PARTS} parts of the rest`;
+  const what = `the new and changed files${ofRest}`;
+  const note = `This test read ${what}. All of its data has been read since ${formatUtcDateTime(since)}.`;
+  reading.note({ all_read_since: since, read_bytes: bytes, note });
+  reading.set('intact', levelVerified(program, `verified ${what}`));
+  reading.set(
+    'restored',
+    levelVerified(program, `all files were counted, and ${formatBytes(bytes)} of them were read`),
+  );
+}

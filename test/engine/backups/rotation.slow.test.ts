@@ -1,0 +1,204 @@
+// @needs restic, borg, sqlite3
+/** The nights of a large repository. Its size limit is lowered, so that a few megabytes count as large. */
+import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { factsOf } from '../../../electron/contract/backup-facts.ts';
+import { DAY_MS } from '../../../electron/contract/wording.ts';
+import { type Rotation, withSharedReads } from '../../../electron/engine/backups/core/shared-reads.ts';
+import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
+import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
+import type { DataFolder } from '../../../electron/engine/data-folder/open/open-data-folder.ts';
+import { proveAll } from '../../../electron/engine/features/nightly/prove-all.ts';
+import { commandFolder } from '../../support/command-folder.ts';
+import { flipped } from '../../support/damage.ts';
+import { nightlyRunbook } from '../../support/nightly-runbook.ts';
+import { resticInitStandIn } from '../../support/restic.ts';
+import { useCheapScryptStandIn } from '../../support/scrypt.ts';
+import { openFolder } from '../../support/till.ts';
+
+useCheapScryptStandIn();
+
+const PASSWORD = 'password of the archive room';
+const SCANS = 28;
+const SCAN_BYTES = 300_000;
+const LETTERS = 30;
+
+function prepare(program: 'restic' | 'borg', fromBytes = 1) {
+  const cli = commandFolder();
+  onTestFinished(cli.remove);
+  const at = join(cli.folder, 'nas');
+  const env = { ...process.env, RESTIC_PASSWORD: PASSWORD, BORG_PASSPHRASE: PASSWORD, BORG_BASE_DIR: cli.folder };
+  const sh = (script: string) => execFileSync('sh', ['-ec', script], { cwd: cli.folder, env, stdio: 'pipe' });
+  const write = (name: string, content: string | Buffer): void => {
+    mkdirSync(dirname(join(cli.folder, name)), { recursive: true });
+    writeFileSync(join(cli.folder, name), content);
+  };
+  for (let n = 0; n < SCANS; n += 1) write(`srv/scans/${n}.scan`, randomBytes(SCAN_BYTES));
+  for (let n = 0; n < LETTERS; n += 1) write(`srv/letters/${n}.txt`, `Dear customer ${n}, `.repeat(40));
+  sh(`sqlite3 srv/till.sqlite "CREATE TABLE sales AS SELECT value FROM generate_series(1, 900)"
+    ln -s letters srv/mail; ln srv/scans/0.scan srv/scans/same.scan; echo menu >"$(printf 'srv/caf\\351')"`);
+  if (program === 'restic') resticInitStandIn(at, PASSWORD);
+  else sh('borg init -e repokey nas');
+
+  const stored = (): string[] => listFiles(join(at, 'data')).map(({ path }) => path);
+  let count = 0;
+  /** Returns the largest file that the backup has added to the repository. */
+  const backUp = (): string => {
+    const before = stored();
+    sh(program === 'restic' ? 'restic backup -q --no-cache -r nas srv' : `borg create nas::srv-${(count += 1)} srv`);
+    const added = stored().filter((path) => !before.includes(path));
+    return added.toSorted((a, b) => statSync(b).size - statSync(a).size)[0] ?? '';
+  };
+
+  const real = systemClock();
+  let days = 0;
+  let opened: DataFolder | undefined;
+  const test = (purpose: Rotation['purpose'] | null, daysLater = 1) =>
+    withSharedReads(cli.data, async (reads) => {
+      const folder = (opened ??= openFolder(cli, { ...real, now: () => real.now() + days * DAY_MS }));
+      days += daysLater;
+      reads.rotation = purpose === null ? undefined : { purpose, fromBytes };
+      const access = { passphrase: PASSWORD, reads };
+      const backup = await folder.proofs.recognise({ at }, access);
+      const seen = { links: new Map<string, string>(), written: 0 };
+      const proof = await folder.proofs.prove({
+        ...access,
+        backup,
+        by: 'Kim',
+        isTimed: true,
+        hasReference: true,
+        async onOpened({ restored, isPart }) {
+          if (isPart || restored?.files === undefined) return;
+          seen.links = new Map(restored.files.links());
+          seen.written = listFiles(await restored.files.onDisk([])).length;
+        },
+      });
+      return { ...proof, ...seen, facts: factsOf(proof.evidence) };
+    });
+  return { cli, at, write, backUp, test };
+}
+
+/** Returns a function that repairs the file. */
+function corrupt(path: string): () => void {
+  const bytes = readFileSync(path);
+  chmodSync(path, 0o600);
+  writeFileSync(path, flipped(bytes, Math.floor(bytes.length / 2)));
+  return () => writeFileSync(path, bytes);
+}
+
+describe.each(['restic', 'borg'] as const)('a large %s repository', (program) => {
+  it('is read once when it is added, and then by its changes and in rotation', async () => {
+    const { cli, write, backUp, test } = prepare(program);
+    backUp();
+    const added = await test('addition', 0);
+    expect(added).toMatchObject({ outcome: 'pass', written: 1, facts: { streamed: true } });
+    expect(added.facts.all_read_since).toBeUndefined();
+
+    write('srv/scans/3.scan', randomBytes(SCAN_BYTES));
+    backUp();
+    const night = await test('night');
+    expect(night).toMatchObject({ outcome: 'pass', written: 1, links: added.links });
+    expect(night.tables.map(({ rows }) => rows)).toEqual(added.tables.map(({ rows }) => rows));
+    expect(night.links.get('srv/mail')).toBe('letters');
+    expect(night.facts.read_bytes).toBeGreaterThan(SCAN_BYTES);
+    expect(night.facts.read_bytes).toBeLessThan((SCANS * SCAN_BYTES) / 2);
+    expect(Date.parse(night.facts.all_read_since ?? '')).toBeLessThanOrEqual(Date.parse(added.ended_at));
+    expect(night.summary).toContain('the new and changed files, and 1 of 7 parts of the rest');
+    for (const { path } of listFiles(join(cli.data, 'reads')))
+      expect(readFileSync(path, 'latin1')).not.toContain('srv/');
+
+    // The laptop was off, so every part is overdue.
+    expect((await test('night', 9)).facts).toMatchObject({
+      rungs: expect.arrayContaining([
+        expect.objectContaining({ detail: expect.stringContaining('all files were read') }),
+      ]),
+    });
+
+    for (let n = 0; n < LETTERS; n += 1) {
+      const path = join(cli.folder, `srv/letters/${n}.txt`);
+      const { size, atime, mtime } = statSync(path);
+      writeFileSync(path, randomBytes(size));
+      utimesSync(path, atime, mtime);
+    }
+    backUp();
+    expect(await test('night')).toMatchObject({ outcome: 'fail', facts: { fault: 'ransomware' } });
+    expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
+  });
+
+  it('fails that night for corrupt new data, and within a week for corrupt data of an earlier snapshot', async () => {
+    const { cli, write, backUp, test } = prepare(program);
+    backUp();
+    write('srv/scans/draft.scan', randomBytes(SCAN_BYTES));
+    const ofDraft = backUp();
+    rmSync(join(cli.folder, 'srv/scans/draft.scan'));
+    backUp();
+    await test('addition', 0);
+
+    const repair = corrupt(ofDraft);
+    const outcomes: string[] = [];
+    while (outcomes.length < 7 && !outcomes.includes('fail')) outcomes.push((await test('night')).outcome);
+    expect(outcomes.at(-1)).toBe('fail');
+    expect(await test('night')).toMatchObject({ outcome: 'fail', facts: { fault: 'damaged' } });
+    repair();
+    expect((await test('night')).outcome).toBe('pass');
+
+    write('srv/scans/new.scan', randomBytes(SCAN_BYTES));
+    corrupt(backUp());
+    expect(await test('night')).toMatchObject({ outcome: 'fail', facts: { fault: 'damaged' } });
+  });
+
+  it('does not pass at night after another test has found a fault, or if stored data is missing', async () => {
+    const { write, backUp, test } = prepare(program);
+    backUp();
+    write('srv/scans/old.scan', randomBytes(SCAN_BYTES));
+    const ofOld = backUp();
+    write('srv/letters/0.txt', 'Dear Kim, '.repeat(40));
+    backUp();
+    await test('addition', 0);
+    const repair = corrupt(ofOld);
+    expect((await test(null)).outcome).toBe('fail');
+    expect((await test('night')).outcome).toBe('fail');
+    repair();
+    await test('addition');
+    rmSync(ofOld);
+    expect(await test('night')).toMatchObject({ outcome: 'fail', facts: { fault: 'damaged' } });
+  });
+});
+
+it('reads a small repository whole, and extracts it only if it has few files', async () => {
+  const { cli, backUp, test } = prepare('restic', 1e9);
+  backUp();
+  expect((await test('night')).facts.restore_ms).toBeDefined();
+  execFileSync('sh', ['-c', 'mkdir lines && cd lines && seq 10000 | split -l 1'], { cwd: join(cli.folder, 'srv') });
+  backUp();
+  await test('night');
+  const { facts, written, outcome } = await test('night');
+  expect([outcome, written, facts.streamed, facts.all_read_since]).toEqual(['pass', 1, true, undefined]);
+});
+
+it('rotates in the nightly run from the size limit on, and keeps a fault of files that it has not read again', async () => {
+  const { cli, at, write, backUp } = prepare('restic');
+  for (let n = 0; n < 25; n += 1) write(`srv/invoices/${n}.pdf`, `%PDF-1.7\n${'cut off '.repeat(200)}`);
+  backUp();
+  cli.write('password', PASSWORD);
+  write(
+    'books/wiki.runbook.md',
+    nightlyRunbook({ place: `at: ${at}`, key: `file: ${join(cli.folder, 'password')}`, query: 'count srv/letters/**' }),
+  );
+  expect((await cli.run('runbook', 'add', 'books', '--link', '--sign', '--by', 'Kim')).status).toBe(0);
+  const folder = openFolder(cli);
+  const night = async (rotatedFromBytes?: number) => {
+    const request = { by: 'Kim', olderEvery: 0, signal: new AbortController().signal };
+    await proveAll(folder, rotatedFromBytes === undefined ? request : { ...request, rotatedFromBytes });
+    const [check] = folder.library
+      .runbooks()
+      .filter(({ front }) => front.system === 'wiki')
+      .flatMap((one) => folder.readiness.view(one).checks);
+    expect(check?.summary).toContain('25 of the 25');
+    return factsOf(check?.evidence ?? {}).all_read_since;
+  };
+  expect([await night(1), await night(1), await night()]).toEqual([undefined, expect.any(String), undefined]);
+});
