@@ -1,5 +1,5 @@
 /** Restores MySQL or MariaDB SQL from any dump tool into a temporary server. */
-import { createReadStream, rmSync } from 'node:fs';
+import { createReadStream, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Transform } from 'node:stream';
@@ -20,6 +20,8 @@ import {
 import { mariaDbErrorLine, type ScratchMariaDb, startScratchMariaDb } from '../../contents/mariadb/scratch-mariadb.ts';
 import { withLoadProgress } from '../../contents/mariadb/with-load-progress.ts';
 import type { RestoreOptions } from '../format.ts';
+import { loadByTable } from './load-by-table.ts';
+import { findTableRanges, MIN_TABLE_BYTES } from './table-ranges.ts';
 import type { MysqlText } from './read-mysqldump.ts';
 import { exportMariaDb } from '../../contents/mariadb/export-mariadb.ts';
 import { findMySqlFor } from '../../contents/mariadb/find-mariadb.ts';
@@ -38,6 +40,9 @@ const GENERATED_VALUE = /^Warning \(Code 1906\): .* in table '(.*)' /gmu;
 /** Writes the SQL to a file, piped through `change`. */
 type TextWriter = (file: string, change: Transform) => Promise<MysqlText>;
 
+/** Only a load in the dump's own order shows whether the dump is at fault, and in which line. */
+class NeedsOwnOrder extends Error {}
+
 /** Throws RestoreFailed if the backup is at fault, or InconclusiveError for a local problem. */
 export function restoreMysqlText(
   write: TextWriter,
@@ -45,7 +50,10 @@ export function restoreMysqlText(
   options: RestoreOptions,
 ): Promise<RestoredBackup> {
   return restoreOnMatchingServer(context, { family: 'mysql', series: options.dumpedFrom?.series }, (choice) =>
-    restoreOn(choice, write, context, options),
+    restoreOn(choice, write, context, options, 'by-table').catch((thrown: unknown) => {
+      if (!(thrown instanceof NeedsOwnOrder)) throw thrown;
+      return restoreOn(choice, write, context, options, 'in-order');
+    }),
   );
 }
 
@@ -54,6 +62,7 @@ async function restoreOn(
   write: TextWriter,
   context: BackupContext,
   { database, dumpedFrom }: RestoreOptions,
+  order: 'by-table' | 'in-order',
 ): Promise<RestoredBackup> {
   const folder = createTemporaryFolder(context.scratchDir);
   let stop = async (): Promise<void> => rmSync(folder, { recursive: true, force: true });
@@ -72,7 +81,11 @@ async function restoreOn(
     requireMatch(choice, dumpedFrom?.series == null || server === `${dumpedFrom.name} ${dumpedFrom.series}`);
     const file = join(folder, 'dump.sql');
     const text = await write(file, adaptDump(scratch.server));
-    const printed = await feed(file, text, scratch, context);
+    await prepareServer(scratch, text);
+    context.progress('restoring into a temporary server');
+    const byTable = order === 'by-table' ? await feedByTable(file, scratch, context) : null;
+    const printed = byTable ?? (await feed(file, text, scratch, context));
+    rmSync(file);
     const { database: inside, databases } = await listDatabases(scratch, database);
     const mysql = text.servers.find((one) => one.kind === 'MySQL' && isStandIn(scratch.server, one));
     const warnings = [...(mysql === undefined ? [] : findRefusedByMysql(printed)), ...text.encoding.warnings()];
@@ -93,8 +106,7 @@ async function restoreOn(
   }
 }
 
-/** Returns the client output, which consists of server warnings and can contain row data. */
-async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, context: BackupContext): Promise<string> {
+async function prepareServer(scratch: ScratchMariaDb, text: MysqlText): Promise<void> {
   // The server rejects a view on another view if the underlying view's definer does not exist.
   await scratch.provideDefiners(text.definers);
   const databases = [OWN_DATABASE, ...text.expectedDatabases];
@@ -102,7 +114,21 @@ async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, cont
     databases.map((name) => `CREATE DATABASE IF NOT EXISTS ${name} DEFAULT CHARACTER SET utf8mb4;`).join('\n'),
     'mysql',
   );
-  context.progress('restoring into a temporary server');
+}
+
+/** Like `feed`. Returns null, without loading anything, if the dump has no large table that can be loaded apart. */
+async function feedByTable(file: string, scratch: ScratchMariaDb, context: BackupContext): Promise<string | null> {
+  if (statSync(file).size < MIN_TABLE_BYTES) return null;
+  const ranges = await findTableRanges(createReadStream(file, { highWaterMark: 1024 ** 2, signal: context.signal }));
+  if (ranges === null) return null;
+  const printed = await withLoadProgress(scratch, file, context, loadByTable(scratch, OWN_DATABASE, file, ranges));
+  context.signal.throwIfAborted();
+  if (printed === null) throw new NeedsOwnOrder();
+  return printed;
+}
+
+/** Returns the client output, which consists of server warnings and can contain row data. */
+async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, context: BackupContext): Promise<string> {
   const outcome = await withLoadProgress(scratch, file, context, scratch.feed({ file }, OWN_DATABASE));
   if (!outcome.ok)
     throw (
@@ -110,7 +136,6 @@ async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, cont
       (await findServerEnded(scratch, context)) ??
       (await classifyRestoreError(mysqlMessageWithoutValues(mariaDbErrorLine(outcome)), file, text, scratch.server))
     );
-  rmSync(file);
   return outcome.stdout.text;
 }
 

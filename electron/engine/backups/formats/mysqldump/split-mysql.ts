@@ -5,6 +5,8 @@ import { RestoreFailed } from '../../core/restored.ts';
 export interface MysqlStatement {
   /** Without the delimiter. */
   sql: Buffer;
+  /** The offset of `sql` in the dump. */
+  at: number;
   delimiter: string;
   /** The number of groups in parentheses before and after the last word that is not in one. */
   groups: { before: number; after: number };
@@ -27,6 +29,8 @@ const COMMENT = /^(?:#|--(?:\s|$)|\/\*(?!M?!)|\/\*M?!999999\\-)/u;
 export class MysqlSplitter {
   #bytes: Buffer = Buffer.alloc(0);
   readonly #growing = new GrowingBytes();
+  /** The offset of `#bytes` in the dump. */
+  #offset = 0;
   #at = 0;
   /** -1 between statements. */
   #start = -1;
@@ -44,6 +48,7 @@ export class MysqlSplitter {
     const from = this.#start >= 0 ? this.#start : this.#at;
     if (this.#bytes.length - from > MAX_BYTES) throw new RestoreFailed('a statement exceeds the server limit of 1 GB');
     this.#bytes = this.#growing.join(this.#bytes.subarray(from), chunk);
+    this.#offset += from;
     this.#at -= from;
     if (this.#start >= 0) this.#start = 0;
     this.#scan(this.#bytes.length - LOOKAHEAD);
@@ -134,6 +139,7 @@ export class MysqlSplitter {
         this.#hasEscapes = !sql.includes('NO_BACKSLASH_ESCAPES');
       this.#found.push({
         sql,
+        at: this.#offset + this.#start,
         delimiter: this.#delimiter,
         groups: this.#groups,
         isCompound: this.#isCompound,

@@ -8,6 +8,25 @@ import { foldersAround, parentOf } from '../../../backups/streamed/entry-tree.ts
 
 export const selectsEverything = (only: string): boolean => only === '' || only === '.';
 
+interface Paths {
+  folders: ReadonlySet<string>;
+  entries: readonly string[];
+}
+
+/** Each folder of a server is selected from the same files. */
+const PATHS = new WeakMap<RestoredFiles, Paths>();
+
+function pathsOf(files: RestoredFiles): Paths {
+  const known = PATHS.get(files);
+  if (known !== undefined) return known;
+  const leaves = [...files.list.map(({ name }) => name), ...files.links().keys()];
+  const recorded = [...files.folders()];
+  const folders = new Set([...recorded, ...foldersAround([leaves, recorded])]);
+  const paths = { folders, entries: [...folders, ...leaves].filter((entry) => entry !== '') };
+  PATHS.set(files, paths);
+  return paths;
+}
+
 /**
  * @param only Empty if the step has none.
  * @returns null if the step takes nothing from this level of the backup.
@@ -21,10 +40,7 @@ export function selectFiles(
 ): { files: RestoredFiles; folder: string } | null {
   // An archive among the selected files is restored as a file.
   if (depth > 0 && (selectsEverything(only) || matchesPath(only, path))) return null;
-  const leaves = [...files.list.map(({ name }) => name), ...files.links().keys()];
-  const recorded = [...files.folders()];
-  const folders = new Set([...recorded, ...foldersAround([leaves, recorded])]);
-  const entries = [...folders, ...leaves].filter((entry) => entry !== '');
+  const { folders, entries } = pathsOf(files);
   const pattern = pathPattern(only);
   const tree: BackupTree = {
     matches: selectsEverything(only) ? null : entries.filter((entry) => pattern.test(`${path}/${entry}`)),
