@@ -39,8 +39,8 @@ export function openSelectable(
 
 /** Up to this many calls, no other file is read, so a fault in another system's data cannot stop the restore. */
 const FEW_CALLS = 3;
-/** Starting restic takes at least as long as reading this much. */
-const CALL_BYTES = 4 * 1024 ** 2;
+/** restic derives its key for half a second at each start, which is as long as reading this much. */
+const CALL_BYTES = 48 * 1024 ** 2;
 
 /** Either the content of a folder, or a single entry. `isAbove` marks a folder that only leads to the selection. */
 type DumpStep = { folder: string } | { node: ResticNode; isAbove: boolean };
