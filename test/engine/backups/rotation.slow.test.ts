@@ -202,3 +202,25 @@ it('rotates in the nightly run from the size limit on, and keeps a fault of file
   };
   expect([await night(1), await night(1), await night()]).toEqual([undefined, expect.any(String), undefined]);
 });
+
+it('leaves the first night after `system add` only the changes and one part', async () => {
+  const env = { VAULT: 'a long passphrase of Kim', TYPED: PASSWORD, BLACKSTART_CREDENTIALS: 'vault' };
+  const cli = commandFolder({ ...env, DOCKER_HOST: 'unix:///nonexistent' });
+  onTestFinished(cli.remove);
+  const volume = 'var/lib/docker/volumes/notes_data/_data';
+  for (const folder of ['notes', volume]) mkdirSync(join(cli.folder, folder), { recursive: true });
+  cli.write(
+    'notes/compose.yaml',
+    "services: { web: { image: 'web:1', volumes: ['data:/data'] } }\nvolumes: { data: {} }\n",
+  );
+  // A sparse file makes the repository large.
+  const script = `sqlite3 ${volume}/notes.sqlite "CREATE TABLE notes AS SELECT value FROM generate_series(1, 900)"
+    borg init -e repokey nas; borg create nas::notes-1 var; truncate -s 1G nas/padding`;
+  const borgEnv = { ...process.env, BORG_PASSPHRASE: PASSWORD, BORG_BASE_DIR: cli.folder };
+  execFileSync('sh', ['-ec', script], { cwd: cli.folder, env: borgEnv, stdio: 'pipe' });
+  const vault = ['--vault-passphrase-env', 'VAULT'];
+  const from = ['--from', 'notes/compose.yaml', '--backup-for', 'data=nas', '--passphrase-env', 'TYPED'];
+  const added = await cli.run('system', 'add', 'notes', ...from, '--yes', '--sign', '--no-rehearse', ...vault);
+  const { stdout } = await cli.run('prove', '--all', ...vault);
+  expect(stdout, added.stdout + added.stderr).toContain('the new and changed files, and 1 of 7 parts of the rest');
+});
