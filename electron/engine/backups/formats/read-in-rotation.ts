@@ -23,7 +23,7 @@ import { NOT_LITERAL } from './plan-extraction.ts';
 export const PARTS = 7;
 /** Half a day less than a week, because the nights do not start at exactly the same time. */
 const OVERDUE_MS = (PARTS - 0.5) * DAY_MS;
-const ALL_PARTS = Array.from({ length: PARTS }, (_, part) => part);
+export const ALL_PARTS = Array.from({ length: PARTS }, (_, part) => part);
 /** A search can open many files once. The next test fetches the others if it needs them. */
 const MAX_OPENED = 2000;
 const MAX_EXTRACTED = 10_000;

@@ -5,8 +5,7 @@ import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { FaultError } from '../../core/fault.ts';
-import { PARTS } from '../read-in-rotation.ts';
+import { ALL_PARTS, PARTS } from '../read-in-rotation.ts';
 import { type BorgFolders, borgRunner } from './run-borg.ts';
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
 
@@ -22,7 +21,7 @@ const WITHOUT_INDEX = `--max-duration=${2 ** 31}`;
 export function checkSegments(
   source: string,
   parts: readonly number[],
-  { hidden }: BorgFolders,
+  folders: BorgFolders,
   context: BackupContext,
 ): Promise<void> {
   return removeAfter(createTemporaryFolder(context.scratchDir), async (home) => {
@@ -33,12 +32,13 @@ export function checkSegments(
       found.add(segment);
       return segment >= commit || parts.includes(segment % PARTS);
     });
-    const run = borgRunner(shadow, { home, hidden }, context);
+    const run = borgRunner(shadow, { ...folders, home }, context);
     if (parts.length === PARTS) return void (await run(['check']));
     const hints = Hints.safeParse(parseJson(await run(['debug', 'dump-hints', '::', '-']))).data;
-    for (const [segment, objects] of Object.entries(hints?.segments ?? {}))
-      if (objects > 0 && !found.has(Number(segment)))
-        throw new FaultError(`the repository is corrupt: segment ${segment} is missing`);
+    const used = Object.entries(hints?.segments ?? {}).filter(([, objects]) => objects > 0);
+    // Borg's counts can be wrong, so only a full check decides that data is missing.
+    if (used.some(([segment]) => !found.has(Number(segment))))
+      return checkSegments(source, ALL_PARTS, folders, context);
     if (parts.length === 0) return;
     // The server's own partial check would otherwise decide where this one starts.
     const config = join(shadow, 'config');
