@@ -18,10 +18,15 @@ export interface Session {
 }
 
 const KEPT_CHARACTERS = 64 * 1024;
+const STDERR_GRACE_MS = 100;
 
 /** @param program an absolute path */
 export function startSession(program: string, args: readonly string[], env: Readonly<Record<string, string>>): Session {
-  const started = start(program, args, env);
+  return deferSession(start(program, args, env));
+}
+
+/** Returns a session that can be used at once. If it fails to start, it ends with that error. */
+export function deferSession(started: Promise<Session>): Session {
   const whenStarted = (act: (session: Session) => void): void => void started.then(act, () => {});
   return {
     write: (text) => whenStarted((session) => session.write(text)),
@@ -75,6 +80,8 @@ async function start(
       const { pid } = child;
       if (!hasEnded && pid !== undefined) attempt(() => process.kill(detached ? -pid : pid, 'SIGKILL'));
       for (const stream of [child.stdin, stdout]) stream?.destroy();
+      // A shared SSH connection holds this pipe open for as long as the host does not answer.
+      if (!hasEnded) setTimeout(() => child.stderr?.destroy(), STDERR_GRACE_MS).unref();
     },
   };
 }

@@ -131,6 +131,8 @@ export interface ToolOutcome {
   survivors: number[];
   /** The SSH failure, if any. `reason` contains the message. */
   ssh?: SshProblem;
+  /** After a success over SSH, the connection's control socket. Each login has its own, and another `ssh` can share it. */
+  sshSocket?: string;
 }
 
 /**

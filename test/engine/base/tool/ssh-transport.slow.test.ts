@@ -2,17 +2,21 @@
 /** Tests running commands on a target through a real OpenSSH server on loopback. */
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
-import { appendFileSync, chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { attempt } from '../../../../electron/engine/base/platform/attempt.ts';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
 import { createRunTool } from '../../../../electron/engine/base/tool/run-tool.ts';
 import { TARGET_OPTION } from '../../../../electron/contract/ssh-place.ts';
+import { startSshSession } from '../../../../electron/engine/base/tool/ssh/ssh-session.ts';
 import { SshTransport } from '../../../../electron/engine/base/tool/ssh/ssh-transport.ts';
 import type { ToolRequest } from '../../../../electron/engine/base/tool/tool.ts';
 import { writeSecretFile } from '../../../../electron/engine/audit-log/credentials/secret-file.ts';
 import { storeSecret } from '../../../../electron/engine/audit-log/credentials/obtain-secret.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
+import { openSlowLine } from '../../../support/slow-line.ts';
 import { CAN_RUN_SSHD, type SshHost, SshLab } from '../../../support/ssh-host.ts';
 import { pidsWithEnv, toolRequest } from '../../../support/tool-request.ts';
 
@@ -72,6 +76,70 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     const outcome = await run([], { stages: [there('cat'), ['cat'], there('sha256sum')], stdin: { bytes } });
     expect(outcome.stdout.text).toBe(`${createHash('sha256').update(bytes).digest('hex')}  -\n`);
     expect(await run(['head', '-c', '2'], { stdin: { bytes } })).toMatchObject({ ok: true });
+  });
+
+  it('passes every byte of a small input, which the program need not read', async () => {
+    const bytes = Buffer.concat([
+      Buffer.from("-n it's 100%s\\0\x001"),
+      Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)),
+      randomBytes(30_000),
+    ]);
+    const outcome = await run(['sha256sum'], { stdin: { bytes } });
+    expect(outcome.stdout.text).toBe(`${createHash('sha256').update(bytes).digest('hex')}  -\n`);
+    const unread = await run(['sh', '-c', 'exit 3'], { stdin: { bytes } });
+    expect([unread.stages[0]?.exitCode, unread.stderr.text]).toEqual([3, '']);
+  });
+
+  it('lets a program go on after it has closed a large input', async () => {
+    const outcome = await run(['sh', '-c', 'exec <&-; sleep 2'], { stdin: { bytes: randomBytes(3_000_000) } });
+    expect(outcome).toMatchObject({ ok: true });
+  });
+
+  describe('on a slow line', () => {
+    async function connectSlowly() {
+      const line = await openSlowLine(host.port, 100);
+      onTestFinished(() => line.close());
+      appendFileSync(lab.knownHosts, `[127.0.0.1]:${line.port} ${host.publicKey()}\n`);
+      const runSlowly: typeof run = (words, more) =>
+        ssh.runTool(toolRequest(there(...words).with(3, String(line.port)), more));
+      await runSlowly(['true']);
+      return { line, runSlowly };
+    }
+
+    it('takes three round trips, also with a small input', async () => {
+      const { line, runSlowly } = await connectSlowly();
+      const before = line.roundTrips;
+      for (const word of ['one', 'two', 'three', 'four', 'five', 'six'])
+        expect((await runSlowly(['cat'], { stdin: { bytes: Buffer.from(word) } })).stdout.text).toBe(word);
+      expect(Math.floor((line.roundTrips - before) / 6)).toBe(3);
+    });
+
+    it('compresses a stream', async () => {
+      const { line, runSlowly } = await connectSlowly();
+      const bytes = Buffer.from(Array.from({ length: 300_000 }, (_, id) => `${id}\tshipped\n`).join(''));
+      const outcome = await runSlowly(['sha256sum'], { stdin: { bytes } });
+      expect(outcome.stdout.text).toBe(`${createHash('sha256').update(bytes).digest('hex')}  -\n`);
+      expect(line.sent).toBeLessThan(bytes.length / 3);
+    });
+
+    it('starts once after a stall, and the late upload neither stops it nor stays on the host', async () => {
+      const { line, runSlowly } = await connectSlowly();
+      const listUploads = () => readdirSync('/dev/shm').filter((name) => name.startsWith('blackstart-'));
+      const isOwn = (name: string) => attempt(() => readFileSync(`/dev/shm/${name}`, 'utf8'))?.includes(inHome('late'));
+      const resume = line.stall();
+      const script = 'echo once >>"$0"; until [ -e "$0.go" ]; do sleep 0.1; done';
+      const running = runSlowly(['sh', '-c', script, inHome('late')], {
+        exclusive: inHome('late'),
+        owner: { name: 'a', isTransfer: true },
+      });
+      await appears('late');
+      resume();
+      await delay(2000);
+      writeFileSync(inHome('late.go'), '');
+      expect(await running).toMatchObject({ ok: true });
+      expect(readFileSync(inHome('late'), 'utf8')).toBe('once\n');
+      await vi.waitUntil(() => !listUploads().some(isOwn), 30_000);
+    });
   });
 
   it('sends a stream that needs no end marker, also from a reused buffer', async () => {
@@ -159,8 +227,12 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     expect(readFileSync(inHome('copies'), 'utf8')).toBe('once\nonce\n');
   });
 
-  it('never sends EOF to the program for truncated input', async () => {
+  it.each(['program', 'stream'])('never sends EOF to the program for truncated input from a %s', async (source) => {
     const mark = `READER=${lab.folder}`;
+    rmSync(inHome('reads'), { force: true });
+    async function* endless(): AsyncGenerator<Buffer> {
+      for (;;) yield Buffer.alloc(100_000);
+    }
     const reader = there(
       'env',
       mark,
@@ -168,7 +240,10 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
       '-c',
       'head -c 1 >/dev/null; touch ~/reads; cat >/dev/null; touch ~/commits',
     );
-    const running = run([], { stages: [['yes'], reader] });
+    const running = run(
+      [],
+      source === 'program' ? { stages: [['yes'], reader] } : { stages: [reader], stdin: { stream: endless() } },
+    );
     await appears('reads');
     host.dropConnections();
     expect(await running).toMatchObject({ ssh: { kind: 'lost' } });
@@ -203,6 +278,18 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     const meet = 'mkdir -p ~/met/$0; until [ "$(ls ~/met | wc -l)" = 11 ]; do sleep 0.5; done';
     const all = await Promise.all(Array.from({ length: 11 }, (_, index) => run(['sh', '-c', meet, String(index)])));
     expect(all.filter(({ ok, stderr }) => !ok || stderr.text !== '')).toEqual([]);
+  });
+
+  it('shares its connection with a session, which ends at once when it is stopped', async () => {
+    const { sshSocket: socket } = await ssh.runTool(toolRequest(there().with(-1, '')));
+    const logins = host.logins();
+    const login = { destination: 'root@127.0.0.1', options: ['-p', String(host.port)], withoutAgent: false };
+    const processEnv = { HOME: lab.home, PATH: process.env['PATH'] };
+    const session = startSshSession({ ...login, processEnv, accepted: [], socket }, 'touch ~/shares; sleep 600');
+    await appears('shares');
+    session.stop();
+    await session.ended;
+    expect(host.logins()).toBe(logins);
   });
 
   it('answers a program on a terminal', async () => {

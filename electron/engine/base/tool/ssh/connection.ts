@@ -11,7 +11,7 @@ import type { HostKey } from '../../../../contract/host-key.ts';
 import { attempt } from '../../platform/attempt.ts';
 import { writeClientConfig } from './client-config.ts';
 import { type ConnectFailure, explainFailure } from './connect-failure.ts';
-import { openingScript } from './host-scripts.ts';
+import { HOST_SCRIPT, openingScript } from './host-scripts.ts';
 import type { SshStage } from './ssh-stage.ts';
 import { setAnswerTimeout } from '../../platform/answer-timeout.ts';
 
@@ -29,6 +29,17 @@ const IDLE_MS = 30_000;
 const KEPT_CHARACTERS = 64 * 1024;
 /** Time to wait for a late error message from the `ssh` for a jump host. */
 const STDERR_GRACE_MS = 500;
+/** A line that takes this long to answer is far away, or has a queue because a transfer fills it. */
+const SLOW_LINE_MS = 20;
+/** A busy processor also delays an answer, but rarely several in a row. */
+const KEPT_LATENCIES = 3;
+const PING_PAUSE_MS = 250;
+const PING_TIMEOUT_MS = 30_000;
+
+interface HostFolders {
+  secretsIn: string;
+  stateIn: string;
+}
 
 export const randomId = (): string => randomBytes(12).toString('hex');
 
@@ -44,6 +55,10 @@ export class Connection {
   #isRetired = false;
   #users = 0;
   #idle: NodeJS.Timeout | undefined;
+  #folders: HostFolders | null = null;
+  #hasGzip = false;
+  #latencies: number[] = [];
+  #nextPingAt = 0;
 
   constructor(setting: ConnectionSetting) {
     this.#setting = setting;
@@ -64,7 +79,7 @@ export class Connection {
     const { stdin, stdout, stderr } = this.#child;
     const end = (): void => {
       this.#hasEnded = true;
-      for (const answer of this.#asked.values()) answer(null);
+      this.#dropQuestions();
     };
     this.#child.on('error', end).on('close', end);
     this.#child.on('exit', () => setAnswerTimeout(end, STDERR_GRACE_MS).unref());
@@ -79,6 +94,19 @@ export class Connection {
     });
     for (const stream of [stdin, stdout, stderr]) if (stream instanceof Socket) stream.unref();
     this.#child.unref();
+  }
+
+  #dropQuestions(): void {
+    for (const answer of this.#asked.values()) answer(null);
+  }
+
+  /** Null before `greet`, and if the host has no writable temporary folder. */
+  get folders(): HostFolders | null {
+    return this.#folders;
+  }
+
+  get socket(): string {
+    return join(this.#folder, 's');
   }
 
   get isUsable(): boolean {
@@ -96,13 +124,48 @@ export class Connection {
    */
   command(flag: '-M' | '-T' | '-tt', remote: string): string[] {
     const { program, target } = this.#setting;
-    const shared = ['-F', join(this.#folder, 'config'), '-S', join(this.#folder, 's')];
+    const shared = ['-F', join(this.#folder, 'config'), '-S', this.socket];
     return [program, ...shared, flag, ...target.options, '--', target.destination, remote];
+  }
+
+  /** Waits for the login, and learns what the host offers. Returns whether it has answered. */
+  async greet(withinMs: number, signal: AbortSignal): Promise<boolean> {
+    const answer = await this.ask(HOST_SCRIPT, withinMs, signal);
+    if (answer === null) return false;
+    const [, secretsIn, stateIn, gzip] = /\bfolders (\/[a-z/]+) (\/[a-z/]+) (gzip)?/u.exec(answer) ?? [];
+    this.#folders = secretsIn === undefined || stateIn === undefined ? null : { secretsIn, stateIn };
+    this.#hasGzip = gzip !== undefined;
+    return true;
+  }
+
+  /** Returns whether the host has answered. It starts no process there, so its time is that of the line. */
+  async ping(withinMs: number, signal?: AbortSignal): Promise<boolean> {
+    const begun = performance.now();
+    if ((await this.#send((id) => `echo ${id} alive\n`, withinMs, signal)) === null) return false;
+    this.#latencies = [...this.#latencies, performance.now() - begun].slice(-KEPT_LATENCIES);
+    return true;
+  }
+
+  /** A transfer asks this repeatedly, which keeps the line measured while it is loaded. */
+  shouldCompress(): boolean {
+    if (performance.now() >= this.#nextPingAt) void this.#measureLine();
+    return this.#hasGzip && this.#latencies.length > 0 && Math.min(...this.#latencies) >= SLOW_LINE_MS;
+  }
+
+  async #measureLine(): Promise<void> {
+    this.#nextPingAt = Infinity;
+    await this.ping(PING_TIMEOUT_MS);
+    this.#nextPingAt = performance.now() + PING_PAUSE_MS;
   }
 
   /** Returns the script's output as one line, or null if the connection closes or the query times out. */
   ask(script: string, withinMs: number, signal?: AbortSignal): Promise<string | null> {
-    if (this.#hasEnded || signal?.aborted === true) return Promise.resolve(null);
+    const toText = (id: string): string => `question() {\n${script}\n}\nanswer ${id} </dev/null &\nunset -f question\n`;
+    return this.#send(toText, withinMs, signal);
+  }
+
+  #send(toText: (id: string) => string, withinMs: number, signal?: AbortSignal): Promise<string | null> {
+    if (this.#hasEnded || this.#child.stdin.writableEnded || signal?.aborted === true) return Promise.resolve(null);
     const id = randomId();
     return new Promise((resolve) => {
       const answer = (text: string | null): void => {
@@ -115,7 +178,7 @@ export class Connection {
       const timer = setAnswerTimeout(giveUp, withinMs);
       signal?.addEventListener('abort', giveUp);
       this.#asked.set(id, answer);
-      this.#child.stdin.write(`question() {\n${script}\n}\nanswer ${id} </dev/null &\nunset -f question\n`);
+      this.#child.stdin.write(toText(id));
     });
   }
 
@@ -143,6 +206,7 @@ export class Connection {
     if (this.#users > 0) return;
     clearTimeout(this.#idle);
     this.#child.stdin.end();
+    this.#dropQuestions();
     const { pid } = this.#child;
     if (!this.#hasAnswered && !this.#hasEnded && pid !== undefined) attempt(() => process.kill(-pid, 'SIGTERM'));
   }

@@ -21,11 +21,16 @@ first_writable() {
   echo none
 }
 
-# `report_ready KEY OWNER` cleans up after killed commands, and stops the transfer that OWNER has left with this key.
-# It prints `busy PID...` if a command with this key is running.
-# Otherwise it prints `ready`, a folder for secrets (preferably in memory) and a folder for state. The state folder is
-# preferably on disk, because systemd clears a user's shared memory when their last session ends.
-report_ready() {
+# `report_host` prints a folder for secrets (preferably in memory), a folder for state, and `gzip` if the host has it.
+# The state folder is preferably on disk, because systemd clears a user's shared memory when their last session ends.
+report_host() {
+  echo "folders $(first_writable /dev/shm /tmp /var/tmp) $(first_writable /tmp /dev/shm /var/tmp)"
+  ! command -v gzip >/dev/null || echo gzip
+}
+
+# `claim KEY OWNER` cleans up after killed commands, and stops the transfer that OWNER has left with this key.
+# It prints `busy PID...` and fails if a command with this key is running.
+claim() {
   for state in /tmp/blackstart.*.*.* /dev/shm/blackstart.*.*.* /var/tmp/blackstart.*.*.*; do
     is_own_folder "$state" || continue
     [ ! -h "$state" ] || continue
@@ -42,11 +47,11 @@ report_ready() {
       :*) clean "$state" ;;
       */blackstart."$1".*)
         echo "busy ${found# }"
-        return
+        return 1
         ;;
     esac
   done
-  echo "ready $(first_writable /dev/shm /tmp /var/tmp) $(first_writable /tmp /dev/shm /var/tmp)"
+  return 0
 }
 
 # `report_end ID FILE` is used after `ssh` exits with 255. It prints `not-begun`, `255` if that was the program's own exit
@@ -91,7 +96,7 @@ stop_command() {
   echo stopped
 }
 
-# An uploaded command that never started still contains its secrets.
+# An uploaded command that never started still contains its secrets. The last upload may still be under way.
 uploads=blackstart-$CONNECTION_ID
-trap 'rm -f /tmp/"$uploads"-* /dev/shm/"$uploads"-* /var/tmp/"$uploads"-*' EXIT
+trap 'wait; rm -f /tmp/"$uploads"-* /dev/shm/"$uploads"-* /var/tmp/"$uploads"-*' EXIT
 trap exit HUP TERM PIPE

@@ -6,6 +6,18 @@
 import { shellText } from '../../../../contract/quoting.ts';
 import { scriptFile } from '../../shell/script-file.ts';
 
+/**
+ * How a program gets its stdin:
+ * - `inline`: a small input is part of the uploaded script, which saves a round trip.
+ * - `segments`: this process writes it, in the format of `segments.ts`.
+ * - `marked`: it comes from a file or another program, and `ssh-wrapper.sh` appends an end marker.
+ * - `direct`: it is passed on unchanged and at once, because the program itself notices a cut.
+ */
+export type CommandInput =
+  | { kind: 'inline'; bytes: Uint8Array }
+  | { kind: 'segments'; chunks: AsyncIterable<Uint8Array> | readonly Uint8Array[] }
+  | { kind: 'none' | 'marked' | 'direct' | 'terminal' };
+
 export interface HostCommand {
   id: string;
   /**
@@ -18,8 +30,7 @@ export interface HostCommand {
   line: string;
   /** Shell commands that write and remove the command's secrets. */
   secrets: { write: string; remove: string };
-  /** `direct` is a stream without an end marker, which saves copying it four times. */
-  input: 'none' | 'stream' | 'direct' | 'terminal';
+  input: CommandInput;
   /** Parent of the command's state folder. */
   stateIn: string;
 }
@@ -32,23 +43,56 @@ export function openingScript(connection: string): string {
   return `CONNECTION_ID=${connection}\n${PROCESSES}\n${CONTROL_SHELL}\n`;
 }
 
-// `control-shell.sh` defines these three functions, and describes what they print.
-export const readyScript = (key: string, owner: string): string => `report_ready ${key} ${owner}`;
+// `control-shell.sh` defines these functions, and describes what they print.
+export const HOST_SCRIPT = 'report_host';
 export const endScript = ({ id, file }: HostCommand): string => `report_end ${id} ${file}`;
-export const stopScript = ({ id, file, input }: HostCommand): string => `stop_command ${id} ${file} ${input}`;
+export const stopScript = ({ id, file, input }: HostCommand): string => `stop_command ${id} ${file} ${input.kind}`;
 
-/** Uploads the command and prints `left` on success. */
-export function uploadScript(command: HostCommand): string {
-  const needs =
-    command.input === 'stream'
-      ? `[ "$(printf ab | head -c -1 2>&1)" = a ] || { echo 'The host requires head from coreutils or BusyBox.'; return; }\n`
-      : '';
-  return `${needs}umask 077; set -C; printf %s ${shellText(commandScript(command))} >${command.file} && echo left`;
+const requirement = (name: string, test: string): string =>
+  `[ "$(printf ab | ${name} ${test} 2>/dev/null)" = a ] || { echo 'The host requires ${name} from coreutils or BusyBox.'; return; }`;
+const REQUIREMENTS: Partial<Record<CommandInput['kind'], string>> = {
+  segments: requirement('dd', 'bs=1 count=1 iflag=fullblock'),
+  marked: requirement('head', '-c -1'),
+};
+
+/**
+ * Uploads the command and prints `left`, unless another one with its key is running.
+ * @param owner The prefix of the ids of the transfers that may be stopped to make room.
+ */
+export function uploadScript(command: HostCommand, owner = 'nobody'): string {
+  return `claim ${command.key} ${owner} || return
+${REQUIREMENTS[command.input.kind] ?? ''}
+umask 077; set -C; printf %s ${shellText(commandScript(command))} >${command.file} && echo left`;
+}
+
+/** Returns a command that prints the bytes. It is built into the shell, so they appear in no process list. */
+export function printBytes(bytes: Uint8Array): string {
+  const toOctal = (byte: string): string => `\\${byte.charCodeAt(0).toString(8).padStart(3, '0')}`;
+  const text = Buffer.from(bytes).toString('latin1');
+  return `printf '${text.replace(/^-|[^ -~]|[%'\\]/gu, toOctal)}'`;
+}
+
+/** Returns the lines that run the program with its input. */
+function runScript({ id, line, input }: HostCommand): string {
+  const run = `(export BLACKSTART_STEP=${id}; exec ${line})`;
+  switch (input.kind) {
+    case 'inline':
+      // The writer outlasts a signal, so that the program never takes a part for the whole input.
+      return `(trap '' TERM HUP; ${printBytes(input.bytes)} 2>/dev/null) | ${run}`;
+    case 'segments':
+    case 'marked':
+      return `FRAMING=${input.kind} END_MARKER=${id}\n${FEED_INPUT}\n${run} <"$state/input" 3<&-`;
+    case 'terminal':
+      return `${run}\nended=$?; [ -z "$closed" ] || hangup $$; exit $ended`;
+    default:
+      return run;
+  }
 }
 
 /** Prints the command ID to stdout and stderr to mark the start. Any earlier output is from the login shell. */
-function commandScript({ id, file, key, line, secrets, input, stateIn }: HostCommand): string {
-  const run = `(export BLACKSTART_STEP=${id}; exec ${line})`;
+function commandScript(command: HostCommand): string {
+  const { id, file, key, line, secrets, input, stateIn } = command;
+  const isFed = input.kind === 'segments' || input.kind === 'marked';
   return `${PROCESSES}
 state=${stateIn}/blackstart.${key}.${id}.$$
 trap : HUP INT TERM PIPE
@@ -57,10 +101,9 @@ trap 'status=$?; clean "$state"; [ $status != 255 ] || mkdir -p "$state/255"; ex
 printf %s ${shellText(secrets.remove)} >"$state/clean" || exit
 ${/\bsudo /u.test(line) ? 'echo yes >"$state/sudo"' : ''}
 ${secrets.write}
-${input === 'stream' ? 'mkfifo "$state/input" "$state/copy" || exit' : ''}
+${isFed ? 'mkfifo "$state/input" "$state/copy" || exit' : ''}
 rm ${file} || exit
-${input === 'terminal' ? "closed=; trap 'closed=1' HUP" : `echo ${id}; echo ${id} >&2`}
-${input === 'stream' ? `END_MARKER=${id}\n${FEED_INPUT}\n${run} <"$state/input" 3<&-` : run}
-${input === 'terminal' ? 'ended=$?; [ -z "$closed" ] || hangup $$; exit $ended' : ''}
+${input.kind === 'terminal' ? "closed=; trap 'closed=1' HUP" : `echo ${id}; echo ${id} >&2`}
+${runScript(command)}
 `;
 }

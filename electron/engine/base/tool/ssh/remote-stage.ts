@@ -6,7 +6,8 @@ import { scriptFile } from '../../shell/script-file.ts';
 import { shellText } from '../../../../contract/quoting.ts';
 import { secretPaths } from '../../secrets/secret-paths.ts';
 import { type Connection, randomId } from './connection.ts';
-import { endScript, type HostCommand, uploadScript, readyScript, stopScript } from './host-scripts.ts';
+import { endScript, type HostCommand, printBytes, stopScript, uploadScript } from './host-scripts.ts';
+import { toSegments } from './segments.ts';
 import type { SshStage } from './ssh-stage.ts';
 
 export interface StageProblem {
@@ -21,6 +22,7 @@ const digestOf = (text: string, length: number): string =>
   createHash('sha256').update(text).digest('hex').slice(0, length);
 
 const ANSWER_MS = 30_000;
+const BUSY = /\bbusy ([\d ]+)/u;
 
 const SSH_WRAPPER = scriptFile(new URL('./ssh-wrapper.sh', import.meta.url));
 
@@ -47,16 +49,13 @@ function withHostSecrets(line: string, prefix: string): Pick<HostCommand, 'line'
       const store = `umask 077; ${folders.has(account) ? '' : `mkdir ${folder} && `}cat >${file}`;
       folders.set(account, folder);
       if (!writes.has(file))
-        writes.set(file, `printf '${asOctal(paths[Number(index)] ?? '')}' | ${runAs(account, store)} || exit`);
+        writes.set(file, `${printBytes(readFileSync(paths[Number(index)] ?? ''))} | ${runAs(account, store)} || exit`);
       return file;
     }),
   );
   const removals = [...folders].map(([account, folder]) => runAs(account, `rm -rf ${folder}`));
   return { line: filled.join(' '), secrets: { write: [...writes.values()].join('\n'), remove: removals.join('\n') } };
 }
-
-const asOctal = (path: string): string =>
-  [...readFileSync(path)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
 
 /** Returns the account from the last `sudo -u` or `runuser -u` as a shell word, or null for the login user and root. */
 function accountAfter(words: readonly string[]): string | null {
@@ -79,7 +78,6 @@ export class RemoteStage {
   readonly #stage: SshStage;
   readonly #connection: Connection;
   readonly #command: HostCommand;
-  #isMarked = false;
 
   private constructor(stage: SshStage, connection: Connection, command: HostCommand) {
     this.#stage = stage;
@@ -96,36 +94,43 @@ export class RemoteStage {
     const ofOwner = digestOf(owner?.name ?? randomId(), 8);
     const id = owner?.isTransfer === true ? `${ofOwner}${randomId().slice(ofOwner.length)}` : randomId();
     const key = digestOf(exclusive ?? id, 16);
-    const ready = await connection.ask(readyScript(key, ofOwner), ANSWER_MS, signal);
-    const [, pids] = /\bbusy ([\d ]+)/u.exec(ready ?? '') ?? [];
-    if (pids !== undefined) return stillRuns(stage, pids.trim());
-    const [, secretsIn, stateIn] = /\bready (\/[a-z/]+) (\/[a-z/]+)/u.exec(ready ?? '') ?? [];
-    if (secretsIn === undefined || stateIn === undefined)
-      return notStarted(stage, ready === null ? null : 'The host has no writable temporary folder.');
+    const { folders } = connection;
+    if (folders === null) {
+      connection.retire();
+      return notStarted(stage, 'The host has no writable temporary folder.');
+    }
+    const { secretsIn, stateIn } = folders;
     const file = `${secretsIn}/blackstart-${connection.id}-${id}`;
     const command = { id, file, key, input, stateIn, ...withHostSecrets(stage.line, `${secretsIn}/blackstart-${id}`) };
-    const left = await connection.ask(uploadScript(command), ANSWER_MS);
-    return left?.trim() === 'left' ? new RemoteStage(stage, connection, command) : notStarted(stage, left);
+    // The first upload stops nothing. On a stale connection it may arrive late, when the transfer has started again.
+    let answer = await connection.ask(uploadScript(command), ANSWER_MS);
+    if (BUSY.test(answer ?? '') && owner !== undefined && connection.isUsable && !signal.aborted)
+      answer = await connection.ask(uploadScript(command, ofOwner), ANSWER_MS);
+    const [, pids] = BUSY.exec(answer ?? '') ?? [];
+    if (pids !== undefined) return stillRuns(stage, pids.trim());
+    return /(?:^| )left $/u.test(answer ?? '')
+      ? new RemoteStage(stage, connection, command)
+      : notStarted(stage, answer);
   }
 
   /**
-   * Appends the end marker to input that this process writes. The wrapper would also append it after this process was
-   * killed, because that looks like the end of the input.
+   * Returns what this process writes to `ssh` in place of the request's input. It marks the end itself, because the
+   * wrapper would also do that after this process was killed.
    */
-  markInput(stdin: ToolInput | undefined): ToolInput | undefined {
-    const { id, input } = this.#command;
-    if (input !== 'stream' || stdin === undefined || 'file' in stdin) return stdin;
-    this.#isMarked = true;
-    return { stream: withMarker('bytes' in stdin ? [stdin.bytes] : stdin.stream, id) };
+  encodeInput(stdin: ToolInput | undefined): ToolInput | undefined {
+    const { input } = this.#command;
+    if (input.kind === 'inline') return undefined;
+    if (input.kind !== 'segments') return stdin;
+    return { stream: toSegments(input.chunks, () => this.#connection.shouldCompress()) };
   }
 
   /** @param environment variables that are passed only to `ssh` */
   argv(environment: readonly string[]): string[] {
     const { id, file, input } = this.#command;
-    const ssh = this.#connection.command(input === 'terminal' ? '-tt' : '-T', `exec sh ${file}`);
+    const ssh = this.#connection.command(input.kind === 'terminal' ? '-tt' : '-T', `exec sh ${file}`);
     const withEnvironment = ['/usr/bin/env', ...environment, ...ssh];
-    const fed = this.#isMarked || input === 'none' ? 'direct' : input;
-    return input === 'terminal' ? withEnvironment : ['/bin/sh', '-c', SSH_WRAPPER, id, fed, ...withEnvironment];
+    const fed = input.kind === 'marked' ? 'marked' : 'direct';
+    return input.kind === 'terminal' ? withEnvironment : ['/bin/sh', '-c', SSH_WRAPPER, id, fed, ...withEnvironment];
   }
 
   /** Call this after `ssh` exits with 255 or on a signal. Returns null if 255 was the program's own exit code. */
@@ -152,14 +157,6 @@ export class RemoteStage {
         : `Some processes on ${destination} could not be killed (PID ${pids}).`;
     return { problem: { kind: 'lost' }, reason };
   }
-}
-
-async function* withMarker(
-  chunks: AsyncIterable<Uint8Array> | Uint8Array[],
-  marker: string,
-): AsyncGenerator<Uint8Array> {
-  yield* chunks;
-  yield Buffer.from(marker);
 }
 
 function stillRuns({ destination }: SshStage, pids: string): StageProblem {

@@ -23,6 +23,8 @@ export interface SshLogin {
   withoutAgent: boolean;
   processEnv: Readonly<Record<string, string | undefined>>;
   accepted: readonly HostKey[];
+  /** The control socket of an open connection, which saves the login. If that has closed, `ssh` logs in after all. */
+  socket?: string | undefined;
 }
 
 export interface SshSession extends Session {
@@ -43,7 +45,8 @@ export function startSshSession(login: SshLogin, command: string): SshSession {
   // A read-only key must not fall back to the operator's.
   const folder = writeClientConfig(processEnv['HOME'] ?? homedir(), accepted, { withSavedLogins: !login.withoutAgent });
   const agent = login.withoutAgent ? ['-oIdentityAgent=none', '-oIdentitiesOnly=yes'] : [];
-  const options = ['-F', join(folder, 'config'), '-T', '-a', ...agent, ...stage.options];
+  const shared = login.socket === undefined ? [] : ['-S', login.socket];
+  const options = ['-F', join(folder, 'config'), '-T', '-a', ...shared, ...agent, ...stage.options];
   const session = startSession(found.path, [...options, '--', destination, command], env);
   return {
     ...session,

@@ -8,7 +8,7 @@ import type { RunTool, ToolOutcome, ToolRequest } from '../tool.ts';
 import { answerTimeoutSignal } from '../../platform/answer-timeout.ts';
 import { loginVariables } from './client-config.ts';
 import { Connection, type ConnectionSetting } from './connection.ts';
-import type { HostCommand } from './host-scripts.ts';
+import type { CommandInput } from './host-scripts.ts';
 import { RemoteStage, type StageProblem } from './remote-stage.ts';
 import { hasSshTarget, readSshStage, type SshStage } from './ssh-stage.ts';
 import type { ConnectFailure } from './connect-failure.ts';
@@ -23,6 +23,8 @@ export interface SshDeps {
 const SSH_FAILED = 255;
 const RETRY_MS = 1_000;
 const LONGEST_RETRY_MS = 10_000;
+/** It must fit into a pipe's buffer, so that the host never waits for a program that does not read it. */
+const MAX_INLINE_BYTES = 32 * 1024;
 
 /** Remote resources that a tool holds while it runs. */
 interface Held {
@@ -30,6 +32,12 @@ interface Held {
   stages: Map<number, RemoteStage>;
 }
 type Refusal = Partial<StageProblem> & { reason: string; isTransient?: boolean };
+/** The result is null if only the connection is tested. */
+type Upload = (connection: Connection) => Promise<RemoteStage | StageProblem | null>;
+interface Reached {
+  connection: Connection;
+  uploaded: ReturnType<Upload>;
+}
 
 /** Longer than OpenSSH's own timeouts, which do not cover a hung login shell or a blocked agent. */
 const CONNECT_MS = 90_000;
@@ -40,12 +48,16 @@ const LIVENESS_TIMEOUT_MS = 3_000;
 class Connections {
   readonly #open = new Map<string, Connection>();
 
-  /** Returns a connection that has just responded. The caller must release it. */
+  /**
+   * Returns a connection that has just responded. The caller must release it.
+   * The upload shares a round trip with the liveness check. That is safe, because an upload starts nothing.
+   */
   async reach(
     setting: ConnectionSetting,
+    upload: Upload,
     signal: AbortSignal,
     isNewLogin = false,
-  ): Promise<Connection | ConnectFailure> {
+  ): Promise<Reached | ConnectFailure> {
     const name = JSON.stringify([setting.program, setting.target.destination, setting.target.options]);
     const known = this.#open.get(name);
     if (isNewLogin) known?.retire();
@@ -53,10 +65,14 @@ class Connections {
     this.#open.set(name, connection);
     const wasUp = connection.hasAnswered;
     connection.hold();
-    if ((await connection.ask(':', wasUp ? LIVENESS_TIMEOUT_MS : CONNECT_MS, signal)) !== null) return connection;
+    const answered = wasUp ? connection.ping(LIVENESS_TIMEOUT_MS, signal) : connection.greet(CONNECT_MS, signal);
+    const early = wasUp ? upload(connection) : null;
+    const stage = early?.catch(() => null);
+    if (await answered) return { connection, uploaded: early ?? upload(connection) };
+    void stage?.then((unused) => (unused instanceof RemoteStage ? unused.stop() : null));
     if (!signal.aborted) connection.retire();
     connection.release();
-    return wasUp && !signal.aborted ? this.reach(setting, signal) : connection.failure();
+    return wasUp && !signal.aborted ? this.reach(setting, upload, signal) : connection.failure();
   }
 
   close(): void {
@@ -94,7 +110,12 @@ export class SshTransport {
         refusal === null && held.stages.size > 0
           ? await this.#runPrepared(request, held.stages)
           : await withoutStart(request, refusal);
-      return { ...outcome, durationMs: Math.round(performance.now() - begun) };
+      const sshSocket = outcome.ok ? held.connections.at(-1)?.socket : undefined;
+      return {
+        ...outcome,
+        ...(sshSocket !== undefined && { sshSocket }),
+        durationMs: Math.round(performance.now() - begun),
+      };
     } finally {
       for (const connection of held.connections) connection.release();
     }
@@ -150,13 +171,13 @@ export class SshTransport {
     if (!hasSshTarget(argv)) return null;
     const stage = readSshStage(argv);
     if ('problem' in stage) return { reason: stage.problem };
-    const connection = await this.#reach(stage, request, signal);
-    if (!(connection instanceof Connection)) return connection;
+    const reached = await this.#reach(stage, request, inputOf(request, index), signal);
+    if (!('connection' in reached)) return reached;
+    const { connection } = reached;
     held.connections.push(connection);
     this.#answered.add(hostOnOccasion(request, index));
-    if (stage.line === '') return null;
-    const input = inputOf(request, index);
-    const prepared = await RemoteStage.prepare(stage, connection, { ...request, input, signal });
+    const prepared = await reached.uploaded;
+    if (prepared === null) return null;
     if (!(prepared instanceof RemoteStage))
       return { ...prepared, isTransient: prepared.problem.kind === 'busy' || !connection.isUsable };
     held.stages.set(index, prepared);
@@ -165,9 +186,11 @@ export class SshTransport {
 
   async #reach(
     target: SshStage,
-    { env, cwd, isNewLogin }: ToolRequest,
+    request: ToolRequest,
+    input: CommandInput,
     signal: AbortSignal,
-  ): Promise<Connection | Refusal> {
+  ): Promise<Reached | Refusal> {
+    const { env, cwd, isNewLogin } = request;
     if (process.platform === 'win32')
       return { reason: 'SSH targets are not supported on Windows. Run the command manually, or use WSL.' };
     const found = findProgram('ssh', env, cwd);
@@ -175,21 +198,24 @@ export class SshTransport {
     const home = this.#deps.processEnv['HOME'] ?? homedir();
     const accepted = this.#deps.acceptedKeys();
     const setting = { program: found.path, target, home, cwd, env: { ...this.#login, ...env }, accepted };
-    return this.#connections.reach(setting, signal, isNewLogin);
+    const upload: Upload = async (connection) =>
+      target.line === '' ? null : RemoteStage.prepare(target, connection, { ...request, input, signal });
+    return this.#connections.reach(setting, upload, signal, isNewLogin);
   }
 
   async #runPrepared(request: ToolRequest, remote: ReadonlyMap<number, RemoteStage>): Promise<ToolOutcome> {
     const login = Object.entries(this.#login).flatMap(([name, value]) =>
       name in request.env ? [] : `${name}=${value}`,
     );
-    const stdin = remote.get(0)?.markInput(request.stdin);
-    const marked = stdin === undefined ? {} : { stdin };
+    const { stdin: given, ...withoutInput } = request;
+    const first = remote.get(0);
+    const stdin = first === undefined ? given : first.encodeInput(given);
     const stages = request.stages.map((argv, index) => remote.get(index)?.argv(login) ?? argv);
     const names = request.stages.map((argv, index) =>
       remote.has(index) ? `ssh ${argv.at(-2) ?? ''}` : basename(argv[0] ?? ''),
     );
     const outcome = await this.#deps
-      .runTool({ ...request, ...marked, stages, names })
+      .runTool({ ...withoutInput, ...(stdin !== undefined && { stdin }), stages, names })
       .catch(async (thrown: unknown) => {
         await Promise.all([...remote.values()].map((stage) => stage.stop()));
         throw thrown;
@@ -214,11 +240,15 @@ function hostOnOccasion({ occasion, stages }: ToolRequest, index: number): strin
   return JSON.stringify([occasion, stages[index]?.slice(2, -1)]);
 }
 
-function inputOf({ tty, stdin }: ToolRequest, index: number): HostCommand['input'] {
-  if (tty !== undefined) return 'terminal';
-  if (index > 0) return 'stream';
-  if (stdin === undefined) return 'none';
-  return 'stream' in stdin && stdin.isSelfChecking === true ? 'direct' : 'stream';
+function inputOf({ tty, stdin }: ToolRequest, index: number): CommandInput {
+  if (tty !== undefined) return { kind: 'terminal' };
+  if (index > 0) return { kind: 'marked' };
+  if (stdin === undefined) return { kind: 'none' };
+  if ('file' in stdin) return { kind: 'marked' };
+  if ('stream' in stdin)
+    return stdin.isSelfChecking === true ? { kind: 'direct' } : { kind: 'segments', chunks: stdin.stream };
+  const { bytes } = stdin;
+  return bytes.length <= MAX_INLINE_BYTES ? { kind: 'inline', bytes } : { kind: 'segments', chunks: [bytes] };
 }
 
 /** A null `refusal` means that the request was only a connection test. */

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Wraps the local `ssh` and discards login shell output before the command ID ($0). If the ID never appears, the command
 # is not known to have started, which counts as an `ssh` failure. The ID is also appended to stdin as an end marker.
-# Arguments: `stream` to append the marker or `direct` not to, then the `ssh` command.
+# Arguments: `marked` to append the marker or `direct` not to, then the `ssh` command.
 skip() {
   held=
   while IFS= read -r line; do

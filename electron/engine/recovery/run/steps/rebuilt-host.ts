@@ -1,10 +1,10 @@
-/** Lets the readers of production read a rebuilt host. They log in with the command of the step `compare`. */
+/** Lets the readers of production read a rebuilt host. They run the command of the step `compare`. */
 import { EngineError } from '../../../../contract/errors.ts';
 import { createHostKeyReader } from '../../../audit-log/journal/host-keys.ts';
 import { findProgram } from '../../../base/tool/find-program.ts';
 import { startSshSession } from '../../../base/tool/ssh/ssh-session.ts';
 import { hasSshTarget, readSshStage } from '../../../base/tool/ssh/ssh-stage.ts';
-import { type Session, startSession } from '../../../base/tool/start-session.ts';
+import { deferSession, type Session, startSession } from '../../../base/tool/start-session.ts';
 import { fillArgv } from './programs.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { actionsOf } from '../../../../contract/step.ts';
@@ -57,7 +57,15 @@ function startShell(context: RunContext, scope: string, command: readonly string
     const accepted = createHostKeyReader(context.folderJournal)();
     // The step's PATH also has the programs of a recovery kit.
     const processEnv = { ...context.processEnv, PATH: env['PATH'] };
-    return startSshSession({ ...stage, withoutAgent: false, processEnv, accepted }, stage.line);
+    const login = { ...stage, withoutAgent: false, processEnv, accepted };
+    // The connection test names the run's own connection, which saves the round trips of a login.
+    const stopped = new AbortController();
+    const test = { argv: argv.with(-1, ''), cwd: context.runDir, env, marker: context.id, signal: stopped.signal };
+    const session = deferSession(
+      runHelper(context, test).then(({ sshSocket: socket }) => startSshSession({ ...login, socket }, stage.line)),
+    );
+    stopped.signal.addEventListener('abort', () => session.stop());
+    return { ...session, stop: () => stopped.abort() };
   }
   const [program = '', ...args] = argv;
   const found = findProgram(program, env, context.runDir);

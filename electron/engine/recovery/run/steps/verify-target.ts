@@ -1,5 +1,6 @@
 /** Verifies a live rebuild's premises before each of its steps. The first one marks the target. */
 import { actionsOf, type StepAction } from '../../../../contract/step.ts';
+import { hasSshTarget } from '../../../base/tool/ssh/ssh-stage.ts';
 import { createTurns } from '../../../base/platform/turns.ts';
 import { findNewUse, forgetEmptyTargets, noteEmptyTarget } from '../../../platforms/check-tasks.ts';
 import { listStoppedServices } from '../../../platforms/running-services.ts';
@@ -13,7 +14,7 @@ import type { StepState } from '../state/state.ts';
 import { fillArgv } from './programs.ts';
 import { createTaskContext } from './rebuild-task.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
-import { discardOutput } from './run-helper.ts';
+import { discardOutput, runHelper } from './run-helper.ts';
 import { hostWaitOf, throwSshProblem } from './ssh-problems.ts';
 
 type CheckContext = ContextOf<'check-target'>;
@@ -29,18 +30,25 @@ const REPEAT = 'Retry to repeat the rebuild from its check, or change the target
 /** Parallel steps must not begin their work while one of them still inspects the target. */
 const takeTurn = createTurns();
 
+/** For each check, the SSH connection over which its target has shown the mark. */
+const markedConnections = new WeakMap<StepState, string>();
+
 /** @returns False if the step must not begin. */
 export async function verifyTarget(context: RunContext, execution: StepExecution, check: StepState): Promise<boolean> {
   const { step, signal } = execution;
   const action = actionsOf(check.plan.block).find((one) => hasTask(one, 'check-target'));
   if (action?.task === undefined) return true;
+  let connection: string | undefined;
   const base = await createTaskContext(context, execution, action.task.args, {
     print: () => {},
-    command: (mask) => commandOf(context, execution, action, mask),
+    command: (mask) => commandOf(context, execution, action, mask, (socket) => (connection = socket)),
   });
   const task = { ...base, args: parseTaskArgs('check-target', base.args) };
   const findBreach = async (): Promise<Breach | null> => {
+    if (!handsOver(step) && (await isStillConnected(context, execution, check, action))) return null;
     const ofMark = await takeTurn(context.id, () => verifyMark(context, check, task), signal);
+    if (ofMark === null && connection !== undefined) markedConnections.set(check, connection);
+    else markedConnections.delete(check);
     return ofMark ?? (handsOver(step) ? verifyServices(task) : null);
   };
   const breach = await findBreach().catch((thrown: unknown) => {
@@ -51,6 +59,23 @@ export async function verifyTarget(context: RunContext, execution: StepExecution
   if (signal.aborted) return false;
   if (breach !== null) await context.record(() => [{ type: 'step.halted', data: { step: step.plan.path, ...breach } }]);
   return breach === null;
+}
+
+/** No connection outlasts its machine, and testing one takes a third of the round trips that reading the mark does. */
+async function isStillConnected(
+  context: RunContext,
+  { step: { plan }, signal }: StepExecution,
+  check: StepState,
+  { run = [] }: StepAction,
+): Promise<boolean> {
+  const marked = markedConnections.get(check);
+  if (marked === undefined || typeof context.runState.targetMarks.get(plan.scope) !== 'string') return false;
+  const argv = fillArgv(run, context.templateVariables(plan.scope), {});
+  if (!hasSshTarget(argv)) return false;
+  const env = context.toolEnvironment(plan.scope);
+  const marker = `${context.id}/${plan.path}`;
+  const { sshSocket } = await runHelper(context, { argv: argv.with(-1, ''), cwd: context.runDir, env, marker, signal });
+  return sshSocket === marked;
 }
 
 async function verifyMark(context: RunContext, check: StepState, task: CheckContext): Promise<Breach | null> {
@@ -93,6 +118,7 @@ function commandOf(
   { step: { plan }, signal }: StepExecution,
   { run = [] }: StepAction,
   mask: (text: string) => string,
+  onConnection: (socket: string | undefined) => void,
 ): RunCommand {
   return async (stdin) => {
     const outcome = await context.runTool({
@@ -108,6 +134,7 @@ function commandOf(
       signal,
     });
     throwSshProblem(outcome);
+    onConnection(outcome.sshSocket);
     return toCommandResult(outcome, mask);
   };
 }
