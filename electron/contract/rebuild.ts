@@ -71,6 +71,7 @@ export const TARGET_CAPTURES = {
   /** Sentences for the operator, or empty. */
   snapshot_age_warning: 'string',
   certificate_warning: 'string',
+  clock_warning: 'string',
   old_site_probe: 'string',
   target_in_use: 'string',
 } as const;

@@ -36,5 +36,8 @@ export function secondsLeftIn(progress: string): number | null {
 /** Captures the percentage, and the sizes with the time left and the rate. */
 export const TRANSFER_LINE = /^\[(\d{1,3})%\] (\S+ \w+ of [^(\n]+ \(\S+ \w+\/s\))$/u;
 
+/** Printed while a step waits for another program on its target, such as apt. */
+export const WAITING_LINE = /^Waiting for .+ on the target\b/u;
+
 /** Printed while a step waits for its host. */
 export const WAITING_FOR_HOST = 'The host does not answer. Waiting for the connection…';

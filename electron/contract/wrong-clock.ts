@@ -13,9 +13,12 @@ export interface WrongClock {
 
 export const CHECK_CLOCK = "Check this laptop's clock";
 
+/** Measuring takes time, so a whole number of days would otherwise be rounded down. */
+export const formatClockOffset = (offsetMs: number): string =>
+  formatRoughDuration(Math.round(Math.abs(offsetMs) / 60_000) * 60);
+
 export function describeWrongClock({ offsetMs, host }: WrongClock): string {
-  // Measuring takes time, so a whole number of days would otherwise be rounded down.
-  const amount = formatRoughDuration(Math.round(Math.abs(offsetMs) / 60_000) * 60);
+  const amount = formatClockOffset(offsetMs);
   const ofLog = offsetMs > 0 ? `it was set forward by ${amount}` : `it is ${amount} behind the audit log`;
   const evidence = host === null ? ofLog : `it is ${amount} ${offsetMs > 0 ? 'ahead of' : 'behind'} ${host}`;
   return `This laptop's clock may be wrong: ${evidence}.`;

@@ -207,6 +207,7 @@ export const checkTarget: Runner<'check-target'> = async (context) => {
     ingress_class_map: formatClassMap(check.cluster?.ingress_classes),
     snapshot_age_warning: describeFindings(check, 'snapshot-age'),
     certificate_warning: describeFindings(check, 'certificate'),
+    clock_warning: describeFindings(check, 'clock'),
     target_in_use: check.in_use?.slice(0, NOTICE_CHARACTERS) ?? '',
     old_site_probe: check.old_site?.text.slice(0, NOTICE_CHARACTERS) ?? '',
   };

@@ -5,7 +5,7 @@ import { describeUnacceptedKey } from '../../contract/host-key.ts';
 import type { RebuildFinding } from '../../contract/rebuild.ts';
 import { usesRootlessDocker } from '../../contract/system.ts';
 import { waitAtMost } from '../base/platform/answer-timeout.ts';
-import { adviseOnClock, describeWrongClock, MAX_CLOCK_SKEW_MS } from '../../contract/wrong-clock.ts';
+import { formatClockOffset, MAX_CLOCK_SKEW_MS } from '../../contract/wrong-clock.ts';
 import { planAddresses } from './addresses.ts';
 import { failed, passed, warning } from './findings.ts';
 import { dataFolders, HostFacts, inspectionScript } from './host-facts.ts';
@@ -91,7 +91,9 @@ function explainLogin({ hostKey, refused, isStarted, error }: CommandResult, isR
 function judgeTargetClock(facts: HostFacts, now: number): RebuildFinding[] {
   const seconds = facts.text('time');
   if (!/^\d+$/u.test(seconds)) return [];
-  const clock = { offsetMs: now - Number(seconds) * 1000, host: 'the target' };
-  if (Math.abs(clock.offsetMs) <= MAX_CLOCK_SKEW_MS) return [];
-  return [warning('clock', describeWrongClock(clock), adviseOnClock(clock))];
+  const aheadMs = Number(seconds) * 1000 - now;
+  if (Math.abs(aheadMs) <= MAX_CLOCK_SKEW_MS) return [];
+  const text = `The target's clock is ${formatClockOffset(aheadMs)} ${aheadMs > 0 ? 'ahead of' : 'behind'} this laptop's.`;
+  const fix = 'Correct the one that is wrong. Certificates, logins, scheduled jobs and recorded times depend on them.';
+  return [warning('clock', text, fix)];
 }

@@ -44,6 +44,8 @@ interface CommandOptions {
   isNewLogin?: boolean | undefined;
   /** For an output that is parsed. A password that is an ordinary word would otherwise be masked in it. */
   isUnmasked?: boolean;
+  /** Receives each line of that output as it arrives. */
+  onLine?: (line: string) => void;
 }
 
 /**

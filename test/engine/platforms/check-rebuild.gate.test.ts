@@ -111,7 +111,9 @@ describe('the target check', () => {
 
   it('only warns if the clocks differ', async () => {
     const { findings, failed } = await check(`time ${Math.round((Date.now() + 30 * DAY) / 1000)}\n${EMPTY_HOST}`);
-    expect(findings.find(({ about }) => about === 'clock')?.text).toContain('30 d behind the target');
+    expect(findings.find(({ about }) => about === 'clock')?.text).toBe(
+      "The target's clock is 30 d ahead of this laptop's.",
+    );
     expect(failed).toEqual([]);
   });
 

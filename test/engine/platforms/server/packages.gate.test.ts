@@ -1,8 +1,12 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
+import { once } from 'node:events';
 import { chmodSync, existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { WAITING_LINE } from '../../../../electron/contract/transfer-progress.ts';
+import { parseAnswer } from '../../../../electron/engine/platforms/server/rebuild/call-merge.ts';
 import { parseStatus } from '../../../../electron/engine/platforms/server/dpkg/database.ts';
 import { compareVersions } from '../../../../electron/engine/platforms/server/dpkg/versions.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
@@ -20,6 +24,10 @@ function statusOf(entries: readonly string[]): string {
 const STATUS = '/var/lib/dpkg/status';
 /** The real one needs root to remove a package. `hosts/bare-server` runs it. */
 const DPKG_STAND_IN = '#!/bin/sh\nall=$*\nprintf %s "${all#* -- }" >"$0.removed"\n';
+const SCRIPT_FUNCTIONS = join(
+  import.meta.dirname,
+  '../../../../electron/engine/platforms/server/script/merge-functions.sh',
+);
 const INFO = '/var/lib/dpkg/info';
 
 /** dpkg warns of a package without these. */
@@ -28,6 +36,11 @@ const complete = (entries: readonly string[]): string =>
 
 const createTarget = (production: string[], own: string[], files: Texts = {}): Promise<TargetFolder> =>
   TargetFolder.create({ [STATUS]: complete(own), ...files }, requestOf({}, { status: complete(production) }));
+
+async function inputOf(files: ReturnType<typeof toFiles>): Promise<Buffer> {
+  const layer = await archiveOf(files);
+  return Buffer.concat([Buffer.from(`${hash('sha256', layer)} ${layer.length}\n`), layer]);
+}
 
 async function plan(production: string[], own: string[]): Promise<Record<string, string>> {
   const target = await createTarget(production, own, { '/bin/dpkg': DPKG_STAND_IN });
@@ -138,7 +151,7 @@ describe('installing packages', () => {
   async function stage(production = ['tool 2'], own = ['tool 1']): Promise<TargetFolder> {
     const target = await createTarget(production, own, OWN);
     target.merge('plan-software');
-    target.merge('stage-software', await archiveOf(LAYER));
+    target.merge('stage-software', await inputOf(LAYER));
     return target;
   }
 
@@ -162,9 +175,67 @@ describe('installing packages', () => {
       requestOf({}, { status: held('tool 1') }),
     );
     expect(target.merge('plan-software')('todo')).toEqual(todo);
-    target.merge('stage-software', await archiveOf([]));
+    target.merge('stage-software');
     target.merge('apply-software');
     expect(target.read(STATUS)).toBe(held(`tool ${own}`));
+  });
+
+  it('keeps the complete packages of an interrupted transfer, unless they are damaged', async () => {
+    const target = await createTarget(['a 1', 'b 1', 'c 1'], []);
+    const layerOf = (name: string) => inputOf(toFiles({ [`/usr/bin/${name}`]: name }));
+    const [a, b, c] = await Promise.all([layerOf('a'), layerOf('b'), layerOf('c')]);
+    const digestOf = (input: Buffer): string => input.toString('latin1', 0, 64);
+    expect(target.merge('plan-software')('received')).toEqual([]);
+    expect(() => target.merge('stage-software', Buffer.concat([a, b, c]).subarray(0, -1))).toThrow('incomplete');
+    expect(() => target.merge('apply-software')).toThrow('not staged');
+    target.write({ [`/usr/layers.blackstart-stage/${digestOf(b)}`]: 'damaged' });
+    expect(target.merge('plan-software')('received')).toEqual([digestOf(a)]);
+    const resumed = Buffer.concat([Buffer.from(`${digestOf(a)} 0\n`), b, c]);
+    target.merge('stage-software', resumed);
+    target.merge('apply-software');
+    expect(readdirSync(target.at('/usr'), { recursive: true })).toEqual(['bin', 'bin/a', 'bin/b', 'bin/c']);
+  });
+
+  it("gets only the missing packages from the kit's script", async () => {
+    const target = await createTarget(['a 1', 'b 1'], []);
+    const lines = [];
+    for (const name of ['a', 'b', 'unwanted']) {
+      const layer = await archiveOf(toFiles({ [`/usr/bin/${name}`]: name }));
+      const digest = hash('sha256', layer);
+      lines.push(`package blobs/${digest} ${name}\n`);
+      target.write({
+        [name === 'a' ? `/usr/layers.blackstart-stage/${digest}` : `/kit/blobs/${digest}`]: String(layer),
+      });
+    }
+    target.write({ '/kit/layers.txt': lines.join('') });
+    const answer = target.merge('plan-software');
+    const args = [SCRIPT_FUNCTIONS, target.at('/kit'), answer('copy').join(' '), answer('received').join(' ')];
+    const input = execFileSync('bash', ['-ec', '. "$0"; KIT=$1 R=$1; _print_packages "$2" "$3"', ...args]);
+    target.merge('stage-software', input);
+    target.merge('apply-software');
+    expect(readdirSync(target.at('/usr/bin'))).toEqual(['a', 'b']);
+  });
+
+  it('installs nothing if a received package has vanished', async () => {
+    const target = await createTarget(['a 1'], []);
+    target.merge('plan-software');
+    expect(() => target.merge('stage-software', Buffer.from(`${'0'.repeat(64)} 0\n`))).toThrow('No such file');
+    expect(() => target.merge('apply-software')).toThrow('not staged');
+  });
+
+  it("names the program that holds dpkg's lock while it waits", async () => {
+    const target = await createTarget([], []);
+    const script = `use Fcntl; $0 = 'upgrader'; $| = 1; open F, '>', shift; fcntl F, F_SETLK, $l = pack 's x62', F_WRLCK;
+      print 'locked'; <STDIN>`;
+    const holder = spawn('perl', ['-e', script, target.at('/var/lib/dpkg/lock-frontend')]);
+    onTestFinished(() => void holder.kill());
+    await once(holder.stdout, 'data');
+    const merge = spawn('perl', [target.at('/var/lib/blackstart-server/merge/merge.pl'), 'plan-software']);
+    const [notice] = parseAnswer(String(await once(merge.stdout, 'data')))('waiting');
+    expect(notice).toBe(`Waiting for dpkg's lock on the target, which upgrader (PID ${holder.pid}) holds.`);
+    expect(notice).toMatch(WAITING_LINE);
+    holder.stdin.end();
+    expect(await once(merge, 'exit')).toEqual([0, null]);
   });
 
   it('changes nothing if another program has installed a package since the plan', async () => {
@@ -199,7 +270,7 @@ it("copies a diverted file only if one of the target's packages has it under tha
   const own = { [STATUS]: '', [`${INFO}/man.list`]: '/usr/bin/man\n', '/usr/bin/man': '', '/usr/lib/libx.so': '' };
   const target = await TargetFolder.create(own, requestOf({}, { diversions }));
   target.merge('plan-software');
-  target.merge('stage-software', await archiveOf([]));
+  target.merge('stage-software');
   target.merge('apply-software');
   expect(readdirSync(target.at('/usr/bin'))).toEqual(['man', 'man.real']);
   expect(readdirSync(target.at('/usr/lib'))).toEqual(['libx.so']);

@@ -1,7 +1,7 @@
 #!/usr/bin/perl
 # Merges a whole server into the one that it runs on. A run, a rehearsal and the kit's script call the verbs in the order
 # of the table. Each verb can be repeated.
-# Each line of output starts with a kind: a `note` is printed, and a `todo` becomes an action item.
+# Each line of output starts with a kind: a `note` is printed, `waiting` at once, and a `todo` becomes an action item.
 #
 # It needs only perl-base, which every system with dpkg has. All modules load at the start, because the merge may
 # replace Perl itself.
@@ -26,7 +26,7 @@ my %VERBS = (
   'remove-conflicts'  => \&Merge::Software::remove_conflicts,
   # Merges the account files on stdin, and answers with the ids that change.
   'apply-accounts'    => \&Merge::Accounts::apply,
-  # Answers with the packages to copy. Their layers are then staged, installed and registered.
+  # Answers with the packages to copy, and the layers that it has. The layers are then staged, installed and registered.
   'plan-software'     => \&Merge::Software::plan,
   'stage-software'    => \&Merge::Software::stage,
   'apply-software'    => \&Merge::Software::apply,

@@ -11,6 +11,7 @@ export const PROGRAM: Readonly<Record<string, string>> = {
   'Merge/Dpkg.pm': scriptFile(new URL('./Merge/Dpkg.pm', import.meta.url)),
   'Merge/Files.pm': scriptFile(new URL('./Merge/Files.pm', import.meta.url)),
   'Merge/HostKeys.pm': scriptFile(new URL('./Merge/HostKeys.pm', import.meta.url)),
+  'Merge/Layers.pm': scriptFile(new URL('./Merge/Layers.pm', import.meta.url)),
   'Merge/Login.pm': scriptFile(new URL('./Merge/Login.pm', import.meta.url)),
   'Merge/OwnAccounts.pm': scriptFile(new URL('./Merge/OwnAccounts.pm', import.meta.url)),
   'Merge/PackagePlan.pm': scriptFile(new URL('./Merge/PackagePlan.pm', import.meta.url)),

@@ -6,18 +6,39 @@ import type { ToolInput } from '../../../base/tool/tool.ts';
 import { withProgress } from '../../../base/tool/transfer-meter.ts';
 import type { CommandResult, TaskContext } from '../../../rebuild/task.ts';
 import type { StoredLayer } from '../../../snapshots/store/layer-images.ts';
+import { hexOf } from '../../../snapshots/store/paths.ts';
 
 export const PATIENCE_MS = 30 * 60_000;
 export const END_OF_ARCHIVE = Buffer.alloc(1024);
 
+interface PackageLayers {
+  layers: readonly StoredLayer[];
+  /** The hexadecimal digests of the layers that the target has from an earlier attempt. */
+  received: ReadonlySet<string>;
+}
+
 interface MergeCall {
+  packages?: PackageLayers;
+  /** Encrypted layers. */
   layers?: readonly StoredLayer[];
   /** It follows the layers, so it replaces the same paths in them. Without layers, it can be any input. */
   archive?: Buffer;
   isNewLogin?: boolean;
 }
 
-type AnswerKind = 'note' | 'todo' | 'account' | 'group' | 'copy' | 'failed' | 'undone' | 'deviation' | 'login' | 'file';
+type AnswerKind =
+  | 'note'
+  | 'todo'
+  | 'account'
+  | 'group'
+  | 'copy'
+  | 'received'
+  | 'waiting'
+  | 'failed'
+  | 'undone'
+  | 'deviation'
+  | 'login'
+  | 'file';
 /** Returns the lines of one kind. */
 export type MergeAnswer = (kind: AnswerKind) => string[];
 
@@ -39,26 +60,37 @@ async function* readPackage(
   });
 }
 
+export const listMissing = ({ layers, received }: PackageLayers): StoredLayer[] =>
+  layers.filter(({ blob }) => !received.has(hexOf(blob.digest)));
+
+/** Yields the input of `Merge/Layers.pm`. */
+async function* readPackages(context: TaskContext, { layers, received }: PackageLayers): AsyncGenerator<Buffer> {
+  for (const layer of layers) {
+    const digest = hexOf(layer.blob.digest);
+    yield Buffer.from(`${digest} ${received.has(digest) ? 0 : layer.blob.size}\n`);
+    if (!received.has(digest)) yield* readPackage(context, layer);
+  }
+}
+
 /** A chunk is only valid until the next one is read. Decrypting a layer verifies it. */
 export async function* readLayers(context: TaskContext, layers: readonly StoredLayer[]): AsyncGenerator<Buffer> {
   const { decrypt } = await context.open();
   if (decrypt === undefined) throw new Error('the snapshot has no encrypted layers');
-  for (const layer of layers) {
-    if (layer.kind === 'package') yield* readPackage(context, layer);
-    else for await (const chunk of await decrypt(readChunks(layer.path))) yield Buffer.from(chunk);
-  }
+  for (const layer of layers) for await (const chunk of await decrypt(readChunks(layer.path))) yield Buffer.from(chunk);
 }
 
-function inputOf(context: TaskContext, args: readonly string[], { layers, archive }: MergeCall): ToolInput {
+function inputOf(context: TaskContext, args: readonly string[], { packages, layers, archive }: MergeCall): ToolInput {
   const line = Buffer.from(`${args.join(' ')}\n`);
-  if (layers === undefined) return { bytes: Buffer.concat([line, archive ?? Buffer.of()]) };
-  const last = archive ?? END_OF_ARCHIVE;
+  if (packages === undefined && layers === undefined) return { bytes: Buffer.concat([line, archive ?? Buffer.of()]) };
   const chunks = async function* (): AsyncGenerator<Uint8Array> {
     yield line;
+    if (packages !== undefined) yield* readPackages(context, packages);
+    if (layers === undefined) return;
     yield* readLayers(context, layers);
-    yield last;
+    yield archive ?? END_OF_ARCHIVE;
   };
-  const size = layers.reduce((sum, { blob }) => sum + blob.size, line.length + last.length);
+  const sent = packages === undefined ? (layers ?? []) : listMissing(packages);
+  const size = sent.reduce((sum, { blob }) => sum + blob.size, line.length + (archive?.length ?? 0));
   return { stream: withProgress(context, size, chunks()) };
 }
 
@@ -68,9 +100,13 @@ export function parseAnswer(stdout: string): MergeAnswer {
 }
 
 export function runMerge(context: TaskContext, args: readonly string[], call: MergeCall): Promise<CommandResult> {
+  const input = inputOf(context, args, call);
   // A transfer takes as long as the link needs.
-  const timeoutMs = call.layers === undefined ? PATIENCE_MS : undefined;
-  return context.run(inputOf(context, args, call), timeoutMs, { isUnmasked: true, isNewLogin: call.isNewLogin });
+  const timeoutMs = 'stream' in input ? undefined : PATIENCE_MS;
+  const onLine = (line: string): void => {
+    for (const text of parseAnswer(line)('waiting')) context.print(text);
+  };
+  return context.run(input, timeoutMs, { isUnmasked: true, isNewLogin: call.isNewLogin, onLine });
 }
 
 /**

@@ -7,7 +7,7 @@ import { type RebuildTask, type TaskContext, type TaskResult, waitUntil } from '
 import { listStoredLayers, type StoredLayer } from '../../../snapshots/store/layer-images.ts';
 import { GROUP_MAP, USER_MAP } from '../../systemd/steps/systemd-target.ts';
 import { accountsArchive, type MergeRequest, programArchive, settingsArchive } from '../merge/request.ts';
-import { callMerge, type MergeAnswer, parseAnswer, runMerge } from './call-merge.ts';
+import { callMerge, listMissing, type MergeAnswer, parseAnswer, runMerge } from './call-merge.ts';
 import { dataFolders } from '../../../rebuild/host-facts.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { listDeviations } from '../merge/deviations.ts';
@@ -82,7 +82,10 @@ export const stageSoftware: RebuildTask = async (context) => {
   const answer = await callMerge(context, ['plan-software'], { isNewLogin: true });
   const copied = new Set(answer('copy'));
   const layers = layersOf(context, 'package').filter(({ name }) => copied.has(name));
-  await callMerge(context, ['stage-software'], { layers: withAcceptedPackages(context, layers) });
+  const packages = { layers: withAcceptedPackages(context, layers), received: new Set(answer('received')) };
+  const kept = layers.length - listMissing(packages).length;
+  if (kept > 0) context.print(`Resuming: the target already has ${kept} of ${layers.length} packages.`);
+  await callMerge(context, ['stage-software'], { packages });
   return {};
 };
 

@@ -4,7 +4,7 @@
 
 _merge() (
   set -o pipefail
-  { echo "$*" && cat; } | on_server sh -c "$(cat "$R"/call-merge.sh)" > "$RAM"/answer || exit
+  { echo "$*" && cat; } | on_server sh -c "$(cat "$R"/call-merge.sh)" | tee "$RAM"/answer | sed -n 's/^waiting //p' || exit
   _answered note
   _answered todo | sed 's/^/ACTION NEEDED: /'
 )
@@ -22,15 +22,23 @@ _attack_flag() {
   [ "${ATTACK:?}" != yes ] || echo --attack
 }
 
-# Takes the kind of the layers, and for packages their names.
-_print_layers() {
+# Takes the names of the packages, and the digests of the layers that the server has received.
+_print_packages() {
   while read -r _kind _blob _name; do
-    [ "$_kind" = "$1" ] || continue
-    if [ "$1" != package ]; then
-      _decrypt "$KIT/$_blob"
-    elif [[ " $2 " == *" $_name "* ]]; then
+    [[ $_kind == package && " $1 " == *" $_name "* ]] || continue
+    if [[ " $2 " == *" ${_blob##*/} "* ]]; then
+      echo "${_blob##*/} 0"
+    else
+      echo "${_blob##*/} $(wc -c < "$KIT/$_blob")"
       cat "$KIT/$_blob"
     fi
+  done < "$R"/layers.txt
+}
+
+# Takes the kind of the encrypted layers.
+_print_layers() {
+  while read -r _kind _blob _name; do
+    [ "$_kind" != "$1" ] || _decrypt "$KIT/$_blob"
   done < "$R"/layers.txt
   # tar refuses an empty input.
   head -c 1024 /dev/zero
@@ -57,7 +65,8 @@ merge_software() (
   close_ssh_connections 2> /dev/null || true
   _merge plan-software < /dev/null
   _copied=$(_answered copy | tr '\n' ' ')
-  _print_layers package "$_copied" | _merge stage-software
+  _received=$(_answered received | tr '\n' ' ')
+  _print_packages "$_copied" "$_received" | _merge stage-software
   _merge apply-software < /dev/null
 )
 

@@ -146,7 +146,10 @@ function repeatsByItself({ mode, aborted }: RunState, step: StepState): boolean 
   if (!isOpen || !isOwn) return false;
   const isRebuilding = isPartOfRebuild(step.plan.block);
   if (isTransferring(step)) return (isRebuilding || step.isLinkLost) && step.automatic < MAX_TRANSFER_REPEATS;
-  return isRebuilding && step.survivors.length === 0 && step.automatic < MAX_REPEATS;
+  // The target keeps the packages and images that have arrived, so each attempt gets further.
+  const isResuming = step.isLinkLost && step.plan.block.at?.verb === 'load-images';
+  const limit = isResuming ? MAX_TRANSFER_REPEATS : MAX_REPEATS;
+  return isRebuilding && step.survivors.length === 0 && step.automatic < limit;
 }
 
 function repeat({ plan, attempts, automatic, isLinkLost }: StepState): NextActions {

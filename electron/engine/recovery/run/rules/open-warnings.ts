@@ -1,6 +1,6 @@
 /**
- * Lists warnings about parameters that do not match the server, a stale snapshot, an invalid certificate and lost file
- * attributes. They remain on the run and in its report until the cause is fixed.
+ * Lists warnings about parameters that do not match the server, a stale snapshot, an invalid certificate, a wrong clock
+ * and lost file attributes. They remain on the run and in its report until the cause is fixed.
  */
 import { HEALTH_CERTIFICATE } from '../../../../contract/rebuild.ts';
 import { runbookOf } from '../state/plan.ts';
@@ -18,7 +18,8 @@ export function listOpenWarnings(runState: RunState): string[] {
   const mismatch = describeHostMismatch(runbookOf(runState.plan, ''), values);
   const certificate = findValue(values, HEALTH_CERTIFICATE) ?? findValue(values, 'certificate_warning');
   const obstacle = readValue(findJobsOnlyCheck(runState)?.captures ?? {}, 'jobs_only_warning');
-  const warnings = [mismatch ?? '', readValue(values, 'snapshot_age_warning'), certificate ?? '', obstacle];
+  const ofCheck = [readValue(values, 'snapshot_age_warning'), readValue(values, 'clock_warning')];
+  const warnings = [mismatch ?? '', ...ofCheck, certificate ?? '', obstacle];
   return [
     ...warnings.filter((text) => text !== ''),
     ...listStaleCopies(runState).map(describeStaleCopy),

@@ -78,10 +78,18 @@ function commandOf(
   { attempt, print }: ActionAttempt,
   mask: (text: string) => string,
 ): RunCommand {
-  return async (stdin, timeoutMs, { isUnmasked = false, ...options } = {}) => {
+  return async (stdin, timeoutMs, { isUnmasked = false, onLine, ...options } = {}) => {
     const limit = timeoutMs === undefined || execution.step.plan.block.timeout !== undefined ? {} : { timeoutMs };
     const chunks: Buffer[] = [];
-    const takeStdout = isUnmasked ? (bytes: Uint8Array): void => void chunks.push(Buffer.from(bytes)) : undefined;
+    let unfinished = '';
+    const collect = (bytes: Uint8Array): void => {
+      chunks.push(Buffer.from(bytes));
+      if (onLine === undefined) return;
+      const lines = `${unfinished}${Buffer.from(bytes).toString()}`.split('\n');
+      unfinished = lines.pop() ?? '';
+      for (const line of lines) onLine(line);
+    };
+    const takeStdout = isUnmasked ? collect : undefined;
     const hidden = { sink: discardOutput(), isUnpublished: true, print, takeStdout, ...options, ...limit };
     const outcome = await recordSent(context, stdin, (measured) => {
       const withInput = { ...attempt, prepared: { ...attempt.prepared, stdin: measured } };

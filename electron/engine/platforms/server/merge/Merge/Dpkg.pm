@@ -5,8 +5,10 @@ use warnings;
 use feature 'signatures';
 no warnings 'experimental::signatures';
 use Exporter 'import';
-use Fcntl qw(F_SETLKW F_WRLCK);
+use Fcntl qw(F_GETLK F_SETLK F_SETLKW F_WRLCK);
 use Merge::Files qw(at read_file read_lines);
+use Merge::Programs qw(try_output_of);
+use Merge::Record qw(answer);
 
 our @EXPORT_OK = qw($DPKG lock_dpkg read_packages read_diversions compare_versions provider_finder);
 
@@ -16,8 +18,18 @@ our $DPKG = '/var/lib/dpkg';
 sub lock_dpkg() {
   open my $lock, '>', at("$DPKG/lock-frontend") or die "dpkg's lock: $!\n";
   my $whole_file = pack 's x62', F_WRLCK;
+  return $lock if fcntl $lock, F_SETLK, $whole_file;
+  answer(waiting => "Waiting for dpkg's lock on the target, which " . describe_holder($lock, $whole_file) . ' holds.');
   fcntl $lock, F_SETLKW, $whole_file or die "dpkg's lock: $!\n";
   return $lock;
+}
+
+# The arguments of the holder are left out, because they may contain a secret.
+sub describe_holder($lock, $range) {
+  fcntl $lock, F_GETLK, $range;
+  my $pid = unpack 'x24 i', $range;
+  my ($name) = $pid > 0 ? try_output_of('cat', "/proc/$pid/comm") : ();
+  return defined $name ? "$name (PID $pid)" : 'another program';
 }
 
 sub read_packages($folder) {

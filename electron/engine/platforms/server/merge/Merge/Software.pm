@@ -7,15 +7,15 @@ use feature 'signatures';
 no warnings 'experimental::signatures';
 use Cwd qw(realpath);
 use File::Basename qw(basename dirname);
-use List::Util qw(any);
 use POSIX ();
 use Merge::Deviations qw(declare withdraw);
 use Merge::Dpkg qw($DPKG lock_dpkg read_diversions read_packages);
 use Merge::Files qw(at is_booted is_present is_sandbox matching move read_file read_lines remove write_file write_lines);
+use Merge::Layers qw(list_received receive_layers stage_layers);
 use Merge::PackagePlan qw(by_id ids_of plan_packages);
 use Merge::Programs qw(run succeeds try_output_of);
 use Merge::Record qw($REQUEST $STATE answer list_some requested);
-use Merge::Stage qw(hold_cron_files move_into_root stage_input);
+use Merge::Stage qw(hold_cron_files move_into_root);
 
 # Only /usr is on disk in a sandbox.
 my $STAGE = '/usr/software.blackstart-stage';
@@ -35,7 +35,7 @@ sub remove_conflicts() {
   run('dpkg', @IN_TARGET, qw(--remove --force-depends --), @removed);
 }
 
-# Answers with the packages whose layers `stage` needs.
+# Answers with the packages whose layers `stage` needs, and with the layers that an earlier attempt has received.
 sub plan() {
   my $lock     = lock_dpkg();
   my $plan     = compare_with_target();
@@ -49,7 +49,8 @@ sub plan() {
   write_lines("$PLAN/replaced", \@replaced);
   write_lines("$PLAN/copied", [ids_of(@copied)]);
   declare_kept(\@merged, ids_of(@copied), read_lines($COPIED));
-  answer(copy => ids_of(@copied));
+  answer(copy     => ids_of(@copied));
+  answer(received => list_received());
   my $added = @copied - @replaced;
   answer(note => "Packages: adding $added, and replacing " . @replaced . " with production's version.");
   # A sandbox lacks the kernel and the other packages that every real server has.
@@ -57,8 +58,10 @@ sub plan() {
 }
 
 sub stage() {
+  remove($STAGE);
+  my @digests = receive_layers();
   sync_meanwhile() if is_booted() && !is_sandbox();
-  stage_input($STAGE);
+  stage_layers($STAGE, @digests);
 }
 
 sub apply() {
@@ -83,7 +86,12 @@ sub apply() {
 sub wait_for_first_boot() {
   succeeds(qw(systemctl stop apt-daily.timer apt-daily-upgrade.timer));
   my @list_jobs = qw(systemctl list-jobs --no-legend cloud-config.service cloud-final.service apt-daily*.service);
-  sleep 1 while time - $^T < $WAIT_SECONDS && any { /\.service/ } try_output_of(@list_jobs);
+  my %is_named;
+  while (time - $^T < $WAIT_SECONDS) {
+    my @units = map { /(\S+\.service)/ } try_output_of(@list_jobs) or last;
+    answer(waiting => "Waiting for $_ to finish on the target.") for grep { !$is_named{$_}++ } @units;
+    sleep 1;
+  }
   lock_dpkg();
 }
 
@@ -144,7 +152,7 @@ sub report_remaining_work($plan) {
   answer(todo => "Install the new kernel's counterparts of $prebuilt") if $prebuilt;
 }
 
-# Writes to disk while the input still arrives. That shortens the sync before the renames.
+# Writes to disk while the layers are extracted. That shortens the sync before the renames.
 sub sync_meanwhile() {
   my $parent = $$;
   return if fork // 1;
