@@ -44,6 +44,14 @@ describe.runIf(process.platform === 'linux')('the segments of a stream', () => {
     expect((await encode([random], () => true)).equals(await encode([random], () => false))).toBe(true);
   });
 
+  it('are no longer compressed if the line never makes them wait', async () => {
+    const zeros = Buffer.alloc(1024 * 1024);
+    const kinds = new Set<string>();
+    for await (const part of toSegments(Array<Buffer>(100).fill(zeros), () => true))
+      if (part.length < 30) kinds.add(Buffer.from(part).toString().split(/\s/u)[0] ?? '');
+    expect([...kinds]).toEqual(['gzip', 'raw', 'end']);
+  });
+
   it.each([true, false])('never end in EOF after a cut (compressed: %s)', async (isSlow) => {
     const encoded = await encode([ROWS], () => isSlow);
     for (const length of [0, 5, 1000, encoded.length - 4, encoded.length - 1])

@@ -23,6 +23,8 @@ const WORTHWHILE_RATIO = 0.9;
  */
 const MAX_BUDGET_MS = 1_000;
 const BUDGET_PER_WAIT = 3;
+/** A usual time to compress a segment. The measured one would stop compression whenever the laptop is busy. */
+const COMPRESS_MS = 20;
 
 const compress = promisify(gzip);
 
@@ -32,15 +34,14 @@ type Chunks = AsyncIterable<Uint8Array> | readonly Uint8Array[];
 export async function* toSegments(chunks: Chunks, shouldCompress: () => boolean): AsyncGenerator<Uint8Array> {
   let budgetMs = MAX_BUDGET_MS;
   for await (const segment of gather(chunks)) {
-    const begun = performance.now();
     const isPacked = shouldCompress() && budgetMs > 0 && isCompressible(segment);
     const body = isPacked ? await compress(segment, { level: LEVEL, chunkSize: SEGMENT_BYTES }) : segment;
-    const packed = performance.now();
+    if (isPacked) budgetMs -= (COMPRESS_MS * segment.length) / SEGMENT_BYTES;
+    const begun = performance.now();
     const block = body.length % BLOCK_BYTES === 0 ? BLOCK_BYTES : body.length;
     yield Buffer.from(`${isPacked ? 'gzip' : 'raw'} ${block} ${body.length / block}\n`);
     yield body;
-    const earnedMs = (performance.now() - packed) * BUDGET_PER_WAIT;
-    budgetMs = Math.min(budgetMs + earnedMs - (packed - begun), MAX_BUDGET_MS);
+    budgetMs = Math.min(budgetMs + (performance.now() - begun) * BUDGET_PER_WAIT, MAX_BUDGET_MS);
   }
   yield Buffer.from('end\n');
 }
