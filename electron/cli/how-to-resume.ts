@@ -52,7 +52,9 @@ export function printHowToResume(session: Session, folder: DataFolder, { view, g
     view.steps.some(({ id, state }) => id === step && (state === 'failed' || state === 'unknown')),
   );
   if (needsDecision) {
-    printCommand(session, 'To retry after fixing the cause, run:', resumeArgs(view.id, given.path, '--retry'));
+    const losesFiles = view.steps.some((step) => step.has_corrupt_files === true);
+    const purpose = losesFiles ? 'To restore only the intact files' : 'To retry after fixing the cause';
+    printCommand(session, `${purpose}, run:`, resumeArgs(view.id, given.path, '--retry'));
     say('To take a different action, specify it in an answers file (do: skip, defer, done, override, goto or abort):');
   } else say('Provide your answers in a file:');
   const file = writeAnswers(session, view, needs, given);

@@ -52,6 +52,8 @@ const VERDICT = {
   fault: BackupFault,
   /** The nested dumps and archives that failed, if the backup around them is intact. */
   failed_parts: z.array(Text),
+  /** In a restore step, the digest of the corrupt files that a retry leaves out. */
+  corrupt_files: Text,
   /** Set if only the parts that this system restores were judged. */
   judged_for: Text,
   /** Set if the file is named after a host that the system had left when it was written. */

@@ -162,6 +162,8 @@ export type HandoverView = z.infer<typeof HandoverView>;
 
 /** A step as shown on the Run screen, with secrets masked. */
 export const StepView = RunStepDocument.extend({
+  /** A retry leaves out the corrupt files that `reason` names. */
+  has_corrupt_files: z.literal(true).optional(),
   title: z.string(),
   number: z.int(),
   phase: z.string(),

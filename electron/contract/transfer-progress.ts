@@ -41,3 +41,6 @@ export const WAITING_LINE = /^Waiting for .+ on the target\b/u;
 
 /** Printed while a step waits for its host. */
 export const WAITING_FOR_HOST = 'The host does not answer. Waiting for the connection…';
+
+/** Reported as progress while a read gets no data from its store. */
+export const STORE_IS_SILENT = 'waiting for the store, which has stopped sending data';

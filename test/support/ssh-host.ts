@@ -86,8 +86,8 @@ export class SshLab {
     return spawn(program, words, { env: { PATH: process.env['PATH'], SSH_LAB: this.folder }, stdio: 'ignore' });
   }
 
-  async onLoopback(): Promise<SshHost> {
-    return this.#startHost('127.0.0.1', await freePort(), []);
+  async onLoopback(settings: string[] = []): Promise<SshHost> {
+    return this.#startHost('127.0.0.1', await freePort(), [], settings);
   }
 
   /** Accepts no key yet. It has its own `/etc/shadow`, in which root has this password. */

@@ -13,7 +13,7 @@ import { formatStepLines } from '../run-text.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession, type Terminal } from '../terminal.ts';
 import { readAdvice } from '../../engine/snapshots/image-server/server-host.ts';
-import { TRANSFER_LINE, WAITING_FOR_HOST, WAITING_LINE } from '../../contract/transfer-progress.ts';
+import { STORE_IS_SILENT, TRANSFER_LINE, WAITING_FOR_HOST, WAITING_LINE } from '../../contract/transfer-progress.ts';
 import type { Questions } from './questions.ts';
 import { StageProgress } from './stage-progress.ts';
 
@@ -45,7 +45,8 @@ class TransferLines {
   show(step: string, output: Uint8Array, title: string): boolean {
     if (output.length > LONGEST_LINE) return false;
     const line = Buffer.from(output).toString().trimEnd();
-    if (line === WAITING_FOR_HOST || WAITING_LINE.test(line)) this.#shownAt.delete(step);
+    if (line === WAITING_FOR_HOST || WAITING_LINE.test(line) || line.endsWith(STORE_IS_SILENT))
+      this.#shownAt.delete(step);
     else if (!TRANSFER_LINE.test(line)) return false;
     const now = performance.now();
     if (now - (this.#shownAt.get(step) ?? -Infinity) < EVERY_MS) return true;

@@ -66,6 +66,8 @@ const backupCause = {
   fault: ObservedFault.optional(),
   /** The new revision of a backup that was overwritten after the run selected it. */
   changed_backup: z.string().optional(),
+  /** The digest of a restore point and its corrupt files. The operator's retry restores the other files. */
+  corrupt_files: z.string().optional(),
 };
 const step = { step: StepPath };
 const reason = { reason: z.string() };

@@ -22,7 +22,7 @@ import type { NamespaceIds } from '../../../contract/snapshot.ts';
 import type { StreamIn } from './backup-stream.ts';
 import type { DumpSummary } from './dump-summary.ts';
 import type { BackupInspection, SentDump } from './inspection.ts';
-import type { DatedRestorePoint } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import type { CheckVerdict } from './outcome.ts';
 import type { ProductionWitness } from './production-witness.ts';
 import type { RestoreScope } from './restore-scope.ts';
@@ -113,6 +113,10 @@ export interface BackupContext {
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
   /** Returns why a step must not read the restore point that it has found, or null. */
   refuseCopy?: ((copy: DatedRestorePoint) => CheckVerdict | null) | undefined;
+  /** Called with the restore point that a step is about to read. */
+  onSelected?: ((backup: RecognisedBackup, copy: DatedRestorePoint) => void) | undefined;
+  /** A step restores the other files of a snapshot once the operator has accepted the loss of exactly these. */
+  corruptFiles?: { areExpected: boolean; report(files: readonly string[]): 'accepted' | 'new' } | undefined;
   /** Called with what the start of a dump says, before it is sent to its target. It throws to prevent that. */
   beforeLoading?: ((dump: DumpToLoad) => Promise<void>) | undefined;
   /** Receives the paths of a repository's snapshot, before a restore reads any of them. */

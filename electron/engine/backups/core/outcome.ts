@@ -38,6 +38,10 @@ export class InconclusiveError extends Error {
   }
 }
 
+/** For a repository that was there a moment ago. */
+export const repositoryUnavailable = (at: string): InconclusiveError =>
+  new InconclusiveError('unreachable', `The repository ${at} has become unavailable. Check its disk and server.`);
+
 /** Reasons that are local to this laptop: its programs, network, credentials or Blackstart version. */
 const NOT_THE_BACKUP =
   /^(?:\w+-missing|no-\w+|not-found|unreachable|tls|clock|credentials|login|denied|server-\w+|unsupported|tool-too-old|version)$/u;

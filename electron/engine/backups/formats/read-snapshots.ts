@@ -12,7 +12,13 @@ import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
 import { backupFailed, FaultError, faultEmpty, type FoundFault } from '../core/fault.ts';
 import { isS3Address } from '../sources/s3/s3-address.ts';
 import { levelVerified, PROOF_LEVELS } from '../core/ladder.ts';
-import { isStreamedRestore, shouldStream, withStreamedFiles, useStreamed } from '../streamed/read-streamed.ts';
+import {
+  isStreamedRestore,
+  isDataRestore,
+  shouldStream,
+  withStreamedFiles,
+  useStreamed,
+} from '../streamed/read-streamed.ts';
 import type { FilePass } from '../core/file-pass.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { isRoot, ownersOnDisk } from '../streamed/file-owners.ts';
@@ -155,7 +161,8 @@ async function readLatest(
   const listed = levelVerified(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`);
   reading.set('listed', { ...listed, loss });
   if (!reading.wants('intact')) return;
-  const intact = levelVerified(reader.program, reader.intact);
+  const skipsCheck = opened.selectable !== undefined && isDataRestore(task);
+  const intact = levelVerified(reader.program, skipsCheck ? 'all data is authenticated as it is read' : reader.intact);
   const selectable = isStreamedRestore(task) ? opened.selectable : undefined;
   if (selectable !== undefined && (await streamSelection(task, selectable, reader.program))) return;
   const { rotated } = opened;
@@ -163,7 +170,7 @@ async function readLatest(
   const mode =
     rotated && (await chooseReadMode(task, { ofRepository, countEntries: async () => rotated.entries.length }));
   if (rotated && mode && (await readInRotation(task, rotated, mode))) return;
-  if (reader.check !== undefined) {
+  if (reader.check !== undefined && !skipsCheck) {
     reading.begin('intact');
     context.progress('verifying the repository');
     if (context.reads?.intact.has(spec.at) !== true) await reader.check();

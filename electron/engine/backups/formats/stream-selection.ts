@@ -8,8 +8,9 @@ import { predictPart } from '../names/part-names.ts';
 import { matchesPath } from '../names/selection.ts';
 import { NotStreamable, plainPath } from '../streamed/entry-tree.ts';
 import { useStreamed, withStreamedFiles } from '../streamed/read-streamed.ts';
+import { type FindCorruptFiles, findAcceptedLoss, listCorruptFiles, withCorruptFiles } from './corrupt-files.ts';
 import { joinPass, type PassSource } from './joint-pass.ts';
-import { type ListedEntry, NOT_LITERAL, planExtraction, selectorOf } from './plan-extraction.ts';
+import { type Extraction, type ListedEntry, NOT_LITERAL, planExtraction, selectorOf } from './plan-extraction.ts';
 
 /** The start of a deferred file is read twice, which only pays for a large one. */
 const MIN_DEFERRED_BYTES = 16 * 1024 ** 2;
@@ -18,6 +19,7 @@ const MAX_DEFERRED = 50;
 export interface SelectableSnapshot extends PassSource {
   /** Set if a pass lacks the attributes. Resolves to null if they cannot be read. */
   readOwners?: () => Promise<FileOwners | null>;
+  findCorruptFiles: FindCorruptFiles;
 }
 
 /**
@@ -25,28 +27,44 @@ export interface SelectableSnapshot extends PassSource {
  * @throws FaultError or InconclusiveError if the program fails
  */
 export async function streamSelection(task: ReadTask, snapshot: SelectableSnapshot, by: string): Promise<boolean> {
-  const { reading } = task;
-  task.context.onListed?.(snapshot.entries.map(({ name }) => name));
+  const { reading, context } = task;
+  context.onListed?.(snapshot.entries.map(({ name }) => name));
   reading.begin('restored');
+  const extraction = task.only === undefined ? null : planExtraction(snapshot.entries, task.only);
+  const isSelected = selectorOf(extraction);
+  const lost = await findAcceptedLoss(snapshot.findCorruptFiles, isSelected, context);
+  const loss =
+    lost.length === 0 ? undefined : `${listCorruptFiles(lost)} could not be read from the corrupt repository`;
+  const selection = { extraction, lost: new Set(lost), received: new Set<string>() };
   try {
-    return await withStreamedFiles(await planPass(task, snapshot), task, (files) => {
-      reading.set('intact', levelVerified(by, 'all data is authenticated as it is read'));
+    return await withStreamedFiles(await planPass(task, snapshot, selection), task, (files) => {
+      reading.set('intact', { ...levelVerified(by, 'all data is authenticated as it is read'), loss });
       return useStreamed(task, files, by);
     });
   } catch (thrown) {
     if (thrown instanceof NotStreamable && !reading.holds('restored')) return false;
-    throw thrown;
+    const isUnread: PathFilter = (name) => isSelected(name) && !selection.received.has(name);
+    throw await withCorruptFiles(thrown, snapshot.findCorruptFiles, isUnread, context);
   }
 }
 
-async function planPass(task: ReadTask, snapshot: SelectableSnapshot): Promise<FilePass> {
+interface Selection {
+  extraction: Extraction | null;
+  /** The corrupt files that are left out. */
+  lost: ReadonlySet<string>;
+  /** The pass adds each file that it has read to its end. */
+  received: Set<string>;
+}
+
+async function planPass(task: ReadTask, snapshot: SelectableSnapshot, selection: Selection): Promise<FilePass> {
+  const { extraction, lost, received } = selection;
   const isSent = task.tap !== undefined;
   const [passOf, owners] = await Promise.all([
     joinPass(snapshot, task.only, task.context),
     isSent ? snapshot.readOwners?.() : undefined,
   ]);
-  const extraction = task.only === undefined ? null : planExtraction(snapshot.entries, task.only);
-  const isSelected = selectorOf(extraction);
+  const isExtracted = selectorOf(extraction);
+  const isSelected: PathFilter = (name) => isExtracted(name) && !lost.has(name);
   const selected = snapshot.entries.filter(({ name }) => isSelected(name));
   const deferred = chooseDeferred(selected, task);
   const passed = selected.filter(({ name }) => !deferred.has(name));
@@ -57,7 +75,7 @@ async function planPass(task: ReadTask, snapshot: SelectableSnapshot): Promise<F
     const isNamed: PathFilter = (name) => wanted.has(name) || (hasOddNames && NOT_LITERAL.test(name));
     return withOwners(passOf(isNamed, false), owners);
   };
-  return Object.assign(withProgress(withOwners(passOf(isPassed, isSent), owners), passed), {
+  return Object.assign(withProgress(withOwners(passOf(isPassed, isSent), owners), passed, received), {
     select,
     deferred: [...deferred],
     omitted: extraction?.omitted,
@@ -89,7 +107,7 @@ function chooseDeferred(selected: readonly ListedEntry[], { tap, only }: ReadTas
   return new Set(names.slice(-MAX_DEFERRED));
 }
 
-function withProgress(pass: FilePass, entries: readonly ListedEntry[]): FilePass {
+function withProgress(pass: FilePass, entries: readonly ListedEntry[], received: Set<string>): FilePass {
   const total = entries.reduce((sum, { size }) => sum + size, 0);
   return async (visit, context, isRepeated) => {
     let done = 0;
@@ -98,6 +116,7 @@ function withProgress(pass: FilePass, entries: readonly ListedEntry[]): FilePass
       const sink = visit(entry);
       return (chunk, at) => {
         sink?.(chunk, at);
+        if (at + chunk.length === entry.size) received.add(entry.name);
         done += chunk.length;
         report(Math.min(done, total));
       };

@@ -16,6 +16,10 @@ import { extractsOnTheWay, readsOnce } from './keep-policy.ts';
 export const isStreamedRestore = ({ tap, isRestore, context, reading }: ReadTask): boolean =>
   tap !== undefined || (isRestore === true && context.keepsFiles !== true && reading.wants('restored'));
 
+/** A restore only depends on the data that it reads, so a fault elsewhere in a repository does not stop it. */
+export const isDataRestore = ({ tap, isRestore, reading }: ReadTask): boolean =>
+  tap !== undefined || (isRestore === true && reading.wants('restored'));
+
 /**
  * @param bytes size of the restored data, if known. If it does not fit on disk, the backup is streamed unless the check
  * sets `full_size`

@@ -160,7 +160,7 @@ function archiveReader(
 
 async function localReader(at: string, folders: BorgFolders, context: BackupContext): Promise<SnapshotReader> {
   const shadow = join(folders.home, 'repository');
-  const run = borgRunner(shadow, folders, context);
+  const run = borgRunner(shadow, { ...folders, original: at }, context);
   await makeShadowRepository(at, shadow);
   const indexed = lastTransaction(shadow);
   const listIfComplete = async (): Promise<ArchiveList> => {

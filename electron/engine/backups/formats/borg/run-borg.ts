@@ -1,17 +1,22 @@
 /** Runs Borg with an isolated home directory and classifies its errors. */
 import { writeFileSync } from 'node:fs';
+import { devNull } from 'node:os';
 import { join } from 'node:path';
+import { z } from 'zod';
+import { isFile as isExistingFile } from '../../../base/files/file-access.ts';
+import { parseJson } from '../../../base/platform/attempt.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
 import { type BackupContext, findMissingKeyPart } from '../../core/context.ts';
 import { runProgram } from '../../core/run-program.ts';
+import { readUnlessStalled } from '../../core/stall-watch.ts';
 import { FaultError } from '../../core/fault.ts';
 import { BACKUP_SECRET } from '../../core/spec.ts';
 import type { FilePass } from '../../core/file-pass.ts';
 import { printedBy, streamTarOutput } from '../tar/printed-tar.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { isBorgPaperKey, openBorgKey } from '../../../keys/key/borg-key.ts';
-import { InconclusiveError } from '../../core/outcome.ts';
+import { InconclusiveError, repositoryUnavailable } from '../../core/outcome.ts';
 import type { Backend } from '../../sources/repository/with-backend.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { SshCommand } from '../../sources/repository/ssh-command.ts';
@@ -33,13 +38,28 @@ export interface BorgFolders {
   home: string;
   /** For secrets. */
   hidden: string;
+  /** The local repository that Borg reads through its shadow. */
+  original?: string;
 }
+
+interface FailedExport {
+  error: Error;
+  /** The file that Borg was reading, or an empty string. */
+  lastPath: string;
+}
+
+const ListedPath = z.object({ name: z.literal('borg.output.list'), message: z.string() });
 
 export interface BorgRunner {
   /** Returns stdout. Throws FaultError or InconclusiveError if Borg fails. */
   (args: readonly string[], host?: BackupContext, cwd?: string): Promise<string>;
   print(args: readonly string[]): AsyncIterable<Buffer>;
   passOver(archive: string, options?: readonly string[]): FilePass;
+  /**
+   * Reads the files without keeping them. Unlike `extract --dry-run`, it also reads a hard link to an excluded file.
+   * Returns null if they are intact.
+   */
+  tryExport(archive: string, options: readonly string[], host: BackupContext): Promise<FailedExport | null>;
   /**
    * Imports the secret if it is a Borg paper key. It overrides any key in the repository, so the test uses the printed
    * key.
@@ -83,7 +103,7 @@ function classifyRemoteError(text: string, at: string, ssh: SshCommand): Error |
  */
 export function borgRunner(
   repository: string,
-  { home, hidden }: BorgFolders,
+  { home, hidden, original }: BorgFolders,
   context: BackupContext,
   backend?: Backend,
 ): BorgRunner {
@@ -116,16 +136,20 @@ export function borgRunner(
     LC_ALL: 'C.UTF-8',
   };
   const key = { name: findMissingKeyPart(context, name) ?? name, hasPassphrase: passphrase !== undefined, isKey };
-  const classify = (text: string, command = '', known = key): Error =>
-    (ssh && classifyRemoteError(text, repository, ssh)) ?? classifyBorgError(text, known, command);
-  const run = async (args: readonly string[], host = context, cwd = home): Promise<string> => {
-    const { ok, stdout, stderr } = await runProgram(host, {
+  const classify = (text: string, command = '', known = key): Error => {
+    if (original !== undefined && !isExistingFile(join(original, 'config'))) return repositoryUnavailable(original);
+    return (ssh && classifyRemoteError(text, repository, ssh)) ?? classifyBorgError(text, known, command);
+  };
+  const start = (args: readonly string[], host: BackupContext, cwd: string) =>
+    runProgram(host, {
       argv: [program, ...options, ...args],
       cwd,
       env,
       stdin: { file: join(hidden, 'passphrase') },
       keepBytes: MAX_LISTED_BYTES,
     });
+  const run = async (args: readonly string[], host = context, cwd = home): Promise<string> => {
+    const { ok, stdout, stderr } = await start(args, host, cwd);
     if (stdout.truncated)
       throw new InconclusiveError('unsupported', 'The repository contains too many archives to list.');
     if (ok || ONLY_REPAIRED_FILES.test(stderr.text)) return stdout.text;
@@ -141,9 +165,26 @@ export function borgRunner(
     stdin: passphrase,
     classify: (text: string) => classify(text, words[0]),
   });
-  const print: BorgRunner['print'] = (args) => printedBy(printer(...args), context);
+  const store = ssh ? { at: repository, progress: context.progress } : null;
+  const printFor = (host: BackupContext, args: readonly string[]): AsyncIterable<Buffer> =>
+    readUnlessStalled(store, host, (watched) => printedBy(printer(...args), watched));
+  const print: BorgRunner['print'] = (args) => printFor(context, args);
   const passOver: BorgRunner['passOver'] = (archive, filters = []) =>
-    streamTarOutput((host) => printedBy(printer('export-tar', ...filters, archive, '-'), host));
+    streamTarOutput((host) => printFor(host, ['export-tar', ...filters, archive, '-']));
+  const tryExport: BorgRunner['tryExport'] = async (archive, filters, host) => {
+    const { ok, stderr } = await start(
+      ['export-tar', '--list', '--log-json', ...filters, archive, devNull],
+      host,
+      home,
+    );
+    if (ok) return null;
+    const lines = stderr.text
+      .split('\n')
+      .map((line) => ({ line, path: ListedPath.safeParse(parseJson(line)).data?.message }));
+    const errors = lines.filter(({ path }) => path === undefined).map(({ line }) => line);
+    const lastPath = lines.findLast(({ path }) => path !== undefined)?.path ?? '';
+    return { error: classify(errors.join('\n'), 'export-tar'), lastPath };
+  };
   const importPaperKey = async (): Promise<void> => {
     if (paper === null) return;
     writeFileSync(join(hidden, 'paper'), paper, { mode: 0o600 });
@@ -151,7 +192,7 @@ export function borgRunner(
     const { ok, stderr } = await runProgram(context, { argv, cwd: home, env, stdin: { file: join(hidden, 'paper') } });
     if (!ok) throw classify(stderr.text, 'key import', { ...key, hasPassphrase: true });
   };
-  return Object.assign(run, { print, passOver, importPaperKey });
+  return Object.assign(run, { print, passOver, tryExport, importPaperKey });
 }
 
 /**

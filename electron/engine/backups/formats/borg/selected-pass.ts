@@ -8,6 +8,7 @@ import type { ListedEntry } from '../plan-extraction.ts';
 import { RecentResult } from '../recent-result.ts';
 import type { SelectableSnapshot } from '../stream-selection.ts';
 import { readArchiveOwners } from './archive-owners.ts';
+import { corruptFileFinder } from './find-corrupt-files.ts';
 import type { BorgRunner } from './run-borg.ts';
 
 interface ListedArchive {
@@ -31,6 +32,7 @@ export function openSelectable({ run, archive, key, home, entries }: ListedArchi
   return {
     id: key,
     entries,
+    findCorruptFiles: corruptFileFinder(run, { archive, home }, entries.filter(isExcludable)),
     readOwners: () => recentOwners.of(key, dumpOwners).catch(() => null),
     pass: (isWanted) => async (visit, context, isRepeated) => {
       // A name that the listing did not preserve could not be included by a pattern, so the others are excluded.

@@ -16,6 +16,8 @@ import type { Repository, RepositoryTask } from './repository.ts';
 import { faultLine, outputOf } from './restic-errors.ts';
 import type { Snapshot } from './snapshots.ts';
 import { listNodes } from './list-nodes.ts';
+import { parseErrors } from './restore-batch.ts';
+import { describeCorruptFiles } from '../corrupt-files.ts';
 
 /**
  * Returns the paths that failed only because they require root (devices, ownership, some attributes). Returns null if
@@ -38,20 +40,28 @@ async function listedOwners(repository: Repository, { id }: Snapshot): Promise<F
   return Object.assign(new Map(nodes.map(({ name, owner }) => [name, owner])), { hasUnreadAttributes: true });
 }
 
+async function listCorrupt(repository: Repository, { id }: Snapshot, outcome: ToolOutcome): Promise<string[]> {
+  const errors = parseErrors(outcome, await listNodes(repository, id).catch(() => [])) ?? [];
+  const files = errors.flatMap(({ file, output }) => (CORRUPT_DATA.test(output) ? (file ?? []) : []));
+  return files.length < errors.length ? [] : [...new Set(files)];
+}
+
 export async function extractSnapshot(repository: RepositoryTask, newest: Snapshot, bytes: number): Promise<void> {
-  const { reading, context, call, scratch } = repository;
+  const { reading, context, callWatched, scratch } = repository;
   const target = join(scratch, 'restored');
   mkdirSync(target, { mode: 0o700 });
   reading.begin('restored');
   context.progress('restoring into a folder');
   const start = context.clock.uptime();
-  const outcome = await call(context, 'restore', newest.id, '--target', target, '--verify');
+  const outcome = await callWatched(context, 'restore', newest.id, '--target', target, '--verify');
   const forbidden = outcome.ok ? [] : forbiddenPaths(outcome);
   if (forbidden === null) {
     const found = await repository.explain(outcome);
     const limit = CORRUPT_DATA.test(outcome.stderr.text) ? null : fileSystemLimit(faultLine(outputOf(outcome)));
     if (limit !== null) throw limit;
-    return reading.fail('restored', 'restic restore', prefixFault('the restore failed', found));
+    const corrupt = await listCorrupt(repository, newest, outcome);
+    const detail = corrupt.length === 0 ? found.detail : describeCorruptFiles(corrupt);
+    return reading.fail('restored', 'restic restore', prefixFault('the restore failed', { ...found, detail }));
   }
   if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
   const owners = async () => (isRoot() ? ownersWithAttributes(target, context) : listedOwners(repository, newest));

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import type { FileOwner } from '../../core/restored-files.ts';
+import { NotStreamable } from '../../streamed/entry-tree.ts';
 import type { ListedEntry } from '../plan-extraction.ts';
 import { splitOutput } from '../split-output.ts';
 import type { Repository } from './repository.ts';
@@ -41,6 +42,8 @@ export const notUnderstood = (): InconclusiveError =>
     'not-understood',
     "Blackstart cannot parse the output of this restic version. Add a different restic version to the kit's toolbox.",
   );
+
+export const notAsListed = (): Error => new NotStreamable('restic did not output the files that it has listed.');
 
 /** Returns the nodes in storage order, each folder before its content. */
 export async function listNodes({ print, context }: Repository, snapshot: string): Promise<ResticNode[]> {

@@ -4,11 +4,12 @@
  */
 import { isAbsolute, join } from 'node:path';
 import { z } from 'zod';
-import { namesInFolder } from '../../../base/files/file-access.ts';
+import { isFile, namesInFolder } from '../../../base/files/file-access.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { InconclusiveError } from '../../core/outcome.ts';
+import { InconclusiveError, repositoryUnavailable } from '../../core/outcome.ts';
+import { isStoreAway } from './restic-errors.ts';
 
 const ExclusiveLock = z.object({ exclusive: z.literal(true), time: z.string(), hostname: z.string() });
 /** restic renews its locks, and treats an older one as stale. */
@@ -53,9 +54,10 @@ export class PruneWatch {
 
   /**
    * Call this before a failure is blamed on the repository.
-   * @throws InconclusiveError `locked`
+   * @throws InconclusiveError `locked` or `unreachable`
    */
   async requireUndisturbed(context: BackupContext): Promise<void> {
+    await this.#requirePresent(context);
     await this.#requireNoExclusiveLock(context);
     await this.#requireNothingRemoved(context);
   }
@@ -67,6 +69,8 @@ export class PruneWatch {
     let nextLook = 0;
     const look = async (): Promise<void> => {
       nextLook = Infinity;
+      // restic's retries may outlast a short outage of a remote store.
+      if (isAbsolute(this.#repository)) await this.#requirePresent({ ...context, signal });
       await this.#requireNothingRemoved({ ...context, signal });
       nextLook = context.clock.uptime() + LOOK_AGAIN_MS;
     };
@@ -77,6 +81,14 @@ export class PruneWatch {
     const runTool: BackupContext['runTool'] = (request) =>
       context.runTool({ ...request, onOutput: (bytes) => onErrorOutput(Buffer.from(bytes).toString()) });
     return { host: { ...context, signal, runTool }, onErrorOutput, end: () => stopped.abort() };
+  }
+
+  /** If a disk is unmounted during a read, restic only reports missing packs. */
+  async #requirePresent(context: BackupContext): Promise<void> {
+    const isAway = isAbsolute(this.#repository)
+      ? !isFile(join(this.#repository, 'config'))
+      : await this.#call(context, 'cat', 'config').then(({ ok, stderr }) => !ok && isStoreAway(stderr.text));
+    if (isAway) throw repositoryUnavailable(this.#at);
   }
 
   async #requireNothingRemoved(context: BackupContext): Promise<void> {

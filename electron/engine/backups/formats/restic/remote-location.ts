@@ -27,10 +27,10 @@ export interface ResticLocation {
 const ANSWER_MS = 45_000;
 const MISSING = /does not exist|no such file|\b404\b|(?:Blob|Container|Object) ?Not ?Found|doesn't exist/iu;
 
-export const resticOptions = ({ repository, env, options }: ResticLocation): string[] => [
+export const resticOptions = ({ repository, env, options }: ResticLocation, cache: string | null = null): string[] => [
   ...('RESTIC_REPOSITORY' in env ? [] : ['--repo', repository]),
   '--no-lock',
-  '--no-cache',
+  cache === null ? '--no-cache' : `--cache-dir=${cache}`,
   ...options,
 ];
 

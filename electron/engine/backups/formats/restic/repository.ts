@@ -1,6 +1,6 @@
 /** Locates and unlocks a restic repository, and runs restic on it. */
 import { rmSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { type BackupContext, requireSecret } from '../../core/context.ts';
 import { runProgram, requireProgram } from '../../core/run-program.ts';
 import { isRemoteAddress, readRemoteAddress } from '../../sources/remote/remote-address.ts';
@@ -28,9 +28,15 @@ import { classifyResticError, errorOfOutput, outputOf } from './restic-errors.ts
 import { parseRepositoryAddress, withoutLocalScheme } from '../../../../contract/repository-address.ts';
 import { type Backend, withBackend } from '../../sources/repository/with-backend.ts';
 import { hasRepository, keyVariablesOf, locateRemote, type ResticLocation, resticOptions } from './remote-location.ts';
+import { listFiles } from '../../../base/files/file-access.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import { readUnlessStalled, unlessStalled } from '../../core/stall-watch.ts';
+import { hasRoom } from '../../core/with-free-space.ts';
 import { digestSecret } from '../../core/shared-reads.ts';
 
 const ASK_EVERY_MS = 60_000;
+/** With less free space, a remote repository is read like a local one, which needs none. */
+const CACHE_ROOM_BYTES = 256 * 1024 ** 2;
 
 export interface Repository {
   spec: BackupSpec;
@@ -38,6 +44,8 @@ export interface Repository {
   /** Facts about the repository location. */
   facts: BackupFacts;
   call(host: BackupContext, ...args: string[]): Promise<ToolOutcome>;
+  /** Like `call`, for a command that keeps writing to `scratch`. It is stopped if the store hangs. */
+  callWatched(host: BackupContext, ...args: string[]): Promise<ToolOutcome>;
   /** Like `call`, with another working folder. */
   callIn(cwd: string, ...args: string[]): Promise<ToolOutcome>;
   /** Like `call`, but tests that share their reads also share the output, for as long as `state` is the same. */
@@ -54,6 +62,8 @@ export interface Repository {
   /** Yields what restic writes into a tar archive, which leaves out the folder itself. */
   passOver(snapshot: string, folder?: string): FilePass;
   scratch: string;
+  /** Set if the repository is read by pack. restic keeps its index and trees here, encrypted, until the work ends. */
+  cache: string | null;
 }
 
 export type RepositoryTask = Repository & ReadTask;
@@ -109,7 +119,7 @@ async function withRemoteRestic<T>(
   const ask = (): Promise<boolean> => hasRepository(place, backend);
   if (!(await ask()) && !mayBeMissing)
     return backupFailed('missing', `No restic repository was found at ${spec.at}.`, emptyBackupFacts(spec));
-  // ssh notices a silent server itself.
+  // ssh notices a lost connection itself.
   if (backend.ssh !== null) return withUnlocked(spec, backend.context, place, work);
   return withStoreHeartbeat(ask, backend.context, (watched) => withUnlocked(spec, watched, place, work));
 }
@@ -181,12 +191,15 @@ async function withUnlocked<T>(
   try {
     const passwordFile = join(hidden, 'password');
     if (password !== null) writeFileSync(passwordFile, password, { mode: 0o600 });
+    const isCached = !isAbsolute(place.repository) && hasRoom(context, CACHE_ROOM_BYTES);
+    // `restic dump` cannot leave out a corrupt file.
+    const cache = isCached || context.corruptFiles?.areExpected === true ? join(scratch, 'cache') : null;
     const always = [
-      ...resticOptions(place),
+      ...resticOptions(place, cache),
       ...(password === null ? [NO_PASSWORD] : ['--password-file', passwordFile]),
     ];
     const identity = JSON.stringify([program, place.repository, password && digestSecret(password)]);
-    return await work(connect({ spec, context, location: place, scratch }, { program, always, identity }));
+    return await work(connect({ spec, context, location: place, scratch, cache }, { program, always, identity }));
   } finally {
     rmSync(hidden, { recursive: true, force: true });
     await removeRestoredFolder(scratch);
@@ -200,14 +213,22 @@ export function readPassword({ at, cipher }: BackupSpec, context: BackupContext)
   return requireSecret(context, cipher.secret, 'the repository cannot be opened', missing).bytes();
 }
 
+/** restic allocates a file before it fills it. A file that vanishes during the listing is progress too. */
+function measureFolder(folder: string): number {
+  const files = attempt(() => listFiles(folder));
+  return files?.reduce((sum, { size, mtimeMs }) => sum + size + (mtimeMs % 1e9), 0) ?? Math.random();
+}
+
 function connect(
-  place: Pick<Repository, 'spec' | 'context' | 'location' | 'scratch'>,
+  place: Pick<Repository, 'spec' | 'context' | 'location' | 'scratch' | 'cache'>,
   { program, always, identity }: { program: string; always: readonly string[]; identity: string },
 ): Repository {
   const { spec, context, location, scratch } = place;
   const env = { ...location.env, TMPDIR: scratch, LC_ALL: 'C' };
   const requestOf = (args: readonly string[], cwd = scratch) => ({ argv: [program, ...always, ...args], cwd, env });
   const watch = new PruneWatch(spec.at, location.repository, (host, ...args) => runProgram(host, requestOf(args)));
+  const remote = { at: spec.at, progress: context.progress, measure: () => measureFolder(scratch) };
+  const store = isAbsolute(location.repository) ? null : remote;
 
   const call: Repository['call'] = async (caller, ...args) => {
     const { host, end } = watch.follow(caller);
@@ -221,7 +242,8 @@ function connect(
       return error;
     };
     try {
-      yield* printedBy({ program, words: [...always, ...args], cwd: scratch, env, classify, onErrorOutput }, host);
+      const printer = { program, words: [...always, ...args], cwd: scratch, env, classify, onErrorOutput };
+      yield* readUnlessStalled(store, host, (watched) => printedBy(printer, watched));
     } finally {
       end();
     }
@@ -231,6 +253,7 @@ function connect(
     facts: { path: spec.at, ...location.facts, ...(spec.cipher === undefined && { no_password: true }) },
     watch,
     call,
+    callWatched: (caller, ...args) => unlessStalled(store, caller, (watched) => call(watched, ...args)),
     callIn: (cwd, ...args) => runProgram(context, requestOf(args, cwd)),
     async callOnce(state, ...args) {
       const key = JSON.stringify([identity, state, args]);

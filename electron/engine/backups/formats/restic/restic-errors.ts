@@ -4,7 +4,7 @@ import { findErrorLine } from '../../core/run-program.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import { levelFailed, type FailedLevel } from '../../core/ladder.ts';
 import { FaultError, faultCorrupt } from '../../core/fault.ts';
-import { InconclusiveError } from '../../core/outcome.ts';
+import { InconclusiveError, repositoryUnavailable } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 import { NotStreamable } from '../../streamed/entry-tree.ts';
 import { isRemoteLocation } from '../../../../contract/repository-address.ts';
@@ -20,12 +20,16 @@ export const ACCESS_DENIED =
   /access ?denied|permission denied|SignatureDoesNotMatch|signature we calculated|InvalidAccessKeyId|Access Key Id you provided|token has expired|(?:response \(|: |Error |RESPONSE )40[13][):]|Auth(?:entication|orization) ?Fail/iu;
 const DAMAGE =
   /contains errors|does not match|mismatch|ciphertext|invalid|not found|not exist|no such file|unexpected|wrong|damaged|corrupt|too s(?:hort|mall)|zero size|decod|decrypt|decompress|\bEOF\b|missing/iu;
+const NO_CONFIG = /unable to open config file/u;
 const LOST_MOUNT = /stale (?:NFS )?file handle|host is down|transport endpoint is not connected/iu;
 
 export const outputOf = ({ stderr, stdout, reason }: ToolOutcome): string =>
   `${stderr.text}\n${stdout.text}`.trim() || (reason ?? '');
 
 const errorLine = (text: string): string => findErrorLine(text) ?? 'no error message';
+
+/** Whether restic could not even open the repository. */
+export const isStoreAway = (text: string): boolean => [NO_CONFIG, ...REMOTE_ERRORS].some((error) => error.test(text));
 
 /** @throws InconclusiveError unless restic's output shows a fault of the repository or its password */
 export function classifyResticError(
@@ -60,6 +64,7 @@ export function classifyResticError(
     );
   if (ACCESS_DENIED.test(text))
     throw new InconclusiveError('denied', `Access to the repository was denied: ${errorLine(text)}.`);
+  if (NO_CONFIG.test(text)) throw repositoryUnavailable(at);
   if (!DAMAGE.test(text))
     throw new InconclusiveError('not-understood', `restic could not read the repository: ${errorLine(text)}.`);
   return levelFailed(by, faultCorrupt(`the repository is corrupt: ${faultLine(text)}`));

@@ -4,13 +4,21 @@ import { buffer } from 'node:stream/consumers';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { levelVerified, type LevelResult } from '../../core/ladder.ts';
 import { RecentResult } from '../recent-result.ts';
-import { isStreamedRestore, useStreamed, shouldStream, withStreamedFiles } from '../../streamed/read-streamed.ts';
+import {
+  isStreamedRestore,
+  isDataRestore,
+  useStreamed,
+  shouldStream,
+  withStreamedFiles,
+} from '../../streamed/read-streamed.ts';
 import { notListable } from '../read-snapshots.ts';
 import { withFreeSpace } from '../../core/with-free-space.ts';
 import { FaultError, faultEmpty } from '../../core/fault.ts';
 import type { RepositoryFormat, RepositoryListing, RepositoryRestorePoint } from '../format.ts';
 import { FILES } from '../../contents/content.ts';
 import { isFile, isFolder } from '../../../base/files/file-access.ts';
+import type { FilePass } from '../../core/file-pass.ts';
+import { EVERY_PATH } from '../../core/restore-scope.ts';
 import type { RestoredFiles } from '../../core/restored-files.ts';
 import type { CheckVerdict } from '../../core/outcome.ts';
 import { type ReadTask, exactTiming } from '../../core/reading.ts';
@@ -25,6 +33,9 @@ import { listNodes } from './list-nodes.ts';
 import { openSelectable } from './selected-pass.ts';
 
 const listings = new RecentResult<Awaited<ReturnType<typeof listNodes>>>();
+
+const UNREADABLE =
+  'The repository has a snapshot that cannot be read, and that may be a later one. Run `restic check` on it.';
 
 export const restic: RepositoryFormat = {
   title: () => 'restic snapshot',
@@ -76,6 +87,7 @@ async function readRepository(task: RepositoryTask): Promise<null> {
   reading.begin('listed');
   const [listed] = await Promise.all([fetchSnapshots(task), task.watch.noteIndex(task.context)]);
   const series = spec.stanza === undefined ? '' : ` for ${spec.stanza}`;
+  if (!('ok' in listed) && listed.hasUnreadable && task.isRestore === true) reading.seriesWarnings.push(UNREADABLE);
   if ('ok' in listed) reading.set('listed', listed);
   else if (listed.copies[0] === undefined)
     reading.fail('listed', 'restic snapshots', faultEmpty(`the repository contains no snapshots${series}`));
@@ -93,7 +105,7 @@ async function readLatest(task: RepositoryTask, newest: ListedSnapshot, snapshot
   try {
     const loss = await findRepairLoss(newest, () => nodesOf(task, newest));
     const note = (size: number): void => noteSnapshot(task, { newest, snapshots, loss }, size);
-    if (isStreamedRestore(task)) return await readForRestore(task, newest, note);
+    if (isDataRestore(task)) return await readForRestore(task, newest, note);
     if (await readIfLarge(task, newest, note)) return;
     const unlisted = await readSnapshot(task, newest, note);
     if (unlisted !== null) reading.set('listed', unlisted);
@@ -129,7 +141,9 @@ async function readForRestore(task: RepositoryTask, newest: Snapshot, note: Note
   const bytes = nodes.reduce((sum, { size }) => sum + size, 0);
   note(bytes);
   if (reading.isBroken) return;
-  if (await streamSelection(task, openSelectable(task, newest, nodes), 'restic dump')) return;
+  const isStreamed = isStreamedRestore(task);
+  if (isStreamed && (await streamSelection(task, openSelectable(task, newest, nodes), readerOf(task)))) return;
+  reading.set('intact', levelVerified('restic restore', 'all data is authenticated as it is read'));
   await withFreeSpace(context, bytes, (guarded) => extractSnapshot({ ...task, context: guarded }, newest, bytes));
 }
 
@@ -209,6 +223,16 @@ async function readSnapshot(repository: RepositoryTask, newest: Snapshot, note: 
   }
 }
 
+function passOverAll(task: RepositoryTask, snapshot: Snapshot): FilePass {
+  if (task.cache === null) return task.passOver(snapshot.id);
+  return async (visit, context, isRepeated) => {
+    const { pass } = openSelectable(task, snapshot, await nodesOf(task, snapshot));
+    await pass(EVERY_PATH, false)(visit, context, isRepeated);
+  };
+}
+
+const readerOf = ({ cache }: Repository): string => (cache === null ? 'restic dump' : 'restic restore');
+
 /** Returns false if streaming is not possible and the snapshot must be restored to disk. */
 function stream(
   repository: RepositoryTask,
@@ -216,8 +240,8 @@ function stream(
   shouldContinue: (files: RestoredFiles) => Promise<boolean>,
 ): Promise<boolean> {
   repository.reading.begin('restored');
-  return withStreamedFiles(repository.passOver(newest.id), repository, async (files) => {
-    if (await shouldContinue(files)) await useStreamed(repository, files, 'restic dump');
+  return withStreamedFiles(passOverAll(repository, newest), repository, async (files) => {
+    if (await shouldContinue(files)) await useStreamed(repository, files, readerOf(repository));
   });
 }
 

@@ -1,11 +1,16 @@
-/** Streams selected files of a restic snapshot, and adds what `restic dump` leaves out from the metadata. */
-import type { BackupContext } from '../../core/context.ts';
-import type { EntryVisitor, FilePass, PassedEntry } from '../../core/file-pass.ts';
+/**
+ * Streams selected files of a restic snapshot. A local one is read with `restic dump`, which needs no disk space, and
+ * what that leaves out is added from the metadata.
+ */
+import type { EntryVisitor, FilePass } from '../../core/file-pass.ts';
 import type { PathFilter } from '../../core/restore-scope.ts';
-import { NotStreamable, plainPath } from '../../streamed/entry-tree.ts';
+import { plainPath } from '../../streamed/entry-tree.ts';
 import type { SelectableSnapshot } from '../stream-selection.ts';
+import { batchedPass, passFile } from './batched-pass.ts';
+import { CachedTrees } from './cached-trees.ts';
+import { corruptFileFinder } from './find-corrupt-files.ts';
 import { findLinkCandidates, withHardLinks } from './hard-links.ts';
-import type { ResticNode } from './list-nodes.ts';
+import { notAsListed, type ResticNode } from './list-nodes.ts';
 import type { Repository } from './repository.ts';
 import { SnapshotTree } from './snapshot-tree.ts';
 import type { Snapshot } from './snapshots.ts';
@@ -17,17 +22,23 @@ interface OpenSnapshot {
   nodes: readonly ResticNode[];
 }
 
-const notAsListed = (): Error => new NotStreamable('restic did not output the files that it has listed.');
-
 export function openSelectable(
   repository: Repository,
   snapshot: Snapshot,
   nodes: readonly ResticNode[],
 ): SelectableSnapshot {
-  const open = { repository, id: snapshot.id, nodes, tree: new SnapshotTree(repository, snapshot, nodes) };
-  return {
+  const listed = {
     id: snapshot.id,
     entries: nodes,
+    findCorruptFiles: corruptFileFinder(repository, snapshot.id, nodes),
+  };
+  if (repository.cache !== null) {
+    const remote = { repository, snapshot, nodes, trees: new CachedTrees(repository, repository.cache) };
+    return { ...listed, pass: (isWanted, isComplete) => batchedPass(remote, isWanted, isComplete) };
+  }
+  const open = { repository, id: snapshot.id, nodes, tree: new SnapshotTree(repository, snapshot, nodes) };
+  return {
+    ...listed,
     pass: (isWanted, isComplete) => async (visit, context, isRepeated) => {
       const linkable = isComplete ? nodes.filter(({ name }) => isWanted(name)) : [];
       const candidates = await findLinkCandidates(repository, snapshot.id, linkable);
@@ -89,28 +100,10 @@ function passOf(open: OpenSnapshot, isWanted: PathFilter, needsAttributes: boole
         const { node, isAbove } = step;
         const needsDetails = node.type === 'symlink' || (needsAttributes && !isAbove);
         const details = needsDetails ? await tree.detailsOf(node.name) : { target: '' };
-        await passEntry(open, { ...node, ...details, stored: node.size }, selecting, context);
+        const content = node.size === 0 ? [] : repository.print(context, 'dump', id, `/${node.name}`);
+        await passFile({ ...node, ...details, stored: node.size }, content, selecting);
       }
     }
     if (filesLeft !== 0) throw notAsListed();
   };
-}
-
-async function passEntry(
-  { repository, id }: OpenSnapshot,
-  entry: PassedEntry,
-  visit: EntryVisitor,
-  context: BackupContext,
-): Promise<void> {
-  const sink = visit(entry);
-  await visit.ready?.();
-  if (entry.size === 0) return;
-  let at = 0;
-  for await (const chunk of repository.print(context, 'dump', id, `/${entry.name}`)) {
-    if (at + chunk.length > entry.size) throw notAsListed();
-    sink?.(chunk, at);
-    at += chunk.length;
-    await visit.ready?.();
-  }
-  if (at < entry.size) throw notAsListed();
 }

@@ -88,9 +88,9 @@ export function factsOfSnapshot(
  * Each start of restic derives the key again. It names its files after their content, so the listing of a local
  * repository is current until a name changes. A remote one also has to accept each test's own login.
  */
-function listSnapshots({ call, callOnce, location, context }: Repository): Promise<ToolOutcome> {
+function listSnapshots({ callWatched, callOnce, location, context }: Repository): Promise<ToolOutcome> {
   const args = ['snapshots', '--json'];
-  if (!isAbsolute(location.repository)) return call(context, ...args);
+  if (!isAbsolute(location.repository)) return callWatched(context, ...args);
   const names = ['keys', 'snapshots'].map((folder) => namesInFolder(join(location.repository, folder)));
   return callOnce(JSON.stringify(names), ...args);
 }
@@ -98,7 +98,7 @@ function listSnapshots({ call, callOnce, location, context }: Repository): Promi
 /** Returns the snapshots that match the check's series and snapshot ID, latest first. */
 export async function fetchSnapshots(
   repository: Repository,
-): Promise<SelectedSeries<Snapshot & RepositoryRestorePoint> | FailedLevel> {
+): Promise<(SelectedSeries<Snapshot & RepositoryRestorePoint> & { hasUnreadable: boolean }) | FailedLevel> {
   const { spec, context } = repository;
   context.progress('opening the repository');
   const outcome = await listSnapshots(repository);
@@ -109,7 +109,8 @@ export async function fetchSnapshots(
   const wanted = copies.filter(({ id }) => id.startsWith(spec.restore?.set ?? ''));
   // A repaired snapshot has the time of its original, which can no longer be restored.
   const repairedFirst = wanted.toSorted((a, b) => Number(isTaggedAsRepaired(b)) - Number(isTaggedAsRepaired(a)));
-  return { copies: repairedFirst.toSorted((a, b) => b.madeMs - a.madeMs), hostNote };
+  const hasUnreadable = /could not load snapshot|^Ignoring /mu.test(outcome.stderr.text);
+  return { copies: repairedFirst.toSorted((a, b) => b.madeMs - a.madeMs), hostNote, hasUnreadable };
 }
 
 export async function askStats(

@@ -178,6 +178,7 @@ async function stageSource(
   const isReplayed = time !== undefined && hasWalArchive(backup.engine, backup.source.wal);
   for (const copy of copies) {
     const order = demandsOn(copy === backup.copies[0] && !isReplayed, request);
+    context.onSelected?.(backup, copy);
     const input = context.refuseCopy?.(copy) ?? (await stageCopy({ order, backup, copy, time }, context));
     if ('outcome' in input || time === undefined || isReplayed) return input;
     // A full read may reveal that the backup is more recent than its name suggests.

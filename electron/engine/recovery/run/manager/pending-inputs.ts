@@ -38,7 +38,8 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
     words: `Step ${id} ${words}`,
     answers,
   });
-  const retry: Answers = { failures: { [id]: [{ do: 'retry', reason: 'The cause was fixed', by: answering.by }] } };
+  const reason = step.has_corrupt_files === true ? 'Restore only the intact files' : 'The cause was fixed';
+  const retry: Answers = { failures: { [id]: [{ do: 'retry', reason, by: answering.by }] } };
   switch (step.waiting_for) {
     case 'answer':
       return step.state === 'failed'

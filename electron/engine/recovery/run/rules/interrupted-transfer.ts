@@ -9,6 +9,10 @@ export const OPENED_ROW = 'Open the backup';
 /** How often an interrupted transfer continues before the operator is asked. */
 export const MAX_TRANSFER_REPEATS = 20;
 
+const LONGEST_DELAY_S = 60;
+
+export const repeatDelayMs = (repeats: number): number => Math.min(2 ** repeats, LONGEST_DELAY_S) * 1000;
+
 export function readsData(
   action: StepAction | undefined,
   { prefix }: StageRequest,
@@ -32,6 +36,11 @@ export function isTransferring({ plan: { block }, rowsDone, captures }: StepStat
   const isStreamed = rowsDone.includes(OPENED_ROW);
   const transfers = actionsOf(block).filter((one) => (isStreamed ? one.stage !== undefined : readsData(one, request)));
   return !transfers.some(({ title }) => rowsDone.includes(title));
+}
+
+/** Returns true for a restore that has not begun to write to its target. */
+export function isUnopened({ plan: { block }, rowsDone }: StepState): boolean {
+  return stageRequestOf(block) !== undefined && rowsDone.length === 0;
 }
 
 /** Returns a template that says what a retry would resume from, or null. Only the transfer of a folder can resume. */

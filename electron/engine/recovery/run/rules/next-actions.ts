@@ -20,7 +20,7 @@ import {
 import { isStepOver } from '../../../../contract/run/final-status.ts';
 import { hasAttendedLines, isLineRunning, goesByLines } from '../state/line-pace.ts';
 import { waitsForStageStart } from './line-gate.ts';
-import { isTransferring, MAX_TRANSFER_REPEATS } from './interrupted-transfer.ts';
+import { isTransferring, isUnopened, repeatDelayMs, MAX_TRANSFER_REPEATS } from './interrupted-transfer.ts';
 import { emptyResult } from './common-events.ts';
 import type { ConditionResult } from './template-variables.ts';
 import { awaitsRepeatedStep, reopenSteps } from './reopen-steps.ts';
@@ -134,7 +134,6 @@ function nextActionsOfStep(runState: RunState, step: StepState, rules: StepEvalu
 }
 
 const MAX_REPEATS = 3;
-const LONGEST_DELAY_S = 60;
 
 /**
  * The steps of a rebuild are safe to repeat, so nobody has to find out how far an interrupted one got. So is any
@@ -145,7 +144,8 @@ function repeatsByItself({ mode, aborted }: RunState, step: StepState): boolean 
   const isOwn = step.there === null && mode !== 'tabletop' && aborted === null;
   if (!isOpen || !isOwn) return false;
   const isRebuilding = isPartOfRebuild(step.plan.block);
-  if (isTransferring(step)) return (isRebuilding || step.isLinkLost) && step.automatic < MAX_TRANSFER_REPEATS;
+  if (isTransferring(step) || (step.isLinkLost && isUnopened(step)))
+    return (isRebuilding || step.isLinkLost) && step.automatic < MAX_TRANSFER_REPEATS;
   // The target keeps the packages and images that have arrived, so each attempt gets further.
   const isResuming = step.isLinkLost && step.plan.block.at?.verb === 'load-images';
   const limit = isResuming ? MAX_TRANSFER_REPEATS : MAX_REPEATS;
@@ -153,8 +153,8 @@ function repeatsByItself({ mode, aborted }: RunState, step: StepState): boolean 
 }
 
 function repeat({ plan, attempts, automatic, isLinkLost }: StepState): NextActions {
-  const seconds = isLinkLost ? Math.min(2 ** automatic, LONGEST_DELAY_S) : 1;
-  return emit({ type: 'step.retrying', data: { step: plan.path, attempt: attempts + 1, delay_ms: seconds * 1000 } });
+  const delay_ms = isLinkLost ? repeatDelayMs(automatic) : 1000;
+  return emit({ type: 'step.retrying', data: { step: plan.path, attempt: attempts + 1, delay_ms } });
 }
 
 /**

@@ -167,6 +167,7 @@ function haltedBeforeStart(
 ): void {
   step.fault = data.fault ?? step.fault;
   step.acceptedRevision = revisionForRetry(data);
+  step.acceptedCorruption = data.corrupt_files;
   step.survivors = data.survivors ?? [];
   step.undoing = null;
   halts(run, step, 'failed', data.reason, at);
@@ -327,6 +328,7 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
   }
   step.fault = data.fault ?? null;
   step.acceptedRevision = revisionForRetry(data);
+  step.acceptedCorruption = data.corrupt_files;
   step.said = data.said ?? null;
   if (step.byHand !== null) step.searched = undefined; // The program ran elsewhere, so its absence here is not the cause.
   step.survivors = data.survivors.map((pid) => ({ pid, what: 'could not be killed' }));

@@ -7,13 +7,15 @@ export function mayRetryByItself({
   how,
   survivors,
   changed_backup,
+  corrupt_files,
 }: RunEventOf<'step.result'>['data']): boolean {
   return (
     purpose === 'work' &&
     how !== 'refused' &&
     how !== 'killed' &&
     survivors.length === 0 &&
-    changed_backup === undefined
+    changed_backup === undefined &&
+    corrupt_files === undefined
   );
 }
 

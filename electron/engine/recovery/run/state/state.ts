@@ -103,6 +103,7 @@ export interface StepState {
   exitCodes: readonly number[];
   said: string | null; // last lines of output, if the program failed
   fault: ObservedFault | null; // backup fault found by the last attempt
+  acceptedCorruption?: string | undefined; // the corrupt files that a retry may leave out
   acceptedRevision?: string | undefined; // the overwritten backup that a retry may restore
   assertions: InlineOrBlob<AssertionResult[]> | null;
   output: BlobReference | null;

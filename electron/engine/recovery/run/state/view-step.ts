@@ -125,6 +125,7 @@ function stepDocument(
     ...reasonOf(step, interrupted),
     ...(step.state === 'overridden' && step.failure !== undefined ? { failure: step.failure } : {}),
     ...(step.said === null || interrupted ? {} : { said: step.said }),
+    ...(step.state === 'failed' && step.acceptedCorruption !== undefined && { has_corrupt_files: true }),
     ...(step.there === null ? {} : { there: step.there }),
   };
 }

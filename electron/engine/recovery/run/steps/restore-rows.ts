@@ -8,8 +8,9 @@ import { SentStream } from '../../../base/tool/sent-stream.ts';
 import { withProgress } from '../../../base/tool/transfer-meter.ts';
 import { STAGED } from '../../../databases/core/load-target.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
-import { describeResumable, isTransferring, MAX_TRANSFER_REPEATS, readsData } from '../rules/interrupted-transfer.ts';
+import { describeResumable, isTransferring, isUnopened, readsData } from '../rules/interrupted-transfer.ts';
 import { requireStep, type StepState } from '../state/state.ts';
+import { awaitsStore, WAITING_FOR_STORE } from './backup-read.ts';
 import { causeOf, readBackup } from './restore-step.ts';
 import { type RowRunner, withOutcome } from './row-runner.ts';
 import type { RowStep } from './row-steps.ts';
@@ -70,14 +71,6 @@ async function runWithProgress({ runner, request, receiver, folder }: Restore, r
   return runner.run(row, { stdin: { stream } }).finally(() => stream.close());
 }
 
-/** A cut link often takes the store away too. A store that has never answered fails the step at once. */
-function awaitsStore(restore: Restore, { outcome, evidence }: CheckVerdict): boolean {
-  const step = stateOf(restore);
-  const hasBegun = restore.receiver.opened !== null || step.isLinkLost;
-  const mayRepeat = restore.runner.context.runState.mode === 'live' && step.automatic < MAX_TRANSFER_REPEATS;
-  return outcome === 'unknown' && evidence.reason === 'unreachable' && hasBegun && mayRepeat && isTransferring(step);
-}
-
 async function stage(restore: Restore): Promise<ResultData> {
   const { runner, request, receiver, folder } = restore;
   const { context, execution, attempt, print } = runner;
@@ -92,7 +85,9 @@ async function stage(restore: Restore): Promise<ResultData> {
   if (read === null || receiver.failure !== null) return { ...result, ok: false };
   if ('outcome' in read) {
     const found = { ...read, summary: context.redactor().text(read.summary).slice(0, 1500) };
-    if (!signal.aborted && awaitsStore(restore, found)) throw new ConnectionLost(found.summary);
+    const step = stateOf(restore);
+    if (!signal.aborted && (isTransferring(step) || isUnopened(step)) && awaitsStore(context, step, found))
+      throw new ConnectionLost(`${found.summary} ${WAITING_FOR_STORE}`);
     const reason = `${found.summary} ${await abandon(restore, found)}`;
     print(`${reason}\n`);
     return { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...causeOf(found) };

@@ -41,6 +41,8 @@ import { BACKUP_REPLACED, PinnedBackup } from './pinned-backup.ts';
 import { selectsRoot } from '../../../backups/names/selection.ts';
 import { prepareLoginUpdate } from './later-logins.ts';
 import { jointReadOf } from './joint-reads.ts';
+import { awaitsStore, BackupRead, WAITING_FOR_STORE } from './backup-read.ts';
+import { MAX_TRANSFER_REPEATS, repeatDelayMs } from '../rules/interrupted-transfer.ts';
 import { recordCaveats } from './record-findings.ts';
 
 /**
@@ -100,8 +102,10 @@ export async function readBackup(
     ...namesOfAttempt(context, step, order),
     staged: folder,
   };
+  const read = new BackupRead(context, step, order, print);
   const staged = await stagePinned(context, step, order, {
     ...probing,
+    ...read.hooks,
     receiver: receiverFor(ofStep),
     joint: jointReadOf(context, step, attempt),
     onOpened,
@@ -111,10 +115,10 @@ export async function readBackup(
     digestsFile: observer?.digestsFile,
     fetchesOnTarget: context.runState.created.fetch_on_target,
   });
-  if ('outcome' in staged && staged.evidence.reason !== 'mismatch') return staged;
+  if ('outcome' in staged && staged.evidence.reason !== 'mismatch') return read.conclude(staged);
   if ('outcome' in staged || mismatches.length > 0) return fail(mismatches.join(' '));
   observer?.save();
-  await recordCaveats(context, step, staged);
+  await recordCaveats(context, step, staged, read.hasCorruptFiles);
   const facts = { ...staged.facts, ...ofStep };
   const { source = '', copy = '', made_at: madeAt = '', bytes, sha256 = '', amount = '' } = facts;
   const lines = [
@@ -133,15 +137,25 @@ export async function verifyBackup(
 ): Promise<CheckVerdict | null> {
   const written = stageRequestOf(step.plan.block);
   if (written === undefined) throw new Error(`${step.plan.path} restores no backup`);
-  const read = await stagePinned(context, step, fillOrder(context, step, { ...written, new_ids: undefined }), {
+  const order = fillOrder(context, step, { ...written, new_ids: undefined });
+  const read = new BackupRead(context, step, order, print);
+  const reading = {
     ...probeContextOf(context, step, step.attempts, signal),
+    ...read.hooks,
     // The step may start meanwhile, and must not take these processes for an earlier attempt.
     marker: `${context.id}/_verify/${step.plan.path}`,
     scratchDir: folder,
     progress: printProgress(context.clock, print),
     receiver: NO_TARGET,
-  });
-  return 'outcome' in read ? read : null;
+  };
+  for (let repeats = 0; ; repeats += 1) {
+    const staged = await stagePinned(context, step, order, reading);
+    if (!('outcome' in staged)) return null;
+    const verdict = read.conclude(staged);
+    if (signal.aborted || repeats === MAX_TRANSFER_REPEATS || !awaitsStore(context, step, verdict)) return verdict;
+    print(`${context.redactor().text(verdict.summary)} ${WAITING_FOR_STORE}\n`);
+    await context.clock.sleep(repeatDelayMs(repeats), signal);
+  }
 }
 
 async function stagePinned(
@@ -164,8 +178,11 @@ async function stagePinned(
 }
 
 /** Returns what a step's failure records about its backup. */
-export const causeOf = (verdict: CheckVerdict): Pick<ResultData, 'fault' | 'changed_backup'> =>
-  verdict.evidence.reason === BACKUP_REPLACED ? { changed_backup: verdict.evidence.revision } : faultOf(verdict);
+export function causeOf(verdict: CheckVerdict): Pick<ResultData, 'fault' | 'changed_backup' | 'corrupt_files'> {
+  const { reason, revision, corrupt_files } = verdict.evidence;
+  if (reason === BACKUP_REPLACED) return { changed_backup: revision };
+  return { ...faultOf(verdict), ...(corrupt_files !== undefined && { corrupt_files }) };
+}
 
 /** A restore in place has the same images as the restore test, so it can stage every backup that the test verified. */
 function imagesOfStep(context: RunContext, step: StepState): ProbeContext['productionImages'] {
