@@ -68,7 +68,7 @@ export function withRunOptions(command: CliCommand, mode: Mode): CliCommand {
       .option('--snapshot <id>', 'rebuild from this snapshot, or "latest" (default: the one for the restore point)')
       .option(
         '--fetch-on-target',
-        "let the target fetch files from restic or S3; it gets the repository's password and keys, or a presigned URL",
+        "give any target the repository's password and storage keys, so that it runs restic or Borg itself",
       )
       .option('--verbose', 'show every command, its output, and what matches production');
   if (mode !== 'live') command.option('--simulate-down <name...>', 'services to simulate as down in this exercise');

@@ -58,7 +58,7 @@ export const isLinkTooSlow = ({ speed, required_bits_per_s: required }: Transfer
 export const isDemanding = (required: number | null | undefined): required is number => (required ?? 0) >= 1e6;
 
 export const SLOW_LINK_REMEDY =
-  'Use a faster link, or let the target fetch files from S3 or restic (--fetch-on-target).';
+  'Use a faster link, or let the target read a restic or Borg repository directly (--fetch-on-target).';
 
 /** Returns text such as `19.7 GB. Meeting the RTO requires at least 12 Mbit/s.` */
 export function describeTransfer(forecast: TransferForecast): string {

@@ -113,6 +113,7 @@ try {
     await slow.destroy();
 
     runShell(folder, 'rm -r "$1"; mv unused "$1"', [join(disk.path, format)]);
+    if (format !== 'restic') continue;
     const near = await startServer();
     const fetch = () => blackstart('recover', 'shop', '--to', near.url, '--fetch-on-target', ...start);
     atMost(

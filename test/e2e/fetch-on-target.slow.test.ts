@@ -44,7 +44,7 @@ it('says what access the target gets, and starts with that choice', { timeout: 2
   });
   await page.getByRole('button', { name: HOME.recover([]) }).click();
   await page.getByRole('button', { name: OUTAGE.ago(1800) }).click();
-  await page.getByText(FETCH.access.repository).waitFor();
+  await page.getByText(FETCH.effect).waitFor();
   expect(await page.getByLabel(FETCH.label).isChecked()).toBe(false);
   await page.getByLabel(FETCH.label).check();
   await page.getByLabel(TEXTS.passphrase).fill(KIM.passphrase);

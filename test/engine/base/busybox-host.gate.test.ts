@@ -39,16 +39,15 @@ it('reads the disks and mounts of a target', () => {
 });
 
 it.each([
-  ['stat', ''],
-  ['tar', 'Unable: its tar does not support --xattrs\n'],
+  ['stat', 'Unable: its stat does not support %m\n'],
   ['dd', 'Unable: its dd does not support iflag\n'],
-])("judges BusyBox's %s by its features before a target fetches a backup", (program, answer) => {
+])("judges BusyBox's %s by its features before a target runs restic", (program, answer) => {
   const bin = mkdtempSync(join(folder, 'bin'));
   symlinkSync(join(busybox, program), join(bin, program));
   writeFileSync(
     join(bin, 'prepare'),
-    script('backups/target-fetch/common.sh') + script('backups/target-fetch/prepare.sh'),
+    script('backups/target-restore/common.sh') + script('backups/target-restore/await.sh'),
   );
-  const argv = ['sh', join(bin, 'prepare'), join(bin, 'work'), join(bin, 'sent'), 'id', '/'];
+  const argv = ['sh', join(bin, 'prepare'), join(bin, 'staging'), 'name', 'point', 'id', 'restic'];
   expect(run(argv, `${bin}:/usr/bin:/bin`)).toMatchObject({ status: 0, stdout: answer });
 });

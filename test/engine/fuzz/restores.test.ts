@@ -8,8 +8,8 @@ import { classifyStatement } from '../../../electron/engine/backups/formats/mysq
 import { MysqlSplitter, type MysqlStatement } from '../../../electron/engine/backups/formats/mysqldump/split-mysql.ts';
 import { parseNode } from '../../../electron/engine/backups/formats/restic/list-nodes.ts';
 import { parseSnapshots } from '../../../electron/engine/backups/formats/restic/snapshots.ts';
-import { parseEntry } from '../../../electron/engine/backups/target-fetch/fetched-tree.ts';
-import { CannotFetch } from '../../../electron/engine/backups/target-fetch/work-folder.ts';
+import { parseEntry } from '../../../electron/engine/backups/target-restore/target-tree.ts';
+import { TargetUnable } from '../../../electron/engine/backups/target-restore/target-commands.ts';
 import { FaultError } from '../../../electron/engine/backups/core/fault.ts';
 import { listArchive } from '../../../electron/engine/backups/formats/borg/list-archive.ts';
 import { chunksOf, fuzzText, streamOf, type TextParser } from '../../support/fuzz.ts';
@@ -24,17 +24,17 @@ function readMysql(text: string, chunkBytes: number): unknown[] {
 it.each<TextParser>([
   {
     name: "a target's listing of fetched files",
-    sample: 'f 33 33 644 12 1790000000.5 1790000001.5 uploads/a.pdf',
+    sample: 'f 33 33 644 12 1790000000 uploads/a.pdf',
     finds: 'uploads/a.pdf',
     regressions: [
       ['uploads', '/uploads'],
-      ['0.5', 'x'],
+      ['1790', 'x'],
     ],
-    refusals: [CannotFetch],
+    refusals: [TargetUnable],
     read(text) {
-      const entries = parseEntry(Buffer.from(text).toString('latin1'), '');
-      for (const { path } of entries) expect(path).not.toMatch(/^\/|(?:^|\/)\.\.(?:\/|$)/u);
-      return entries;
+      const entry = parseEntry(Buffer.from(text).toString('latin1'), '');
+      expect(entry.path).not.toMatch(/^\/|(?:^|\/)\.\.(?:\/|$)/u);
+      return entry;
     },
   },
   {

@@ -25,6 +25,7 @@ import type { BackupInspection, SentDump } from './inspection.ts';
 import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import type { CheckVerdict } from './outcome.ts';
 import type { ProductionWitness } from './production-witness.ts';
+import type { TargetPolicy } from './repository-source.ts';
 import type { RestoreScope } from './restore-scope.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
@@ -107,8 +108,8 @@ export interface BackupContext {
   joint?: JointRead | undefined;
   /** In a restore, takes the data while it is being read. */
   receiver?: DataReceiver | undefined;
-  /** The operator allows the receiver's host to fetch the backup itself. */
-  fetchesOnTarget?: boolean | undefined;
+  /** Set if the receiver's host may run restic or Borg itself. */
+  targetPolicy?: TargetPolicy | undefined;
   /** Called for the backup and for each nested backup that is opened. */
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
   /** Returns why a step must not read the restore point that it has found, or null. */

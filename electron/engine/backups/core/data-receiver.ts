@@ -8,6 +8,8 @@ export interface SentData {
   stream: AsyncIterable<Uint8Array>;
   /** A later action detects input that was cut off, so the transport needs no end marker. */
   isSelfChecking?: boolean;
+  /** The stream answers the program's output, so it has no end of its own. */
+  isDialogue?: boolean;
   /** Receives the error output if the program fails. If it throws, that counts as an error of the stream. */
   explain?(printed: string): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** What the restore steps of one run share, so that together they read a repository once. */
+/** What the restore steps of one run share, so that together they list a repository once. */
 import type { ToolOutcome } from '../../base/tool/tool.ts';
 
 /** The results may be large and are decrypted, so they only last while steps keep asking. */
@@ -7,14 +7,8 @@ const KEPT_MS = 60_000;
 export class JointRead {
   /** See `SharedReads`. */
   readonly outputs = new Map<string, ToolOutcome>();
-  /** Returns the `only` of each step that restores from this backup and has not finished, in their order. */
-  readonly listOpen: () => string[];
   #expiry: NodeJS.Timeout | undefined;
   readonly #forgetters = new Set<() => void>();
-
-  constructor(listOpen: () => string[]) {
-    this.listOpen = listOpen;
-  }
 
   /** Returns what a module keeps for this read. `shelves` belongs to that module, which so knows the type. */
   shelf<Value>(shelves: WeakMap<JointRead, Map<string, Value>>): Map<string, Value> {

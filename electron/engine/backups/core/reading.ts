@@ -9,6 +9,7 @@ import type { BackupContext, OpenedContent } from './context.ts';
 import type { FoundFault } from './fault.ts';
 import type { FileTap } from './file-pass.ts';
 import { firstFailed, isAtLeast, levelFailed, type LevelResult, type Levels, levelsBelow } from './ladder.ts';
+import type { RestoreOnTarget } from './repository-source.ts';
 import type { RestoredBackup, RestoredContent } from './restored.ts';
 import type { BackupSpec } from './spec.ts';
 import type { BackupTime } from '../names/made-at.ts';
@@ -51,6 +52,8 @@ export interface ReadTask {
   isRestore?: boolean;
   /** Set by a restore of files. They are then streamed if the format has a pass, and never extracted instead. */
   tap?: FileTap | undefined;
+  /** Set by a restore step whose target may read a repository itself. */
+  restoreOnTarget?: RestoreOnTarget | undefined;
   /** True if each pass fetches or decrypts the backup again. */
   isCostlyToRead?: boolean | undefined;
   /** Identifies a repository from one test to the next, even if this read uses a mirror. Absent for a nested one. */

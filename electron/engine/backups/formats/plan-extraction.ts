@@ -1,5 +1,5 @@
 /** Decides which paths a restore step extracts from a repository that may hold a whole server. No side effects. */
-import type { PassedEntry } from '../core/file-pass.ts';
+import type { ListedEntry } from '../core/repository-source.ts';
 import { commonFolder, type RestoredFile } from '../core/restored-files.ts';
 import type { PathFilter } from '../core/restore-scope.ts';
 import { isChecksumList } from '../core/sums-beside.ts';
@@ -15,7 +15,7 @@ export const NOT_LITERAL = /[?\p{Cc}\uFFFD‹]/u;
 
 const LEVEL = new RegExp(LEVEL_WORD, 'iu');
 
-export type ListedEntry = Pick<PassedEntry, 'name' | 'type' | 'size' | 'owner'>;
+export type { ListedEntry };
 
 export interface Extraction {
   /** Each is extracted with everything below it. */

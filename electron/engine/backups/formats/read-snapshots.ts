@@ -28,6 +28,8 @@ import { type ReadTask, exactTiming } from '../core/reading.ts';
 import { type SelectedSeries, selectSeries } from './select-series.ts';
 import { type SelectableSnapshot, streamSelection } from './stream-selection.ts';
 import { chooseReadMode, readInRotation, type RotatedSnapshot } from './read-in-rotation.ts';
+import { useTargetRestore } from './use-target-restore.ts';
+import type { RepositorySource } from '../core/repository-source.ts';
 import { withoutLocalScheme } from '../../../contract/repository-address.ts';
 
 /** Each method throws FaultError if the backup is at fault, or InconclusiveError for a local problem. */
@@ -60,6 +62,8 @@ export interface OpenedSnapshot extends Pick<Caveats, 'loss'> {
   selectable?: SelectableSnapshot;
   /** Set if the tool can also tell which files have changed. */
   rotated?: RotatedSnapshot;
+  /** Set if a target can run the tool itself. */
+  forTarget?: () => RepositorySource;
   restore(target: string, context: BackupContext): Promise<void>;
 }
 
@@ -161,6 +165,7 @@ async function readLatest(
   const listed = levelVerified(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`);
   reading.set('listed', { ...listed, loss });
   if (!reading.wants('intact')) return;
+  if (await useTargetRestore(task, opened.forTarget)) return;
   const skipsCheck = opened.selectable !== undefined && isDataRestore(task);
   const intact = levelVerified(reader.program, skipsCheck ? 'all data is authenticated as it is read' : reader.intact);
   const selectable = isStreamedRestore(task) ? opened.selectable : undefined;

@@ -9,14 +9,16 @@ import { matchesPath } from '../names/selection.ts';
 import { NotStreamable, plainPath } from '../streamed/entry-tree.ts';
 import { useStreamed, withStreamedFiles } from '../streamed/read-streamed.ts';
 import { type FindCorruptFiles, findAcceptedLoss, listCorruptFiles, withCorruptFiles } from './corrupt-files.ts';
-import { joinPass, type PassSource } from './joint-pass.ts';
 import { type Extraction, type ListedEntry, NOT_LITERAL, planExtraction, selectorOf } from './plan-extraction.ts';
 
 /** The start of a deferred file is read twice, which only pays for a large one. */
 const MIN_DEFERRED_BYTES = 16 * 1024 ** 2;
 const MAX_DEFERRED = 50;
 
-export interface SelectableSnapshot extends PassSource {
+export interface SelectableSnapshot {
+  entries: readonly ListedEntry[];
+  /** @param isComplete If false, attributes may be missing, and a hard link may be a file. */
+  pass: (isWanted: PathFilter, isComplete: boolean) => FilePass;
   /** Set if a pass lacks the attributes. Resolves to null if they cannot be read. */
   readOwners?: () => Promise<FileOwners | null>;
   findCorruptFiles: FindCorruptFiles;
@@ -59,10 +61,8 @@ interface Selection {
 async function planPass(task: ReadTask, snapshot: SelectableSnapshot, selection: Selection): Promise<FilePass> {
   const { extraction, lost, received } = selection;
   const isSent = task.tap !== undefined;
-  const [passOf, owners] = await Promise.all([
-    joinPass(snapshot, task.only, task.context),
-    isSent ? snapshot.readOwners?.() : undefined,
-  ]);
+  const { pass: passOf } = snapshot;
+  const owners = isSent ? await snapshot.readOwners?.() : undefined;
   const isExtracted = selectorOf(extraction);
   const isSelected: PathFilter = (name) => isExtracted(name) && !lost.has(name);
   const selected = snapshot.entries.filter(({ name }) => isSelected(name));

@@ -20,7 +20,7 @@ import { filterForFiles, type PathFilter } from '../core/restore-scope.ts';
 import type { ContentOrigin } from '../core/content-origin.ts';
 import { type Enclosure, originOf } from './origin-of.ts';
 
-interface RestoreOpening extends Pick<ReadRequest, 'spec' | 'context' | 'isPart' | 'only' | 'tap' | 'read'> {
+interface RestoreOpening extends Pick<ReadRequest, 'spec' | 'context' | 'isPart' | 'only' | 'tap' | 'restoreOnTarget'> {
   enclosure: Enclosure | undefined;
   replacesData?: boolean;
   /** Called before any file is examined. Throwing RestoreFailed marks the backup as failed. */

@@ -32,12 +32,10 @@ export interface ReadRequest extends Omit<ReadTask, 'reading' | 'use'> {
   use(copy: OpenCopy, reading: Reading): Promise<void>;
   /** True if the backup is nested in another backup. */
   isPart: boolean;
-  /** Replaces the format's reader, for a backup that was read on another host. */
-  read?: typeof readOnce | undefined;
 }
 
 /** Never throws. Errors are recorded in the node. The node has no `content`, which the caller collects in `use`. */
-export async function readCopy({ isPart, read: readBackup = readOnce, ...request }: ReadRequest): Promise<BackupNode> {
+export async function readCopy({ isPart, ...request }: ReadRequest): Promise<BackupNode> {
   const { spec, context } = request;
   const masked = <T>(value: T): T => mapTexts(value, (text) => context.redactor.text(text));
   const reading = new Reading(spec, context);
@@ -49,7 +47,7 @@ export async function readCopy({ isPart, read: readBackup = readOnce, ...request
       await request.use(copy, reading);
     };
     const task: ReadTask = { ...request, reading, use };
-    const refusal = findRefusal(spec) ?? (await readBackup(task, isPart));
+    const refusal = findRefusal(spec) ?? (await readOnce(task, isPart));
     if (refusal !== null)
       return masked(closedNode({ ...refusal, evidence: { ...reading.facts, ...refusal.evidence } }));
   } catch (thrown) {

@@ -154,7 +154,9 @@ async function stageLevel(
   const isTapped = format.content === FILES && (order.destination !== undefined || !('repository' in format));
   const tapped = delivery !== null && isTapped ? { tap: delivery.tap, accept: () => delivery.accept() } : {};
   level.isFolder ||= level.engine === 'folder';
-  const opening = { ...request, ...tapped, replacesData, paths, only, enclosure, read: order.fetched?.read };
+  // A repository inside another backup is only on this laptop.
+  const restoreOnTarget = way.length === 1 ? delivery?.restoreOnTarget : undefined;
+  const opening = { ...request, ...tapped, replacesData, paths, only, enclosure, restoreOnTarget };
   const node = await openForRestore(opening, async (copy, origin) => {
     const { input, restored } = copy;
     if (input !== null) level.isFolder = folderOfInput(input) !== null;
@@ -249,7 +251,7 @@ async function stageFiles(
             enclosure: { outer, found: part.found },
           }),
         );
-    const { paths, finish } = order.fetched?.delivered ?? (await delivery.complete(files, outer.savedPaths));
+    const { paths, finish } = await delivery.complete(files, outer.savedPaths);
     if (paths.length > 0) return keep({ kind: 'files', paths: order.only === null ? null : paths, finish });
   }
   const before = work.staged.length;

@@ -9,7 +9,6 @@ import type { WantedPaths } from '../judge/judge-demands.ts';
 import type { Level, RestoreTarget, Taken, TakenDatabase } from '../plan/opened-path.ts';
 import { databaseContentOf } from '../formats/database-contents.ts';
 import type { CreateDestination, DeliveredFiles } from './file-delivery.ts';
-import type { ReadRequest } from '../read/read-copy.ts';
 import type { LatestRow } from './latest-row.ts';
 
 /** How a dump reaches a database server. */
@@ -40,8 +39,6 @@ export interface BackupRestoreRequest {
   /** Where the files for a folder target go. By default, they are staged on this laptop. */
   destination?: CreateDestination;
   delivery?: DumpDelivery | undefined;
-  /** Set if the target has already fetched the files. */
-  fetched?: { read: ReadRequest['read']; delivered: DeliveredFiles };
   step?: { newest: string; wanted: WantedPaths };
 }
 

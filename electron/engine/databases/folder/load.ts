@@ -53,7 +53,11 @@ const KEEP_NAMESAKES =
   'd=$1; shift; for f; do f=$d/${f##*/}; if [ -e "$f" ] || [ -L "$f" ]; then mv -- "$f" "$0" || exit; fi; done';
 
 /** Creates the folder with mode 700 if it is missing. An interrupted transfer does not count. */
-const COUNT_IN_FOLDER = ['set -e', 'mkdir -p -m 700 -- "$1"', `ls -A "$1/." | sed '/^[.]blackstart-new_/d' | wc -l`];
+const COUNT_IN_FOLDER = [
+  'set -e',
+  'mkdir -p -m 700 -- "$1"',
+  `ls -A "$1/." | sed -E '/^[.]blackstart-(new|restore)_/d' | wc -l`,
+];
 
 /** Moves the contents rather than the folder, which may be a mount point or be mounted into a container. */
 export function intoFolder(target: LoadTarget): StepAction[] {

@@ -28,7 +28,7 @@ import type { Suspicions } from './spread-suspicion.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
 import { concernsSystem } from '../../backups/core/restore-scope.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
-import { type BackupToFetch, qualifyForFetch } from '../../../contract/target-fetch.ts';
+import { mayRunOnTarget } from '../../../contract/target-fetch.ts';
 import {
   atEnteredPath,
   formatLocatedName,
@@ -273,12 +273,15 @@ function describeUnlisted({ backup, values }: CopyUse, marks: readonly RestoreTe
   const at = nullIfRefused(() => fillTemplate(backup?.at ?? '', values, { in: 'text' })) ?? '';
   const isOfRestic = ({ path, evidence }: RestoreTestMark): boolean =>
     (at === path || at === `${path}/`) && /^[\da-f]{64}$/u.test(factsOf(evidence).snapshot ?? '');
-  return { at, engine: backup?.engine === 'restic' || marks.some(isOfRestic) ? 'restic' : null };
+  return { engine: backup?.engine === 'restic' || marks.some(isOfRestic) ? 'restic' : null };
 }
 
-function fetchAccessOf(backup: BackupToFetch, uses: readonly CopyUse[]): Pick<CopySlot, 'fetch_access'> {
-  const found = uses.map(({ step }) => qualifyForFetch(backup, step?.into ?? '')).find((one) => 'access' in one);
-  return found === undefined ? {} : { fetch_access: found.access };
+interface BackupToFetch {
+  engine?: string | null | undefined;
+}
+
+function fetchAccessOf({ engine }: BackupToFetch, uses: readonly CopyUse[]): Pick<CopySlot, 'fetch_access'> {
+  return uses.some(({ step }) => mayRunOnTarget(engine, step?.into ?? '')) ? { fetch_access: 'repository' } : {};
 }
 
 /** Returns the earliest time limit, null if there is none, or a message if one cannot be determined. */

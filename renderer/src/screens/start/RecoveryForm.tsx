@@ -240,8 +240,7 @@ function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoic
 
 /** Offers to let the target fetch the backups that qualify, and says what access that gives it. */
 function FetchOnTarget({ plan, draft, onChange }: DraftProps & { plan: PreparedPlan }) {
-  const { fetchAccess } = plan;
-  if (fetchAccess.length === 0) return null;
+  if (!plan.hasRepository) return null;
   return (
     <>
       <CheckField
@@ -249,7 +248,7 @@ function FetchOnTarget({ plan, draft, onChange }: DraftProps & { plan: PreparedP
         value={draft.fetchOnTarget}
         onChange={(fetchOnTarget) => onChange({ fetchOnTarget })}
       />
-      <p className="s13 t2">{[...fetchAccess.map((access) => FETCH.access[access]), FETCH.rest].join(' ')}</p>
+      <p className="s13 t2">{FETCH.effect}</p>
     </>
   );
 }

@@ -174,13 +174,9 @@ export const CONFIRM = {
 };
 
 export const FETCH = {
-  label: 'Let the target fetch the files directly from the backup store.',
-  access: {
-    repository:
-      'For restic, the target receives the password and any S3 keys. It can then read the whole repository, and do whatever those keys allow.',
-    object: 'For a tar archive in S3, the target receives a presigned URL that reads only that archive.',
-  },
-  rest: 'Databases and other backups still pass through this laptop.',
+  label: "Give the target the repository's password and storage keys.",
+  effect:
+    'Its own restic or Borg then restores the files, and it can read the whole repository. The replacement of a server that had them gets them in any case.',
 };
 
 export const SNAPSHOT = {

@@ -93,12 +93,9 @@ function useProposal(timeline: RestoreTimeline | null, start: string | null, isA
   }, [timeline, start, isAttack]);
 }
 
-function listFetchAccess(outlook: IncidentOutlook | null) {
+function hasRepository(outlook: IncidentOutlook | null): boolean {
   const slots = outlook?.systems.flatMap(({ run }) => run?.copies ?? []) ?? [];
-  const access = new Set(slots.flatMap(({ fetch_access }) => fetch_access ?? []));
-  // A backup that cannot be listed yet may turn out to be a repository.
-  if (access.size > 0 && slots.some(({ copies }) => copies.length === 0)) access.add('repository');
-  return [...access];
+  return slots.some(({ fetch_access }) => fetch_access !== undefined);
 }
 
 const withFailover = (planned: PlannedSystem, runbook: string | undefined): PlannedSystem =>
@@ -163,7 +160,7 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
     point,
     restore,
     outlook,
-    fetchAccess: listFetchAccess(outlook),
+    hasRepository: hasRepository(outlook),
     offered,
     incident,
     outage,

@@ -123,6 +123,9 @@ async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: Snaps
   );
 }
 
+/** Returns the argument that names an archive to Borg. */
+const locate = ({ name }: RepositoryRestorePoint): string => `::${withoutPlaceholders(name)}`;
+
 /** It has no `check`, because `borg check` locks out every other process and writes to the repository. */
 function archiveReader(
   run: BorgRunner,
@@ -154,7 +157,12 @@ function archiveReader(
       return listed.archives;
     },
     knownSize: (point) => sizes.get(keyOf(point)),
-    open: (point) => openArchive(run, home, keyOf(point), { point, program: 'borg', readSecret, checkParts }),
+    open: async (point) => {
+      const opened = await openArchive(run, home, keyOf(point), { point, program: 'borg', readSecret, checkParts });
+      const { entries } = opened.rotated;
+      const archive = { point: locate(point), id: listed?.ids.get(point.name) ?? point.name, entries };
+      return { ...opened, forTarget: () => ({ program: 'borg', ...archive, ...run.forTarget(at) }) };
+    },
   };
 }
 
@@ -221,8 +229,8 @@ async function openArchive(
   home: string,
   key: string,
   rotated: Omit<RotatedSnapshot, 'entries' | 'pass'>,
-): Promise<OpenedSnapshot> {
-  const archive = `::${withoutPlaceholders(rotated.point.name)}`;
+): Promise<OpenedSnapshot & { rotated: RotatedSnapshot }> {
+  const archive = locate(rotated.point);
   const { entries, specials, size, loss } = await listings.of(key, () => listArchive(run.print, archive));
   const selectable = openSelectable({ run, archive, key, home, entries });
   sizes.set(key, size);

@@ -1,5 +1,5 @@
 /** Runs Borg with an isolated home directory and classifies its errors. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -13,6 +13,9 @@ import { readUnlessStalled } from '../../core/stall-watch.ts';
 import { FaultError } from '../../core/fault.ts';
 import { BACKUP_SECRET } from '../../core/spec.ts';
 import type { FilePass } from '../../core/file-pass.ts';
+import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
+import { makeShadowRepository } from './shadow-repository.ts';
+import type { RelayServer, RepositorySource } from '../../core/repository-source.ts';
 import { printedBy, streamTarOutput } from '../tar/printed-tar.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { isBorgPaperKey, openBorgKey } from '../../../keys/key/borg-key.ts';
@@ -65,6 +68,8 @@ export interface BorgRunner {
    * key.
    */
   importPaperKey(): Promise<void>;
+  /** Returns what opens the repository, and how another host's Borg reaches it. */
+  forTarget(at: string): Pick<RepositorySource, 'password' | 'key' | 'direct' | 'prepareRelay'>;
 }
 
 /** Escapes braces, because Borg expands placeholders such as {now} in its arguments. */
@@ -192,7 +197,26 @@ export function borgRunner(
     const { ok, stderr } = await runProgram(context, { argv, cwd: home, env, stdin: { file: join(hidden, 'paper') } });
     if (!ok) throw classify(stderr.text, 'key import', { ...key, hasPassphrase: true });
   };
-  return Object.assign(run, { print, passOver, tryExport, importPaperKey });
+  const forTarget: BorgRunner['forTarget'] = (at) => {
+    const remotePath = backend?.env['BORG_REMOTE_PATH'];
+    const variables = remotePath === undefined ? {} : { BORG_REMOTE_PATH: remotePath };
+    return {
+      password: passphrase ?? null,
+      key: isKey ? readFileSync(join(hidden, 'key')) : null,
+      direct: { repository: withoutPlaceholders(at), options: [ssh ? LOCK_WAIT : BYPASS_LOCK], env: variables },
+      prepareRelay: async () => (ssh ? null : serveShadow(program, at, home)),
+    };
+  };
+  return Object.assign(run, { print, passOver, tryExport, importPaperKey, forTarget });
+}
+
+/** Whatever the client writes ends up in a shadow that nothing else reads. */
+async function serveShadow(program: string, at: string, home: string): Promise<RelayServer> {
+  const base = createTemporaryFolder(home);
+  const shadow = join(base, 'repository');
+  await makeShadowRepository(at, shadow);
+  const argv = [program, 'serve', '--append-only', `--restrict-to-repository=${withoutPlaceholders(shadow)}`] as const;
+  return { argv, env: { BORG_BASE_DIR: base }, path: withoutPlaceholders(shadow) };
 }
 
 /**

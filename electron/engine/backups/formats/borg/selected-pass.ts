@@ -30,7 +30,6 @@ export function openSelectable({ run, archive, key, home, entries }: ListedArchi
   // Borg does not promise that its debug commands are stable.
   const dumpOwners = () => readArchiveOwners(run.print(['debug', 'dump-archive', archive, '-']));
   return {
-    id: key,
     entries,
     findCorruptFiles: corruptFileFinder(run, { archive, home }, entries.filter(isExcludable)),
     readOwners: () => recentOwners.of(key, dumpOwners).catch(() => null),

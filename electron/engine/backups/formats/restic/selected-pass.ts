@@ -28,7 +28,6 @@ export function openSelectable(
   nodes: readonly ResticNode[],
 ): SelectableSnapshot {
   const listed = {
-    id: snapshot.id,
     entries: nodes,
     findCorruptFiles: corruptFileFinder(repository, snapshot.id, nodes),
   };

@@ -10,6 +10,7 @@ import type { PreparedInput } from '../prepared-input.ts';
 import type { Staged } from '../staged.ts';
 import { ContentGuess } from './guess-content.ts';
 import { type ContentRules, planContent } from './plan-content.ts';
+import { restoreOnTarget } from './restore-on-target.ts';
 import { TargetFolder } from './target-folder.ts';
 import { DiscardingFolder, NO_TARGET } from './discarding-target.ts';
 
@@ -19,8 +20,24 @@ export function destinationOfStep(request: StageRequest, source: string): Create
     const production = request.owner === '' ? context.productionOwners?.() : null;
     const rules = { request, isWanted, production, namespaces: context.namespaces, rootGuard: context.rootGuard };
     const ofPart = `${source}\n${part}`;
+    const { targetPolicy: policy, receiver } = context;
+    // Opening a second folder would repeat the step's first actions.
+    let unused = createFolder(ofPart, context);
+    const folder = unused instanceof TargetFolder ? unused : undefined;
     return {
-      start: (pass, facts) => startTransfer(pass, { ...rules, savedPaths: savedPathsOf(facts) }, ofPart, context),
+      restoreOnTarget:
+        policy &&
+        receiver &&
+        folder &&
+        ((repository, facts) => {
+          const step = { rules: { ...rules, savedPaths: savedPathsOf(facts) }, policy, receiver, folder };
+          return restoreOnTarget(repository, step, context);
+        }),
+      start(pass, facts) {
+        const started = startTransfer(pass, { ...rules, savedPaths: savedPathsOf(facts) }, unused, context);
+        unused = createFolder(ofPart, context);
+        return started;
+      },
       async takeExtracted(files, savedPaths) {
         const names = files.list.map(({ name }) => name);
         const owners = names.some(isWanted) ? await files.owners?.() : undefined;
@@ -56,18 +73,20 @@ function sendPlain(
 }
 
 function sendAll(pass: FilePass, rules: ContentRules, source: string, context: BackupContext): Promise<DeliveredFiles> {
-  return deliverAll(startTransfer(pass, rules, source, context), rules.isWanted, context);
+  return deliverAll(startTransfer(pass, rules, createFolder(source, context), context), rules.isWanted, context);
+}
+
+function createFolder(source: string, { receiver, clock }: BackupContext): TargetFolder | DiscardingFolder {
+  if (receiver === undefined) throw new Error('a step restores files without a receiver');
+  return receiver === NO_TARGET ? new DiscardingFolder() : new TargetFolder(receiver, source, clock.now());
 }
 
 function startTransfer<Result>(
   pass: FilePass<Result>,
   rules: ContentRules,
-  source: string,
+  folder: TargetFolder | DiscardingFolder,
   context: BackupContext,
 ): StartedTransfer<Result> {
-  if (context.receiver === undefined) throw new Error('a step restores files without a receiver');
-  const isSent = context.receiver !== NO_TARGET;
-  const folder = isSent ? new TargetFolder(context.receiver, source, context.clock.now()) : new DiscardingFolder();
   const guess = new ContentGuess(rules, pass);
   const transfer = new FileTransfer(pass, folder, (path, file, soFar) => guess.ownerOf(path, file, soFar));
   return {

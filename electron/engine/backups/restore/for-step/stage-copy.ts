@@ -32,7 +32,6 @@ import {
 } from '../staged.ts';
 import { prepareDatabase } from '../prepare-database.ts';
 import { destinationOfStep, finishFiles } from './send-files.ts';
-import { stageOnTarget } from './fetch-on-target.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import { unknown, type CheckVerdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
@@ -91,9 +90,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   const scratchDir = createTemporaryFolder(context.scratchDir);
   try {
     const staging = await withStoredCredentials(spec, { ...context, scratchDir }, (withKeys) =>
-      context.fetchesOnTarget === true
-        ? stageOnTarget({ order, copy, spec, level, asked, source }, withKeys)
-        : stageBackup(spec, level, asked, withKeys),
+      stageBackup(spec, level, asked, withKeys),
     );
     context.signal.throwIfAborted();
     const findings = judgeStaging(staging);

@@ -48,6 +48,10 @@ export class TargetFolder implements StagingFolder {
     return this.#opened;
   }
 
+  get hasLeftovers(): boolean {
+    return this.#leftovers.size > 0;
+  }
+
   async open(): Promise<void> {
     if (this.#opened !== null) return;
     // Any later file may have attributes.

@@ -37,17 +37,17 @@ const printfFormatOf = (path: string): string =>
 /** All paths are relative to the folder `inner` in `staging`, and must not lead through a symlink. */
 export class TargetShell {
   readonly #receiver: DataReceiver;
-  readonly #staging: string;
+  readonly staging: string;
   readonly #inner: string;
 
   constructor(receiver: DataReceiver, staging: string, inner: string) {
     this.#receiver = receiver;
-    this.#staging = staging;
+    this.staging = staging;
     this.#inner = inner;
   }
 
   get folder(): string {
-    return `${this.#staging}/${this.#inner}`;
+    return `${this.staging}/${this.#inner}`;
   }
 
   /** Removes all links. */
@@ -70,7 +70,7 @@ export class TargetShell {
   /** The caller must check the result with `findDifferent`. */
   continueFile(path: string, from: number, hasAttributes: boolean, stream: AsyncIterable<Buffer>): Promise<void> {
     const file = printfFormatOf(`${this.#inner}/${path}`);
-    const args = [this.#staging, file, String(from / KEPT_BLOCK_BYTES), String(hasAttributes)];
+    const args = [this.staging, file, String(from / KEPT_BLOCK_BYTES), String(hasAttributes)];
     const input = { stream, isSelfChecking: true };
     return this.#run({ title: 'Resume the partial file', script: CONTINUE, args, input });
   }
@@ -114,7 +114,7 @@ export class TargetShell {
 
   /** Makes `top` the staging folder, if that has all the files `markers`. */
   promote(top: string, markers: readonly string[]): Promise<void> {
-    const args = [this.#staging, printfFormatOf(top === '' ? this.#inner : `${this.#inner}/${top}`), ...markers];
+    const args = [this.staging, printfFormatOf(top === '' ? this.#inner : `${this.#inner}/${top}`), ...markers];
     return this.#run({ title: 'Verify that the transfer is complete', script: PROMOTE, args });
   }
 

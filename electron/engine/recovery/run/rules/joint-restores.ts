@@ -14,7 +14,7 @@ function replacesLiveData(runState: RunState, { plan }: StepState): boolean {
 }
 
 /** A step whose condition is still open may never run, and a call that has not started has no parameters. */
-function willRestore(runState: RunState, step: StepState): boolean {
+export function willRestore(runState: RunState, step: StepState): boolean {
   const { block, parent } = step.plan;
   if (stageRequestOf(block) === undefined || isStepOver(step) || block.teardown === true) return false;
   if (step.state === 'deferred' || step.reoffered || step.byHand !== null) return false;

@@ -1,10 +1,11 @@
-/** Lets the restore steps of a run share what they read from one backup. */
+/** Lets the restore steps of a run share what they know about one backup. */
 import { nullIfRefused } from '../../../../contract/errors.ts';
-import { isStepOver } from '../../../../contract/run/final-status.ts';
+import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
 import { JointRead } from '../../../backups/core/joint-read.ts';
-import { fillWithVariables } from '../rules/template-variables.ts';
+import { willRestore } from '../rules/joint-restores.ts';
 import type { StepState } from '../state/state.ts';
+import { fillOrder } from './fill-order.ts';
 import type { RunContext } from './run-context.ts';
 
 const OF_RUN = new WeakMap<RunContext, Map<string, JointRead>>();
@@ -14,22 +15,29 @@ function backupOf({ plan }: StepState): string | undefined {
   return request && `${plan.scope} ${request.name}`;
 }
 
-function listOpen(context: RunContext, backup: string): string[] {
-  const open = context.runState.order.filter((step) => !isStepOver(step) && backupOf(step) === backup);
-  return open.flatMap(({ plan }) => {
-    const only = stageRequestOf(plan.block)?.backup.only;
-    const names = context.templateVariables(plan.scope);
-    return (only && nullIfRefused(() => fillWithVariables(only, names, 'text'))) || [];
-  });
-}
-
 /** A retry starts afresh, for itself and the later steps, because the operator may have repaired the backup. */
 export function jointReadOf(context: RunContext, step: StepState, attempt: number): JointRead {
   const reads = OF_RUN.get(context) ?? new Map<string, JointRead>();
   OF_RUN.set(context, reads);
   const backup = backupOf(step) ?? '';
   if (attempt > 1) reads.delete(backup);
-  const read = reads.get(backup) ?? new JointRead(() => listOpen(context, backup));
+  const read = reads.get(backup) ?? new JointRead();
   reads.set(backup, read);
   return read;
+}
+
+/** Returns the requests of the other steps that will restore the same restore point on the same host. */
+export function listNeighbourRequests(context: RunContext, step: StepState): StageRequest[] {
+  const { runState } = context;
+  const sourceOf = (one: StepState): string => {
+    const { shell, copy, time, before } = stageRequestOf(one.plan.block) ?? {};
+    return JSON.stringify([backupOf(one), shell, copy, time, before]);
+  };
+  const neighbours = runState.order.filter(
+    (other) => other.plan.path !== step.plan.path && willRestore(runState, other) && sourceOf(other) === sourceOf(step),
+  );
+  return neighbours.flatMap((other) => {
+    const written = stageRequestOf(other.plan.block);
+    return (written && nullIfRefused(() => fillOrder(context, other, { ...written, new_ids: undefined }))) ?? [];
+  });
 }

@@ -11,7 +11,7 @@ import { engineOf, engineOfKind } from '../../../databases/registry.ts';
 import { databaseContentOf } from '../../../backups/formats/database-contents.ts';
 import { runbookOf } from '../state/plan.ts';
 import { requireStep, type StepState } from '../state/state.ts';
-import { PREVIOUS, type StageFact, StageRequest } from '../../../../contract/stage-request.ts';
+import { PREVIOUS, type StageFact, type StageRequest } from '../../../../contract/stage-request.ts';
 import { isRebuild, type StepAction, stageRequestOf } from '../../../../contract/step.ts';
 import { formatBytes, formatUtcDateTime } from '../../../../contract/wording.ts';
 import { removeWhenKilled } from '../../../base/tool/remove-when-killed.ts';
@@ -22,7 +22,6 @@ import type { DataReceiver, StageFacts } from '../../../backups/core/data-receiv
 import { fail, InconclusiveError, type CheckVerdict } from '../../../backups/core/outcome.ts';
 import { findRestorePointTime, stageForStep } from '../../../backups/restore/for-step/stage-for-step.ts';
 import { removeLeftoverData } from '../../../checks/restore-test/leftover-data.ts';
-import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { judgeBeforeLoading } from '../../../snapshots/checks/data/verify-restored.ts';
 import { restoredTargetOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
@@ -40,9 +39,11 @@ import type { ResultData } from '../rules/common-events.ts';
 import { BACKUP_REPLACED, PinnedBackup } from './pinned-backup.ts';
 import { selectsRoot } from '../../../backups/names/selection.ts';
 import { prepareLoginUpdate } from './later-logins.ts';
+import { fillOrder } from './fill-order.ts';
 import { jointReadOf } from './joint-reads.ts';
 import { awaitsStore, BackupRead, WAITING_FOR_STORE } from './backup-read.ts';
 import { MAX_TRANSFER_REPEATS, repeatDelayMs } from '../rules/interrupted-transfer.ts';
+import { targetPolicyOf } from './target-policy.ts';
 import { recordCaveats } from './record-findings.ts';
 
 /**
@@ -113,7 +114,7 @@ export async function readBackup(
     updateLogins: forRebuild === null ? undefined : await prepareLoginUpdate(context, step, print),
     productionOwners: () => production?.owners() ?? null,
     digestsFile: observer?.digestsFile,
-    fetchesOnTarget: context.runState.created.fetch_on_target,
+    targetPolicy: targetPolicyOf(context, step, written),
   });
   if ('outcome' in staged && staged.evidence.reason !== 'mismatch') return read.conclude(staged);
   if ('outcome' in staged || mismatches.length > 0) return fail(mismatches.join(' '));
@@ -233,19 +234,6 @@ export async function findRestorePointOfRun(
   const found = await findRestorePointTime(order, isFirstDown, probeContextOf(context, step, attempt, signal));
   if (typeof found === 'number') return found;
   throw new EngineError('bad', `Backup ${order.name}: ${found.summary} No changes were made.`);
-}
-
-export function fillOrder(
-  context: RunContext,
-  { plan }: StepState,
-  { shell: _shell, ...written }: StageRequest,
-): StageRequest {
-  const names = context.templateVariables(plan.scope);
-  const filled = StageRequest.safeParse(fillNestedTemplates(written, (text) => fillWithVariables(text, names, 'text')));
-  if (filled.success) return filled.data;
-  throw new EngineError('refused', `A value in the rows field of backup ${written.name} is not an integer.`, {
-    hint: 'Correct the value.',
-  });
 }
 
 /**

@@ -172,7 +172,7 @@ export class StepReceiver {
     };
     try {
       await this.#guard(execute, stdin?.stream);
-      await stdin?.stream.drain();
+      if (stdin?.isDialogue !== true) await stdin?.stream.drain();
     } finally {
       stdin?.stream.close();
     }

@@ -16,9 +16,8 @@ import { claimedType, scanFile } from '../file-types/file-types.ts';
 import { ScanSample } from '../file-types/scan-sample.ts';
 import type { ByteRange, RangeReader } from '../file-types/structure.ts';
 import { predictPart } from '../names/part-names.ts';
-import type { FetchedBackup } from './fetch-task.ts';
-import type { FetchedEntry } from './fetched-tree.ts';
-import { CannotFetch, type WorkFolder } from './work-folder.ts';
+import type { TargetEntry } from './target-tree.ts';
+import { TargetUnable, type TargetCommands } from './target-commands.ts';
 
 const READ = scriptFile(new URL('./read.sh', import.meta.url));
 const DIGEST = scriptFile(new URL('./digest.sh', import.meta.url));
@@ -33,7 +32,7 @@ const MAX_COPIED = 500;
 const RANGE_ARGUMENTS = 3 * 30;
 
 interface FileRange extends ByteRange {
-  file: FetchedEntry;
+  file: TargetEntry;
 }
 
 interface RunningScan extends FileRange {
@@ -43,8 +42,8 @@ interface RunningScan extends FileRange {
 const lengthOf = ({ file, at, length }: FileRange): number =>
   at < 0 ? 0 : Math.max(0, Math.min(length, file.size - at));
 
-export class FetchedFiles implements RestoredFiles {
-  readonly list: readonly FetchedEntry[];
+export class TargetFiles implements RestoredFiles {
+  readonly list: readonly TargetEntry[];
   readonly omitted: RestoredFiles['omitted'];
   readonly streamed: StreamedAccess = {
     isRestore: true,
@@ -59,19 +58,24 @@ export class FetchedFiles implements RestoredFiles {
   readonly scanned = new Map<string, FileScan>();
   /** The files of which a check wanted more than the budget allows. */
   readonly unchecked = new Set<string>();
-  readonly #entries: readonly FetchedEntry[];
-  readonly #work: WorkFolder;
+  readonly #entries: readonly TargetEntry[];
+  readonly #commands: TargetCommands;
   readonly #folder: string;
   readonly #heads = new Map<string, Buffer>();
-  readonly #sample = new FileSample<FetchedEntry>();
+  readonly #sample = new FileSample<TargetEntry>();
   readonly #copied = new Set<string>();
   readonly #left: { scans: number; copies: number };
 
   /** @param folder An empty, private folder on this laptop. */
-  constructor({ entries, omitted }: FetchedBackup, work: WorkFolder, folder: string) {
+  constructor(
+    entries: readonly TargetEntry[],
+    omitted: RestoredFiles['omitted'],
+    commands: TargetCommands,
+    folder: string,
+  ) {
     this.#entries = entries;
     this.omitted = omitted;
-    this.#work = work;
+    this.#commands = commands;
     this.#folder = folder;
     this.list = this.#ofType('file').sort((a, b) => (a.name < b.name ? -1 : 1));
     const share = this.list.reduce((sum, { size }) => sum + size, 0) * BUDGET.share;
@@ -87,7 +91,11 @@ export class FetchedFiles implements RestoredFiles {
     await this.#copySmallFiles(bySize.toReversed());
     const digested = this.list.filter(({ name, size }) => digestsFile?.(name, size) === true);
     const paths = digested.map(({ path }) => `./${path}`);
-    const output = await this.#work.xargs('Hash the sampled files', ['sh', '-c', DIGEST, 'sh', `${END_BYTES}`], paths);
+    const output = await this.#commands.xargs(
+      'Hash the sampled files',
+      ['sh', '-c', DIGEST, 'sh', `${END_BYTES}`],
+      paths,
+    );
     const digests = output.toString().match(/^[\da-f]{64}/gmu) ?? [];
     if (digests.length !== digested.length) return;
     for (const [index, { name }] of digested.entries()) this.digests.set(name, digests[index] ?? '');
@@ -117,12 +125,12 @@ export class FetchedFiles implements RestoredFiles {
   /** @throws InconclusiveError if `inspect` has not copied the files */
   async onDisk(names: readonly string[]): Promise<string> {
     if (this.streamed.canFetch(names)) return this.#folder;
-    throw new InconclusiveError('unsupported', 'The target fetched these files, so this laptop did not read them.');
+    throw new InconclusiveError('unsupported', 'The target restored these files, so this laptop did not read them.');
   }
 
-  async #copySmallFiles(smallestFirst: readonly FetchedEntry[]): Promise<void> {
+  async #copySmallFiles(smallestFirst: readonly TargetEntry[]): Promise<void> {
     const settings = new Set(findSettingsFiles(this.list));
-    const isOpened = ({ name }: FetchedEntry): boolean =>
+    const isOpened = ({ name }: TargetEntry): boolean =>
       predictPart(name) === 'content' || claimedType(name)?.family === 'compressed';
     const wanted = smallestFirst.filter((file) => isOpened(file) || settings.has(file) || isChecksumList(file.name));
     const storable = wanted.filter(({ name }) => isStorableName(name)).slice(0, MAX_COPIED);
@@ -133,7 +141,7 @@ export class FetchedFiles implements RestoredFiles {
   }
 
   /** On some laptops, this fails for a name that differs from another only in case. */
-  #write({ name, mtimeMs }: FetchedEntry, content: Buffer): void {
+  #write({ name, mtimeMs }: TargetEntry, content: Buffer): void {
     const path = join(this.#folder, name);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, content, { mode: 0o600, flag: 'wx' });
@@ -141,11 +149,11 @@ export class FetchedFiles implements RestoredFiles {
     this.#copied.add(name);
   }
 
-  #ofType(wanted: FetchedEntry['type']): FetchedEntry[] {
+  #ofType(wanted: TargetEntry['type']): TargetEntry[] {
     return this.#entries.filter(({ type }) => type === wanted);
   }
 
-  async #readHeads(bySize: readonly FetchedEntry[]): Promise<void> {
+  async #readHeads(bySize: readonly TargetEntry[]): Promise<void> {
     for (const file of this.list) this.#sample.offer(file.name, file.size)?.push(file);
     const named = bySize.filter(({ name }) => predictPart(name) !== null);
     const wanted = new Set([...this.#sample.items(), ...bySize.slice(0, MAX_LARGEST), ...named.slice(0, MAX_LARGEST)]);
@@ -154,7 +162,7 @@ export class FetchedFiles implements RestoredFiles {
       this.#heads.set(file.name, head);
   }
 
-  async #scan(bySize: readonly FetchedEntry[]): Promise<void> {
+  async #scan(bySize: readonly TargetEntry[]): Promise<void> {
     const sample = new ScanSample();
     const files = bySize.filter(({ name, size }) => sample.takes(name, size));
     let running = files.flatMap((file) => this.#advance(file, scanFile(file.name, file.size), null));
@@ -171,7 +179,7 @@ export class FetchedFiles implements RestoredFiles {
     return true;
   }
 
-  #advance(file: FetchedEntry, reader: RangeReader<FileScan>, bytes: Buffer | null): RunningScan[] {
+  #advance(file: TargetEntry, reader: RangeReader<FileScan>, bytes: Buffer | null): RunningScan[] {
     const step = reader.next(bytes);
     if (step.done !== true) return [{ ...step.value, file, reader }];
     this.scanned.set(file.name, step.value);
@@ -184,14 +192,14 @@ export class FetchedFiles implements RestoredFiles {
       lengthOf(one) > 0 ? [`${one.at}`, `${lengthOf(one)}`, `./${one.file.path}`] : [],
     );
     const command = ['-n', `${RANGE_ARGUMENTS}`, 'sh', '-c', READ, 'sh'];
-    const output = await this.#work.xargs('Read samples of the files', command, items);
+    const output = await this.#commands.xargs('Read samples of the files', command, items);
     let end = 0;
     const answers = ranges.map((range): [Range, Buffer] => {
       const start = end;
       end += lengthOf(range);
       return [range, output.subarray(start, end)];
     });
-    if (end !== output.length) throw new CannotFetch('the fetched files changed while they were checked');
+    if (end !== output.length) throw new TargetUnable('the restored files changed while they were checked');
     return answers;
   }
 }

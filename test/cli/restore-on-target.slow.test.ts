@@ -1,22 +1,19 @@
-// @needs ceph, conda, restic, root, sshd, zstd
-/** Tests `--fetch-on-target` with a real store and SSH host, each behind a proxy that counts the bytes. */
+// @needs borg, ceph, conda, rclone, restic, root, sshd
+/** Runs restic and Borg on the target, with a real store and SSH host, each behind a proxy that counts the bytes. */
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  CompleteMultipartUploadCommand,
-  CreateBucketCommand,
-  CreateMultipartUploadCommand,
-  PutBucketVersioningCommand,
-  PutObjectCommand,
-  UploadPartCommand,
-} from '@aws-sdk/client-s3';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { CreateBucketCommand, PutObjectCommand } from '@aws-sdk/client-s3';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { DOWNLOAD_MS, installPrograms } from '../support/conda-programs.ts';
-import { createAttributedFolder, listAttributes, portableAttributes } from '../support/file-attributes.ts';
+import {
+  createAttributedFolder,
+  listAttributes,
+  portableAttributes,
+  shareWithSamba,
+} from '../support/file-attributes.ts';
 import { type FaultyProxy, type ObjectStore, openObjectStore, startFaultyProxy } from '../support/object-store.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { resticInitStandIn } from '../support/restic.ts';
 import { RestoreBench } from '../support/restore-step.ts';
 import { shellIn } from '../support/restore.ts';
@@ -26,9 +23,9 @@ import { type SshHost, SshLab } from '../support/ssh-host.ts';
 useCheapScryptStandIn();
 
 const KEY = `pass $word ${randomBytes(6).toString('hex')}`;
-const Bucket = 'fetch-on-target';
+const Bucket = 'restore-on-target';
 const MB = 1_000_000;
-const FETCHED = 'The target fetched the backup itself';
+const FETCHED = 'The target restored the files';
 
 let store: ObjectStore;
 let lab: SshLab;
@@ -43,7 +40,6 @@ const setOnTarget = (variable: string): void => writeFileSync(join(host.home, '.
 beforeAll(async () => {
   store = await openObjectStore();
   await store.client.send(new CreateBucketCommand({ Bucket }));
-  await store.client.send(new PutBucketVersioningCommand({ Bucket, VersioningConfiguration: { Status: 'Enabled' } }));
   lab = new SshLab();
   host = await lab.onLoopback();
   newResticPath = await installPrograms('restic=0.18');
@@ -68,6 +64,7 @@ function fillMedia(megabytes: number): void {
   sh(String.raw`cd old/media; for n in $(seq ${megabytes / 4}); do head -c ${4 * MB} /dev/urandom > $n.bin; done
     echo a > "$(printf -- '-odd\n\377.json')"; ln -s /etc/hostname out; mknod null c 1 3; chown -hR 1234:99 .`);
   createAttributedFolder(bench.at('old/media'));
+  shareWithSamba(bench.at('old/media'));
 }
 
 function expectMedia(): void {
@@ -101,20 +98,6 @@ async function upload(path: string): Promise<object> {
   return inStore(`${prefix}/${path}`);
 }
 
-async function uploadInParts(Key: string): Promise<object> {
-  const { UploadId } = await store.client.send(new CreateMultipartUploadCommand({ Bucket, Key }));
-  const content = readFileSync(bench.at(Key));
-  const size = 8 * 1024 ** 2;
-  const Parts = [];
-  for (let PartNumber = 1; (PartNumber - 1) * size < content.length; PartNumber += 1) {
-    const Body = content.subarray((PartNumber - 1) * size, PartNumber * size);
-    const { ETag } = await store.client.send(new UploadPartCommand({ Bucket, Key, UploadId, PartNumber, Body }));
-    Parts.push({ PartNumber, ETag });
-  }
-  await store.client.send(new CompleteMultipartUploadCommand({ Bucket, Key, UploadId, MultipartUpload: { Parts } }));
-  return inStore(Key);
-}
-
 function write(backup: object, place: object = {}): void {
   const server = { ssh: 'root@127.0.0.1', port: Number(new URL(link.endpoint).port) };
   const places = { server, there: { folder: bench.at('live/media'), on: 'server', ...place } };
@@ -123,7 +106,8 @@ function write(backup: object, place: object = {}): void {
 }
 
 /** The output of the step, as the audit log has it. */
-const output = (): string => sh('grep -rah -e "target fetched" -e "cannot fetch" -e capabilities data || :');
+const output = (): string =>
+  sh('grep -rah -e "target restored" -e "cannot restore" -e "relaying the" -e capabilities data || :');
 
 async function recover(): Promise<string> {
   const run = await bench.run('live', '--fetch-on-target');
@@ -131,7 +115,6 @@ async function recover(): Promise<string> {
   return output();
 }
 
-/** A presigned URL contains the key's id. */
 function findSecrets(): string {
   const input = [KEY, btoa(KEY), store.keys.secret, store.keys.id].join('\n');
   const script = `grep -rlsF -D skip -f - /proc/[0-9]*/cmdline live ${host.home} data`;
@@ -161,93 +144,93 @@ it('restores the selected paths from restic in S3, with 2 % of the bytes through
   expect(sh('cat report.html')).toContain('Allowed the target to access the backup store');
 });
 
-it('restores a tar archive from a presigned URL, and continues a download that was cut', async () => {
-  fillMedia(32);
-  sh("tar --xattrs -C old -c media | zstd -1 > 'media (1+1).tar.zst'");
-  write(await uploadInParts('media (1+1).tar.zst'));
-  gateway.breakAfter(25 * MB);
-  expect(await recoverUnseen(32)).toContain('the MD5 of the parts matches the ETag');
-  expectMedia();
-  expect(link.bytes()).toBeLessThan(0.02 * 32 * MB);
-  expect(gateway.bytes()).toBeLessThan(1.25 * 32 * MB);
-});
-
-it('keeps the choice and the fetched files when the link fails, with the current restic', async () => {
+it('goes on without the laptop on the direct route, with the current restic', async () => {
   fillMedia(8);
   backUpWithRestic();
-  // Bytes that are still in a buffer are lost with the link. So the first restore waits once it has written its files.
-  const written = bench.at('written');
+  const calls = bench.at('calls');
   const waitingRestic = `#!/bin/sh
-    PATH=${newResticPath} restic "$@" || exit
-    case $* in *--target*) if mkdir ${written}; then exec sleep 600; fi ;; esac`;
-  mkdirSync(bench.at('waiting'));
+    case $* in *--target*) echo >> ${calls}; while [ -e ${bench.at('waiting/hold')} ]; do sleep 0.1; done ;; esac
+    exec ${newResticPath.split(':')[0]}/restic "$@"`;
+  sh('mkdir waiting; touch waiting/hold');
   writeFileSync(bench.at('waiting/restic'), waitingRestic, { mode: 0o755 });
-  setOnTarget(`PATH=${bench.at('waiting')}:${newResticPath}`);
+  setOnTarget(`PATH=${bench.at('waiting')}:$PATH`);
   write({ ...(await upload('repo')), key: 'key', only: 'media' });
   const recovery = recover();
-  await expect.poll(() => existsSync(written), { timeout: DOWNLOAD_MS }).toBe(true);
+  await expect.poll(() => existsSync(calls), { timeout: DOWNLOAD_MS }).toBe(true);
   host.dropConnections();
+  sh('rm waiting/hold');
   expect(await recovery).toContain(FETCHED);
   expect(host.logins()).toBeGreaterThan(1);
   expectMedia();
-  expect(link.bytes() + gateway.bytes()).toBeLessThan(12 * MB);
+  expect(sh('wc -l < calls')).toBe('1');
 });
 
-it('fetches from a mounted repository only on request, and applies the rules for names and owners', async () => {
+it('gives the password to this target only with consent, and applies the rules for owners', async () => {
   sh('echo two > old/media/two; chown -R 1234 old');
   backUpWithRestic();
-  write({ at: bench.at('repo'), key: 'key', only: 'one' }, { owner: '4321:55' });
+  write({ at: bench.at('repo'), key: 'key', only: 'media' }, { owner: '4321:55' });
   await bench.run('live');
-  expect(output()).toBe('');
-  expect(await recover()).toContain(FETCHED);
-  expect(sh('cd live/media; stat -c %n:%u *')).toBe('live:0\none:4321');
+  expect(output()).toContain('it may not open the repository');
+  expect(output()).not.toContain(FETCHED);
+  expect(await recover()).toContain('with restic, directly from the store');
+  expect(sh('cd live/media; stat -c %n:%u *')).toBe('one:4321\ntwo:4321');
 });
 
-it.runIf(isLongRun)('gives implied folders the main owner', async () => {
-  sh('mkdir old/media/a; echo b > old/media/a/b; tar -C old --owner=:7 -czf a.tar.gz media/one media/a/b');
-  write(await upload('a.tar.gz'));
-  expect(await recover()).toContain(FETCHED);
-  expect(sh('cd live/media; stat -c %u . a a/b')).toBe('7\n7\n7');
+it('relays a bucket that the target cannot reach', async () => {
+  fillMedia(8);
+  backUpWithRestic();
+  write({ ...(await upload('repo')), key: 'key', only: 'media' });
+  mkdirSync(bench.at('bin'));
+  const offlineStandIn =
+    '#!/bin/sh\ncase $* in *s3:*) echo no route to host >&2; exit 1 ;; esac\nexec /usr/bin/restic "$@"';
+  writeFileSync(bench.at('bin/restic'), offlineStandIn, { mode: 0o755 });
+  setOnTarget(`PATH=${bench.at('bin')}:$PATH`);
+  expect(await recover()).toContain("with restic, through this laptop's read-only relay");
+  expectMedia();
 });
 
-const FAULTS = [
-  ['a required file missing', 'tar -C old -cf a.tar media', 'does not meet the requirements'],
-  ['no end marker', 'tar -C old -c media | head -c 1536 > a.tar', 'the archive is truncated'],
-  ['a path that leads out', "tar -C old -Pcf a.tar --transform 's,media/one,../../../one,' media", 'outside'],
-  [
-    'a file below a link',
-    `ln -s "$PWD/live" old/link; tar -C old -cf a.tar --transform 's,^media,link,S' link media/one`,
-    'outside',
-  ],
-  ['a corrupt main file', `echo '{"a": [' > export.json; tar -cf a.tar export.json`, 'export.json'],
-] as const;
+it('relays a Borg repository, which the target can neither change nor leave', async () => {
+  fillMedia(8);
+  sh(`export BORG_BASE_DIR=$PWD/borg BORG_PASSPHRASE='${KEY}'; borg init -e repokey repo; borg create repo::one old`);
+  sh('cp -a repo other; cp -a repo before; mkdir bin');
+  // Each connection serves one command, so this stand-in for a hostile Borg is run once for each.
+  const hostileStandIn = (command: string): string =>
+    `#!/bin/sh\n[ -n "$BORG_RSH" ] || exit 2\n/usr/bin/borg ${command} > ${bench.at('printed')}; exit 2`;
+  write({ at: bench.at('repo'), key: 'key', only: 'media' });
+  setOnTarget(`PATH=${bench.at('bin')}:$PATH`);
+  for (const command of ['delete ::one', `list --short ssh://laptop${bench.at('other')}`]) {
+    writeFileSync(bench.at('bin/borg'), hostileStandIn(command), { mode: 0o755 });
+    expect(await recover()).not.toContain(FETCHED);
+    expect(sh('diff -r repo before; cat printed; rm -r live/media.blackstart-before_*')).toBe('');
+  }
+  writeFileSync(bench.at('bin/borg'), '#!/bin/sh\n[ -n "$BORG_RSH" ] || exit 2\nexec /usr/bin/borg "$@"');
+  expect(await recover()).toContain("with borg, through this laptop's read-only relay");
+  expectMedia();
+});
 
-it.each(isLongRun ? [...FAULTS] : FAULTS.slice(0, 3))(
-  'changes no live data for an archive with %s',
-  async (_, make, reason) => {
-    sh(make);
-    write({ ...(await upload('a.tar')), holds: ['needed'] });
-    expect((await bench.run('live', '--fetch-on-target')).steps).toMatchObject([
-      { state: 'failed', reason: expect.stringContaining(reason) },
-    ]);
-    expect(sh('find live')).toBe('live\nlive/media\nlive/media/live');
-  },
-);
-
-it('streams through the laptop if the target lacks curl, cannot reach the store or gets other bytes', async () => {
-  const proxy = await startFaultyProxy(store.port);
-  onTestFinished(() => proxy.stop());
-  sh(
-    'echo unspoilt > old/media/one; tar -C old -cf a.tar media; mkdir bin; cp -s /usr/bin/[!X]* bin || :; rm bin/curl',
+it.each(['restic', 'borg'])('runs %s once for all folders, so their hard links come back', async (program) => {
+  sh('mkdir old/films live/films; head -c 100000 /dev/urandom > old/films/a.bin; ln old/films/a.bin old/media/a.bin');
+  if (program === 'restic') backUpWithRestic();
+  else
+    sh(`export BORG_BASE_DIR=$PWD/borg BORG_PASSPHRASE='${KEY}'; borg init -e repokey repo; borg create repo::one old`);
+  mkdirSync(bench.at('bin'));
+  const counting = `#!/bin/sh\ncase $* in *--target* | *extract*) echo >> ${bench.at('calls')} ;; esac\nexec /usr/bin/${program} "$@"`;
+  writeFileSync(bench.at(`bin/${program}`), counting, { mode: 0o755 });
+  setOnTarget(`PATH=${bench.at('bin')}:$PATH`);
+  const names = ['media', 'films'];
+  const server = { ssh: 'root@127.0.0.1', port: Number(new URL(link.endpoint).port) };
+  const folders = names.map((name) => [name, { folder: bench.at(`live/${name}`), on: 'server' }]);
+  const system = {
+    backups: { files: { at: bench.at('repo'), key: 'key' } },
+    places: { server, ...Object.fromEntries(folders) },
+    secrets: { key: { sources: [{ env: 'KEY' }] } },
+  };
+  bench.write(
+    system,
+    names.map((name) => ({ id: name, backup: 'files', on: name, only: name })),
   );
-  write({ ...(await upload('a.tar')), endpoint: store.endpoint });
-  setOnTarget(`PATH=${bench.at('bin')}`);
-  expect(await recover()).toContain('curl is not installed');
-  setOnTarget(`http_proxy=${proxy.endpoint}`);
-  proxy.breakAfter(0);
-  expect(await recover()).toContain('the download failed');
-  proxy.breakAfter(Infinity);
-  proxy.spoil(Buffer.from('unspoilt'));
-  expect(await recover()).toContain("its download does not match the store's checksum");
-  expect(sh('cat live/media/*')).toBe('unspoilt');
+  expect(await recover()).toContain(FETCHED);
+  expect(
+    sh('wc -l < calls; stat -c %h live/films/a.bin; ls -A "$(stat -c %m live)" | grep blackstart-restore || :'),
+  ).toBe('1\n2');
 });

@@ -1,0 +1,71 @@
+/** What a target needs to restore from a repository with its own restic or Borg. */
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import type { StageRequest } from '../../../contract/stage-request.ts';
+import type { FileOwner, RestoredFiles } from './restored-files.ts';
+
+export interface ListedEntry {
+  name: string;
+  type: 'file' | 'link' | 'symlink' | 'folder' | 'special' | 'other';
+  size: number;
+  owner?: FileOwner | undefined;
+}
+
+/** How the program on the target names the repository. */
+export interface RepositoryAccess {
+  repository: string;
+  options: readonly string[];
+  env: Readonly<Record<string, string>>;
+  /** The certificates of the store's private CA. */
+  certificates?: string;
+}
+
+/** A program on this laptop that serves the repository on its stdin and stdout. */
+export interface RelayServer {
+  /** An absolute path, and the arguments. */
+  argv: readonly [string, ...string[]];
+  env: Readonly<Record<string, string>>;
+  /** The repository's path on this server. */
+  path: string;
+  /** That is a path on this laptop. */
+  isLocal?: true;
+}
+
+export interface RepositorySource {
+  program: 'restic' | 'borg';
+  /** The snapshot or archive, as the program's argument. */
+  point: string;
+  /** Identifies the content. */
+  id: string;
+  entries: readonly ListedEntry[];
+  /** Null for a repository without one. */
+  password: Uint8Array | null;
+  /** Borg's key, if it is not in the repository. */
+  key: Uint8Array | null;
+  /** Null if only this laptop can reach the store. */
+  direct: RepositoryAccess | null;
+  /** Returns null if this laptop cannot serve the store read-only. */
+  prepareRelay(): Promise<RelayServer | null>;
+}
+
+export interface FilesOnTarget {
+  files: RestoredFiles;
+  /** Call it after the checks, because it names the files that they could not read. */
+  describe(): string;
+}
+
+/** Returns null if the target cannot restore the files. */
+export type RestoreOnTarget = (source: RepositorySource, facts: BackupFacts) => Promise<FilesOnTarget | null>;
+
+/** What a run allows the host of a restore step. */
+export interface TargetPolicy {
+  /** The same for all steps that restore one backup on this host, also after a resume. */
+  name: string;
+  /** Lists the other steps that will do so. */
+  listNeighbours(): StageRequest[];
+  /** True for a server's replacement, for a sandbox on this laptop, and with the operator's consent. */
+  mayRead: boolean;
+  mayReceive(secret: Uint8Array): Promise<boolean>;
+  /** False in a rehearsal, whose host has no network. */
+  isLive: boolean;
+  isAttack: boolean;
+}

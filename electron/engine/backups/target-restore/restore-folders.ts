@@ -1,0 +1,163 @@
+/**
+ * Lets the target's own restic or Borg restore a step's folder, together with those of the steps that follow. It reads
+ * the store directly if it can, and otherwise through this laptop's relay.
+ */
+import { readFileSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { findProgramPath } from '../../base/tool/find-program.ts';
+import type { BackupContext } from '../core/context.ts';
+import type { RelayServer, RepositoryAccess, RepositorySource, TargetPolicy } from '../core/repository-source.ts';
+import { openRelay } from './relay.ts';
+import { inputOf, type Printed, type TargetCommands, TargetUnable, withCommonPart } from './target-commands.ts';
+
+const AWAIT = scriptFile(new URL('./await.sh', import.meta.url));
+const DETACH = scriptFile(new URL('./detach.sh', import.meta.url));
+const RECEIVE_PROGRAM = scriptFile(new URL('./receive-program.sh', import.meta.url));
+const RESTORE = scriptFile(new URL('./restore.sh', import.meta.url));
+const STORE_SECRET = /KEY|SECRET|PASS|TOKEN|SAS|REPOSITORY/u;
+
+export interface BackupFolder {
+  id: string;
+  /** Its path in the backup, which is empty for the whole. */
+  path: string;
+  /** Its path on the target. */
+  destination: string;
+  files: number;
+  bytes: number;
+}
+
+export interface FolderRestore {
+  source: RepositorySource;
+  policy: TargetPolicy;
+  commands: TargetCommands;
+  own: BackupFolder;
+  others: readonly BackupFolder[];
+}
+
+export interface RestoreOutcome {
+  /** Null if another step or attempt has run the program. */
+  route: 'direct' | 'relay' | null;
+  hasLostAttributes: boolean;
+}
+
+/** @throws TargetUnable */
+export async function restoreFolders(restore: FolderRestore, context: BackupContext): Promise<RestoreOutcome> {
+  const { source } = restore;
+  const before = await awaitTarget(restore, context);
+  const earlier = outcomeOf(before, null);
+  if (earlier !== null) return earlier;
+  if (before('Program') === undefined) await sendProgram(restore, context);
+
+  let failure = 'it cannot reach the store';
+  const direct = await findDirectAccess(restore, before('Mounted') !== undefined);
+  if (direct !== null) {
+    await startDirectly(restore, direct);
+    const after = await awaitTarget(restore, context);
+    const outcome = outcomeOf(after, 'direct');
+    if (outcome !== null) return outcome;
+    failure = after('Failure') ?? `its ${source.program} was stopped`;
+  }
+
+  const server = await source.prepareRelay();
+  if (server === null) throw new TargetUnable(`${failure}, and this laptop cannot relay this store`);
+  if (direct !== null) context.progress(`relaying the store, because ${context.redactor.text(failure)}`);
+  const refusal = await restoreThroughRelay(restore, server, context);
+  const after = await awaitTarget(restore, context);
+  const outcome = outcomeOf(after, 'relay');
+  if (outcome !== null) return outcome;
+  throw new TargetUnable(refusal ?? after('Failure') ?? `its ${source.program} was stopped`);
+}
+
+function outcomeOf(printed: Printed, route: RestoreOutcome['route']): RestoreOutcome | null {
+  const ready = printed('Ready');
+  return ready === undefined ? null : { route, hasLostAttributes: ready === 'attributes-lost' };
+}
+
+function reportBytes({ own, others }: FolderRestore, { progress }: BackupContext): (done: number) => void {
+  const total = others.reduce((sum, { bytes }) => sum + bytes, own.bytes);
+  return (done) => progress('restoring on the target', Math.min(done, total), total, 'bytes');
+}
+
+function awaitTarget(restore: FolderRestore, context: BackupContext): Promise<Printed> {
+  const { source, policy, commands, own, others } = restore;
+  const path = source.direct?.repository.startsWith('/') === true ? source.direct.repository : '/dev/null';
+  const args = [source.id, own.id, source.program, path, String(policy.isAttack), String(others.length > 0)];
+  const command = { title: `Look for ${source.program} and its results on the target`, script: AWAIT, args };
+  return commands.ask(command, reportBytes(restore, context));
+}
+
+/** restic is one file. Borg needs its Python. */
+async function sendProgram({ source, policy, commands }: FolderRestore, { env }: BackupContext): Promise<void> {
+  const path = source.program === 'restic' && process.platform === 'linux' ? findProgramPath('restic', env) : null;
+  const lack = policy.isAttack ? 'is missing, or does not match its package' : 'is not installed';
+  if (path === null) throw new TargetUnable(`${source.program} ${lack}`);
+  const input = inputOf(await promisify(gzip)(readFileSync(path), { level: 1 }));
+  await commands.ask({ title: "Send this laptop's restic", script: RECEIVE_PROGRAM, args: [], input });
+}
+
+/** The store's credentials may be able to delete backups. After an attack, the target gets none. */
+async function findDirectAccess(restore: FolderRestore, isMounted: boolean): Promise<RepositoryAccess | null> {
+  const { source, policy } = restore;
+  const { direct } = source;
+  if (direct === null || !policy.isLive || policy.isAttack) return null;
+  if (direct.repository.startsWith('/')) return isMounted ? direct : null;
+  for (const [name, value] of Object.entries(direct.env))
+    if (STORE_SECRET.test(name) && !(await policy.mayReceive(Buffer.from(value)))) return null;
+  return direct;
+}
+
+function argsOf({ source, own, others }: FolderRestore, route: string, access: RepositoryAccess): string[] {
+  const folders = [{ ...own, destination: '.' }, ...others];
+  const lines = folders.map(({ id, bytes, destination, path }) => [id, bytes, destination, `/${path}`].join('\t'));
+  return [route, source.program, source.point, access.repository, lines.join('\n'), ...access.options];
+}
+
+function secretsOf({ password, key }: RepositorySource, { env, certificates = '' }: RepositoryAccess): Buffer {
+  const encoded = [password ?? '', key ?? '', certificates].map((value) => Buffer.from(value).toString('base64'));
+  const variables = Object.entries(env).map(([name, value]) => `${name}=${value.trim()}`);
+  return Buffer.from([...encoded, ...variables, '', ''].join('\n'));
+}
+
+function startDirectly(restore: FolderRestore, access: RepositoryAccess): Promise<void> {
+  const { source, commands } = restore;
+  return commands.run({
+    title: `Start ${source.program} on the target`,
+    script: DETACH,
+    args: [withCommonPart(RESTORE), ...argsOf(restore, 'direct', access)],
+    input: inputOf(secretsOf(source, access)),
+  });
+}
+
+/** Returns why the relay has refused a request, or null. */
+async function restoreThroughRelay(
+  restore: FolderRestore,
+  server: RelayServer,
+  context: BackupContext,
+): Promise<string | null> {
+  const { source, commands } = restore;
+  const relay = openRelay(source.program, server, context);
+  const report = reportBytes(restore, context);
+  async function* stream(): AsyncGenerator<Uint8Array> {
+    yield secretsOf(source, relay.access);
+    let sent = 0;
+    for await (const chunk of relay.answers) {
+      sent += chunk.length;
+      report(sent);
+      yield chunk;
+    }
+  }
+  try {
+    await commands.run({
+      title: `Run ${source.program} on the target, through the read-only relay`,
+      script: RESTORE,
+      args: argsOf(restore, 'relay', relay.access),
+      input: { stream: stream(), isSelfChecking: true, isDialogue: true },
+      onOutput: (bytes) => relay.request(bytes),
+    });
+    return relay.refusal();
+  } finally {
+    relay.close();
+  }
+}

@@ -1,0 +1,149 @@
+#!/bin/sh
+# Runs restic or Borg once for all folders on this file system, and marks each as ready, or writes why it failed.
+# Arguments: the route, the program, the restore point, the repository, the folders, and the program's options. Each
+# line of the folders has an id, a size, and then, after tabs, the destination and the path in the backup.
+# Stdin has three lines in base64: the password, Borg's key and the CA certificates. The environment follows, up to an
+# empty line. On the relay, the rest of stdin and all of stdout belong to the laptop's server.
+route=$1 program=$2 point=$3 repository=$4 folders=$5
+shift 5
+for variable in $(env | sed -n 's/^\(\(RESTIC\|BORG\)_[A-Z_]*\)=.*/\1/p'); do
+  unset "$variable"
+done
+read -r password
+read -r key
+read -r certificates
+while IFS= read -r variable && [ -n "$variable" ]; do
+  export "${variable?}"
+done
+[ "$route" = direct ] || lock
+cd "${work:?}" || exit
+PATH=$work/bin:$PATH
+hidden=$(mktemp -d -p /dev/shm 2> /dev/null || mktemp -d -p "$work") || exit
+helpers=
+# shellcheck disable=SC2086 # It has several ids.
+trap 'kill $helpers 2> /dev/null; rm -rf "$hidden"' EXIT
+trap exit HUP INT TERM
+
+fail() {
+  echo "$*" > "$work/failure"
+  exit 0
+}
+
+# printf is built into the shell, so its arguments are not visible to other processes.
+decode() {
+  printf %s "$1" | base64 -d
+}
+
+has_option() {
+  restic restore --help | grep -q -- "$1"
+}
+
+tab=$(printf '\t')
+printf '%s\n' "$folders" | while IFS=$tab read -r id size destination path; do
+  [ ! -e "ready/$id" ] || continue
+  [ "$destination" = . ] || { [ "$work" = "${shared:?}" ] && [ "$(mount_of "$destination")" = "${mount:?}" ]; } || continue
+  echo "$id $size $path"
+done > wanted
+
+# The program talks to its `ssh` on two pipes, which lead to the laptop.
+if [ "$route" = relay ]; then
+  mkfifo "$hidden/answers" "$hidden/requests" || exit
+  echo "cat $hidden/answers & exec cat > $hidden/requests" > "$hidden/ssh"
+  exec 3<&0
+  # Without the laptop, restic would retry for a quarter of an hour.
+  # shellcheck disable=SC2016 # The inner shell expands them.
+  sh -c 'trap "kill \$!" TERM; cat <&3 > "$0" & wait $! && kill "$(cat pid)"' "$hidden/answers" 9<&- > /dev/null 2>&1 &
+  helpers=$!
+  cat "$hidden/requests" 9<&- 3<&- 2> /dev/null &
+  helpers="$helpers $!"
+  exec 3<&-
+  export BORG_RSH="sh $hidden/ssh"
+  [ "$program" = borg ] || set -- "$@" -o "sftp.command=sh $hidden/ssh"
+fi
+
+if [ "$program" = restic ]; then
+  set -- "$@" --no-lock --no-cache
+  [ -n "${RESTIC_REPOSITORY-}" ] || set -- "$@" --repo "$repository"
+  if [ -n "$password" ]; then set -- "$@" --password-file /dev/stdin; else set -- "$@" --insecure-no-password; fi
+  if [ -n "$certificates" ]; then
+    decode "$certificates" > "$hidden/ca.pem"
+    set -- "$@" --cacert "$hidden/ca.pem"
+  fi
+else
+  export BORG_REPO="$repository" BORG_BASE_DIR="$hidden" BORG_PASSPHRASE_FD=0 LC_ALL=C.UTF-8
+  export BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK=yes
+  if [ -n "$key" ]; then
+    decode "$key" > "$hidden/key"
+    export BORG_KEY_FILE="$hidden/key"
+  fi
+fi
+
+# A store that does not answer would keep the program waiting.
+if [ "$route" = direct ]; then
+  if [ "$program" = restic ]; then
+    decode "$password" | timeout 30 restic "$@" cat snapshot "$point" > /dev/null 2> errors
+  else
+    decode "$password" | timeout 30 borg "$@" list --last 1 > /dev/null 2> errors
+  fi || fail "the store did not answer: $(grep . errors | head -n 1 | cut -c 1-300)"
+fi
+
+if [ "$program" = restic ]; then
+  set -- "$@" restore "$point" --target . --quiet
+  ! has_option --sparse || set -- "$@" --sparse
+  ! has_option --include-xattr || set -- "$@" '--include-xattr=*'
+else
+  # A flag such as immutable would block the swap.
+  set -- "$@" extract --numeric-ids --sparse --noflags "$point"
+fi
+
+needed=0
+mkdir -p tree ready
+while read -r id size path; do
+  needed=$((needed + size))
+  path=${path#/}
+  # From 0.17, restic verifies the files that exist, and fetches only what is missing.
+  if [ "$program" = restic ] && has_option --overwrite && [ -d "tree/$path" ]; then
+    needed=$((needed - $(du -sk "tree/$path" | cut -f 1) * 1024))
+  else
+    remove "tree/$path"
+  fi
+  [ -n "$path" ] || continue
+  if [ "$program" = restic ]; then
+    set -- "$@" "--include=/$(printf %s "$path" | sed 's/[][*\\]/\\&/g')"
+  else
+    set -- "$@" "pp:$path"
+  fi
+done < wanted
+free=$(($(stat -f -c '%a * %S' .)))
+[ "$free" -gt "$needed" ] || fail "it needs $((needed / 1000000 + 1)) MB, but only $((free / 1000000)) MB is free"
+
+mkdir -p tree
+cd tree || exit
+decode "$password" | "$program" "$@" > /dev/null 2> ../errors 9<&- &
+pid=$!
+cd .. || exit
+echo "$pid" > pid
+
+# Older versions of restic wait for a silent store forever.
+(
+  idle=0 last=
+  while sleep 10; do
+    now=$(awk '/^[rw]char/ { sum += $2 } END { print int(sum / 65536) }' "/proc/$pid/io") || exit
+    if [ "$now" = "$last" ]; then idle=$((idle + 1)); else idle=0; fi
+    last=$now
+    [ "$idle" -lt 30 ] || { echo 'no data for five minutes' >> errors && kill "$pid"; }
+  done
+) < /dev/null > /dev/null 2>&1 9<&- &
+helpers="$helpers $! $pid"
+
+# The data is complete if the program only lacked a privilege, or Borg names the files that a repair has changed.
+outcome=complete
+if ! wait "$pid"; then
+  unset_metadata='(chown|xattr|mknod|acl|extended attribute).*(not permitted|invalid argument|not supported)'
+  others=$(grep -viE "$unset_metadata|all-zero\) chunks|^Fatal: There were [0-9]+ errors|^$" errors | head -n 1)
+  [ -z "$others" ] && [ -s errors ] || fail "$program failed: $(printf %s "${others:-it was stopped}" | cut -c 1-300)"
+  ! grep -qiE 'xattr|acl|extended attribute' errors || outcome=attributes-lost
+fi
+while read -r id _; do
+  echo "$outcome" > "ready/$id"
+done < wanted

@@ -1,0 +1,57 @@
+/** Keeps an SFTP client from changing a restic repository, and from reading anything else. No SFTP server does both. */
+import { realpathSync } from 'node:fs';
+import { posix } from 'node:path';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { RelayServer } from '../core/repository-source.ts';
+import { ByteSource } from '../layers/byte-source.ts';
+
+/** The requests of SFTP version 3 that only read. */
+const INIT = 1;
+const OPEN = 3;
+const WITH_HANDLE = new Set([4, 5, 8, 12]); // CLOSE, READ, FSTAT and READDIR
+const WITH_PATH = new Set([OPEN, 7, 11, 17]); // Also LSTAT, OPENDIR and STAT
+const READ_ONLY = 1;
+const MAX_REQUEST_BYTES = 8192;
+/** A request starts with its length, its type and its id. Then comes the length of its path. */
+const TYPE_AT = 4;
+const PATH_AT = 13;
+/** restic also looks for `key`, which an older layout had. */
+const OF_RESTIC = /^(?:|config|(?:data|index|keys?|locks|snapshots)(?:\/[\da-f]+){0,2}\/?)$/u;
+
+type Served = Pick<RelayServer, 'path' | 'isLocal'>;
+
+export class RefusedRequest extends Error {
+  override readonly name = 'RefusedRequest';
+}
+
+/** @throws RefusedRequest before the server sees such a request */
+export async function* filterSftpRequests(requests: AsyncIterable<Buffer>, server: Served): AsyncGenerator<Buffer> {
+  const source = new ByteSource(requests);
+  for (let head = await source.peek(4); head.length === 4; head = await source.peek(4)) {
+    const length = 4 + head.readUInt32BE();
+    const request = length > MAX_REQUEST_BYTES ? Buffer.alloc(0) : await source.peek(length);
+    if (request.length !== length || !isAllowed(request, server))
+      throw new RefusedRequest('its program asked for more than reading the repository');
+    yield Buffer.from(request);
+    await source.skip(length);
+  }
+}
+
+function isAllowed(request: Buffer, { path: repository, isLocal }: Served): boolean {
+  const type = request[TYPE_AT] ?? 0;
+  if (type === INIT || WITH_HANDLE.has(type)) return true;
+  if (!WITH_PATH.has(type) || request.length < PATH_AT) return false;
+  const end = PATH_AT + request.readUInt32BE(PATH_AT - 4);
+  if (request.length < end + (type === OPEN ? 4 : 0)) return false;
+  if (type === OPEN && request.readUInt32BE(end) !== READ_ONLY) return false;
+  const path = request.toString('utf8', PATH_AT, end);
+  const inner = path.slice(posix.join(repository, '/').replace(/^\.\/$/u, '').length);
+  if (!OF_RESTIC.test(inner) || path !== posix.join(repository, inner)) return false;
+  return isLocal !== true || !leadsOut(path, repository);
+}
+
+/** Whoever can write to the store could link to a file of this laptop. */
+function leadsOut(path: string, repository: string): boolean {
+  const real = attempt(() => realpathSync(path));
+  return real !== null && !`${real}/`.startsWith(posix.join(realpathSync(repository), '/'));
+}

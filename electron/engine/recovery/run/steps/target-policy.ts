@@ -1,0 +1,66 @@
+/** Decides whether the host of a restore step may run restic or Borg itself, and which secrets it may receive. */
+import type { StageRequest } from '../../../../contract/stage-request.ts';
+import { SNAPSHOT_KEY, type Snapshot } from '../../../../contract/snapshot.ts';
+import type { Target } from '../../../../contract/system.ts';
+import type { TargetPolicy } from '../../../backups/core/repository-source.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import { hasSshTarget } from '../../../base/tool/ssh/ssh-stage.ts';
+import { holdsSecret } from '../../../snapshots/store/holds-secret.ts';
+import { SnapshotStore } from '../../../snapshots/store/store.ts';
+import { runbookOf } from '../state/plan.ts';
+import type { StepState } from '../state/state.ts';
+import { listNeighbourRequests } from './joint-reads.ts';
+import type { RunContext } from './run-context.ts';
+
+/** Returns undefined if the step's folder is on this laptop, in a container or in a pod. */
+export function targetPolicyOf(context: RunContext, step: StepState, request: StageRequest): TargetPolicy | undefined {
+  const { runState } = context;
+  const { scope, block } = step.plan;
+  const { front, system } = runbookOf(runState.plan, scope);
+  const { shell = [], into, name } = request;
+  const isInLocalSandbox = shell[1]?.endsWith('/enter') === true;
+  if (into !== 'folder' || !(isInLocalSandbox || hasSshTarget(shell))) return undefined;
+  if (!isOnHost(block.at?.name, system?.definition.places ?? {})) return undefined;
+  const isLive = runState.mode === 'live';
+  // A sandbox on this laptop has no network, so nothing leaves the laptop.
+  const isTrusted = isInLocalSandbox || runState.created.fetch_on_target === true;
+  return {
+    name: JSON.stringify([context.id, scope, name, shell]),
+    listNeighbours: () => listNeighbourRequests(context, step),
+    isLive,
+    isAttack: isLive && context.rebuildRecords(front.id)?.isAttack() === true,
+    mayRead: isTrusted || (isLive && request.was_occupied !== undefined),
+    mayReceive: async (secret) => isTrusted || (isLive && (await isInstalledThere(context, step, secret))),
+  };
+}
+
+function isOnHost(name: string | undefined, places: Readonly<Record<string, Target>>): boolean {
+  const place = places[name ?? ''];
+  if (typeof place !== 'object' || 'ssh' in place) return true;
+  const isStorage = 'folder' in place || 'volume' in place || 'compose' in place;
+  return isStorage && isOnHost(place.on, places);
+}
+
+/** The replacement of a server that had a secret gets it with its settings in any case. */
+async function isInstalledThere(context: RunContext, step: StepState, secret: Uint8Array): Promise<boolean> {
+  const key = context.secrets.get(SNAPSHOT_KEY)?.bytes();
+  if (key === undefined) return false;
+  const store = new SnapshotStore(context.dataDir);
+  for (const snapshot of listInstalledSnapshots(context, step, store)) {
+    const opened = await store.open(snapshot, key).catch(() => null);
+    if (opened !== null && holdsSecret(opened, secret)) return true;
+  }
+  return false;
+}
+
+/** The backup job of a Compose project usually belongs to its server's own system. */
+function listInstalledSnapshots(context: RunContext, { plan }: StepState, store: SnapshotStore): Snapshot[] {
+  const { front } = runbookOf(context.runState.plan, plan.scope);
+  const id = context.templateVariables(plan.scope).values['snapshot_id'];
+  const own = id === undefined ? null : attempt(() => store.get(front.system, id));
+  if (own === null) return [];
+  const others = context.rebuildRecords(front.id)?.listOtherSystems() ?? [];
+  const neighbours = others.flatMap((system) => attempt(() => store.latest(system)) ?? []);
+  const host = own.host?.name;
+  return [own, ...neighbours.filter((snapshot) => host !== undefined && snapshot.host?.name === host)];
+}
