@@ -202,7 +202,7 @@ describe('git', () => {
 describe('folders of plain files', () => {
   it.each([
     [2, 'pass'],
-    [5, 'warn'],
+    [5, 'fail'],
   ])('with %d of 6 pictures that hold only zeros end as %s, also in an archive', async (blank, outcome) => {
     const top = `blank-${blank}`;
     for (let index = 0; index < 6; index += 1)
