@@ -2,7 +2,7 @@
 import { describeComparisons, describeRowResult, listDifferences } from '../../contract/comparison-view.ts';
 import { escapeInvisible } from '../../contract/escape-invisible.ts';
 import type { RunView } from '../../contract/run.ts';
-import { systemName } from '../../contract/wording.ts';
+import { systemName, toSentence } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { viewNormalList } from '../../engine/features/return-to-normal/find-item.ts';
 import { describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
@@ -30,7 +30,7 @@ function formatDifferences(terminal: Terminal, runs: readonly RunView[]): string
   const byResult = Map.groupBy(compared, ({ comparisons }) => describeComparisons(comparisons));
   const groups = [...byResult].map(([result, same]) => {
     const rows = listDifferences(same.flatMap(({ comparisons }) => comparisons)).map((row) => {
-      const text = `${row.item}: ${row.found}. Production: ${row.production}. ${describeRowResult(row)}`;
+      const text = `${row.item}: ${toSentence(row.found)} Production: ${toSentence(row.production)} ${describeRowResult(row)}`;
       return `  ${paintSign(terminal, row)} ${escapeInvisible(toOneLine(text))} (ID ${row.difference.id})`;
     });
     return [`${same.map(({ system }) => systemName(system)).join(', ')}: ${result}`, ...rows];
