@@ -56,7 +56,7 @@ it.each(['x509: certificate signed by unknown authority', 'Proxy Authentication 
 it('a restic repository is only corrupt after an error that concerns its data', () => {
   const classify = (output: string) => classifyResticError({ at: '/mnt/nas/restic' }, output);
   expect(() => classify('Fatal: Input/output error')).toThrow(expect.objectContaining({ reason: 'not-understood' }));
-  expect(classify('Fatal: repository contains errors')).toMatchObject({ fault: 'corrupt' });
+  expect(classify('Fatal: repository contains errors')).toMatchObject({ fault: 'damaged' });
 });
 
 describe('with a corporate CA', () => {
