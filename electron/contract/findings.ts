@@ -12,7 +12,14 @@ export type FindingLevel = z.infer<typeof FindingLevel>;
 export const LEVEL_LABELS: Readonly<Record<FindingLevel, string>> = { ...VERDICT_LABELS, note: 'Note' };
 
 /** What is wrong with one backup. Another restore point may be sound. */
-const OF_BACKUP = ['ransomware', 'suspect-backup', 'backup-test', 'backup-changed', 'backup-differs'] as const;
+const OF_BACKUP = [
+  'ransomware',
+  'suspect-backup',
+  'backup-test',
+  'backup-changed',
+  'backup-differs',
+  'corrupt-files',
+] as const;
 
 /** What a rebuilt system lacks or depends on, whichever restore point it has. */
 const OF_REBUILD = [

@@ -70,6 +70,7 @@ describe.each(['restic', 'Borg'] as const)('%s', (name) => {
     expect((await bench.cli.run('status', 'shop', '--runbooks', bench.runbooks)).stdout).toContain('scans/deed.bin');
     const retried = await bench.retry();
     expect(retried.steps, retried.why).toMatchObject([{ state: 'succeeded' }]);
+    expect(retried).toMatchObject({ status: 1, outcome: { title: 'Recovery incomplete' } });
     expect(sh('diff -r scans live/scans | grep -o "[a-z]*.bin" | xargs')).toBe('deed.bin lease.bin title.bin');
     expect(sh('diff -r scans live/scans | grep -c "^Only in scans"')).toBe('3');
     await bench.cli.run('report', 'last', '--format', 'html', '-o', bench.at('report.html'));

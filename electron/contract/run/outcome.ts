@@ -246,6 +246,8 @@ function findFailure(view: RunView, said: HealthCheckAnswer | null): RunFailure 
   if (view.left_behind !== undefined) return { state: 'failed', summary: 'The sandbox was not fully removed.' };
   if (view.coverage?.not_restored !== undefined)
     return { state: 'incomplete', summary: describeUnrestored(view.coverage.not_restored) };
+  const corrupt = view.findings?.filter(({ code }) => code === 'corrupt-files') ?? [];
+  if (corrupt.length > 0) return { state: 'incomplete', summary: corrupt.map(({ text }) => text).join(' ') };
   if (hasFailedComparison(view.coverage)) {
     const differences = nameOpenDifferences(view.rebuild?.comparison);
     return { state: 'failed', summary: differences ?? 'The rebuild differs from production.' };

@@ -85,7 +85,9 @@ export const findingsOfCaveats = (system: string, copy: string, caveats: readonl
   caveats.map((text) => toFinding(system, copy, { level: 'at-risk', subject: 'Test warning', text }));
 
 export const findingsOfCorruption = (system: string, copy: string, caveats: readonly string[]): Finding[] =>
-  caveats.map((text) => toFinding(system, copy, { level: 'not-ready', subject: 'Corrupt files', text }));
+  caveats.map((text) =>
+    toFinding(system, copy, { code: 'corrupt-files', level: 'not-ready', subject: 'Corrupt files', text }),
+  );
 
 /** Signs of ransomware are left to `suspect`, because they depend on the time that is recovered to. */
 export function findingsOfTest(system: string, copy: string, mark: RestoreTestMark): Finding[] {

@@ -17,5 +17,8 @@ it.each(['html', 'md', 'csv'] as const)('lists every finding in %s, and is no pl
   });
   const report = buildReport(sourcesOf({ view }));
   expectView('report', findings, renderReport(report, format));
-  expect(headlineOf(report)).toMatchObject({ met: null, answer: 'Recovery complete with warnings' });
+  expect(headlineOf(report)).toMatchObject({ met: false, answer: 'Recovery incomplete' });
+  const withAllFiles = { ...view, findings: findings.filter(({ code }) => code !== 'corrupt-files') };
+  const headline = headlineOf(buildReport(sourcesOf({ view: withAllFiles })));
+  expect(headline).toMatchObject({ met: null, answer: 'Recovery complete with warnings' });
 });
