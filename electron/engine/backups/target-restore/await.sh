@@ -14,13 +14,18 @@ need() {
 }
 need -w flock -s -w 5 0
 need iflag dd iflag=skip_bytes,count_bytes,nofollow status=none
-[ -n "${mount?}" ] || unable 'its stat does not support %m'
+case ${mount?} in
+  /*) ;;
+  *) unable 'its stat does not support %m' ;;
+esac
 
 if [ ! -d "${work:?}" ]; then
   if [ "$is_shared" = true ] && mkdir -m 700 -- "${shared:?}" 2> /dev/null; then work=$shared; fi
   [ -d "$work" ] || mkdir -m 700 -- "$work" || exit
 fi
-[ -O "$work" ] && [ ! -L "$work" ] || unable "another account owns $work"
+if [ ! -O "$work" ] || [ -L "$work" ]; then
+  unable "another account owns $work"
+fi
 lock
 [ "$(cat "$work/point" 2> /dev/null)" = "$point" ] || remove "$work/tree" "$work/ready" "$work/failure"
 echo "$point" > "$work/point"

@@ -141,7 +141,9 @@ outcome=complete
 if ! wait "$pid"; then
   unset_metadata='(chown|xattr|mknod|acl|extended attribute).*(not permitted|invalid argument|not supported)'
   others=$(grep -viE "$unset_metadata|all-zero\) chunks|^Fatal: There were [0-9]+ errors|^$" errors | head -n 1)
-  [ -z "$others" ] && [ -s errors ] || fail "$program failed: $(printf %s "${others:-it was stopped}" | cut -c 1-300)"
+  if [ -n "$others" ] || [ ! -s errors ]; then
+    fail "$program failed: $(printf %s "${others:-it was stopped}" | cut -c 1-300)"
+  fi
   ! grep -qiE 'xattr|acl|extended attribute' errors || outcome=attributes-lost
 fi
 while read -r id _; do
