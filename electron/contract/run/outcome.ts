@@ -230,6 +230,17 @@ function gradeOf(view: RunView, said: HealthCheckAnswer | null): RunOutcome['gra
   return isDone && said !== 'partly' && !isDataUnverified(coverage) && !isLossUnknown(view) ? 'passed' : 'inconclusive';
 }
 
+const FOR_PEOPLE: ReadonlySet<StepView['kind']> = new Set(['manual', 'approve', 'notify']);
+
+/** If a runbook leaves everything but its restores to people, its rehearsal can show no more than that they work. */
+function isWholeDataRehearsal(view: RunView): boolean {
+  if (view.coverage?.scope !== 'data' || hasFailedCheck(view) || describeOmittedStep(view) !== null) return false;
+  return countedSteps(view).every((step) => {
+    const deviation = deviationOf(step);
+    return deviation === null || (deviation === 'simulated' && FOR_PEOPLE.has(step.kind));
+  });
+}
+
 interface RunFailure {
   state: 'aborted' | 'failed' | 'incomplete';
   summary: string;
@@ -286,6 +297,10 @@ export function judgeRun(view: RunView): RunOutcome | null {
   }
   const grade = gradeOf(view, said);
   if (!isRecoveryConfirmed(view, said)) {
+    if (isWholeDataRehearsal(view)) {
+      const summary = `The data of ${name} was restored. This does not show that ${name} works.`;
+      return { result: 'warning', title: 'Data restore rehearsed', summary, warnings, ok: true, grade };
+    }
     const title = isLive ? 'Recovery not verified' : 'Rehearsal incomplete';
     const cause = describeFailedCheck(view) ?? describeOmittedStep(view);
     const unverified = `The run finished without verifying that ${name} ${isLive ? 'is recovered' : 'works'}.`;

@@ -63,6 +63,20 @@ describe('the outcome of a run', () => {
     expect(judgeRun(live({ steps: withoutCheck }))?.title).toBe('Recovery not verified');
   });
 
+  it('judges a rehearsal by its restores if only people do the rest', () => {
+    const rehearse = (restore: Partial<StepView>, kind: StepView['kind']) =>
+      judgeRun(
+        runView({
+          steps: steps({ is_restore: true, ...restore }, { kind, simulated: true }),
+          coverage: { ...FULL_REHEARSAL, scope: 'data' },
+        }),
+      );
+    expect(rehearse({}, 'manual')).toMatchObject({ result: 'warning', title: 'Data restore rehearsed', ok: true });
+    expect(rehearse({}, 'run')).toMatchObject({ title: 'Rehearsal incomplete', ok: false });
+    expect(rehearse({ simulated: true }, 'manual')?.ok).toBe(false);
+    expect(rehearse({ state: 'overridden' }, 'manual')?.ok).toBe(false);
+  });
+
   it('is a failure after an abort or an incomplete cleanup', () => {
     expect(judgeRun(live({ state: 'aborted' }))).toMatchObject({ result: 'failure', title: 'Recovery aborted' });
     expect(judgeRun(runView({ steps: steps(), left_behind: ['db: not removed'] }))?.result).toBe('failure');

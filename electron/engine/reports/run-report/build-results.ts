@@ -56,8 +56,9 @@ function measuredTargets({ mode, rto, rpo }: RunView): Pick<Report['results'], '
   };
 }
 
-function isMet({ rto, rpo }: RunView, judgement: RunOutcome | null): boolean | null {
+function isMet({ rto, rpo, coverage }: RunView, judgement: RunOutcome | null): boolean | null {
   if (judgement?.grade === 'failed') return false;
+  if (coverage?.scope === 'data') return null;
   const hasObjective = rto.met !== null || rpo.met !== null;
   return hasObjective && judgement?.ok === true && judgement.grade === 'passed' ? true : null;
 }
