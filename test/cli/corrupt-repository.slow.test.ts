@@ -70,11 +70,11 @@ describe.each(['restic', 'Borg'] as const)('%s', (name) => {
     expect((await bench.cli.run('status', 'shop', '--runbooks', bench.runbooks)).stdout).toContain('scans/deed.bin');
     const retried = await bench.retry();
     expect(retried.steps, retried.why).toMatchObject([{ state: 'succeeded' }]);
-    expect(retried).toMatchObject({ status: 1, outcome: { title: 'Recovery incomplete' } });
+    expect(retried.status).toBe(1);
     expect(sh('diff -r scans live/scans | grep -o "[a-z]*.bin" | xargs')).toBe('deed.bin lease.bin title.bin');
     expect(sh('diff -r scans live/scans | grep -c "^Only in scans"')).toBe('3');
     await bench.cli.run('report', 'last', '--format', 'html', '-o', bench.at('report.html'));
-    expect(sh('cat report.html')).toContain('could not be read from the corrupt repository');
+    expect(sh('cat report.html')).toMatch(/Recovery incomplete[^]*could not be read from the corrupt repository/u);
   });
 
   it('asks again if more files are corrupt, and prints a command that restores the earlier restore point', async () => {

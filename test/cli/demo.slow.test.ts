@@ -81,7 +81,6 @@ it('has one step that fails and is fixed by changing a parameter', { timeout: 24
   await demo.at('Reason', 'The backups were moved');
   await demo.at('Approved by', '');
   await demo.at('Passphrase for Demo Approver', 'demo1234');
-  await demo.at('to start stage 3', '');
   await demo.at('Person contacted', 'Support desk');
   const { status, shown } = await demo.end();
   expect(status, shown).toBe(0);

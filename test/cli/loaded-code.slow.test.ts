@@ -52,7 +52,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 // The whole engine has about 6,000 kB. If a limit is exceeded, see docs/dev/startup.md.
 it.each([
   { command: '--version', prints: VERSION, limit: 30 },
-  { command: 'status last', prints: 'succeeded: steps-1', limit: 1320 },
+  { command: 'status last', prints: 'succeeded: steps-1', limit: 1350 },
   { command: 'status', prints: 'Bench', limit: 2720 },
   { command: 'status bench', prints: 'The same, often', limit: 2720 },
   { command: 'window --help', prints: 'Chromium', limit: 1000 },

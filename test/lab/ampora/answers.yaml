@@ -11,4 +11,3 @@ confirmations:
   dashboard: { note: 'Agents, configurations and audit events compared with the database.', evidence: [DASHBOARD], checklist: [true, true, true] }
   agent-reconnects: { note: The agent's certificate was verified; the sandbox has no agents. }
   small-rollout: { note: The sandbox has no agents to roll out to. }
-  lessons: { note: The health endpoints of the sandbox read the restored database. }
