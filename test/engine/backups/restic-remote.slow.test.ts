@@ -32,14 +32,13 @@ const specOf = (at: string) =>
   ({ kind: 'backup', engine: 'restic', level: 'restored', at, cipher: { secret: 'key' } }) as const;
 const backUp = (): string => sh(`RESTIC_PASSWORD=${KEY} restic -q --no-cache -r repo backup media other`);
 
-/** `on-data` runs once, when a session opens the largest pack. One that began during `away` ends with `refused`. */
+/** `on-data` runs once, when a session opens the largest pack. */
 const SERVER = `#!/bin/bash
 cd ${lab.folder}
-[ -e away ] && ending=refused || ending=served
 exec /usr/lib/openssh/sftp-server -e -l INFO 2> >(while read -r verb path _; do
   [ "$verb" = open ] && echo "$path" >>opened || continue
   [ -e on-data ] && [ "$path" = "\\"$(cat largest)\\"" ] && mv on-data running && server=$$ setsid -f sh running
-done >/dev/null 2>&1; touch $ending)
+done >/dev/null 2>&1)
 `;
 
 function onData(script: string): void {
@@ -132,7 +131,9 @@ it('waits for a repository that vanishes during the read', async () => {
   backUp();
   writeRunbook();
   const repo = bench.at('repo');
-  onData(`mv ${repo} away; kill $server; until [ -e refused ]; do sleep 0.1; done; mv away ${repo}`);
+  const isReported = `grep -rqs 'has become unavailable' ${bench.cli.data}`;
+  onData(`mv ${repo} away; kill $server; while [ -d ${bench.cli.data} ] && ! ${isReported}; do sleep 0.5; done
+    mv away ${repo}`);
   const run = await bench.run('live');
   expect(run.status, run.why).toBe(0);
   const reasons = run.events('step.unknown').map(({ reason }) => reason);
