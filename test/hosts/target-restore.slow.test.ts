@@ -67,5 +67,5 @@ it('restores all folders with restic on a target that lacks it', { timeout: FIRS
   const recovered = await run('recover', '--all', '--to', target.url, '--incident-start', 'now', ...answers);
   expect(recovered.status, recovered.stdout + recovered.stderr).toBe(0);
   expect(routes()).not.toContain('cannot restore');
-  expect(await target.run(INSPECT)).toBe('2\n1234:99\n0');
+  expect(await target.run(INSPECT)).toBe('2\n1234:99\n0\n');
 });
