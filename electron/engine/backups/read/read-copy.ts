@@ -69,7 +69,7 @@ function readOnce(task: ReadTask, isPart: boolean): Promise<CheckVerdict | null>
   return readShared(task, readRepository);
 }
 
-/** Whoever finds a fault, the next night must not pass by reading another part of the repository. */
+/** After any read has found a fault, the next night must not pass by reading another part of the repository. */
 async function readRepository(task: ReadTask): Promise<CheckVerdict | null> {
   const { spec, context, reading } = task;
   const place = isRemoteLocation(spec.at) ? spec.at : context.resolve(withoutLocalScheme(spec.at));

@@ -50,7 +50,7 @@ function isAllowed(request: Buffer, { path: repository, isLocal }: Served): bool
   return isLocal !== true || !leadsOut(path, repository);
 }
 
-/** Whoever can write to the store could link to a file of this laptop. */
+/** A symlink in the store could point to any file on this laptop. */
 function leadsOut(path: string, repository: string): boolean {
   const real = attempt(() => realpathSync(path));
   return real !== null && !`${real}/`.startsWith(posix.join(realpathSync(repository), '/'));

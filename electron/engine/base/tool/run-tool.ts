@@ -133,8 +133,9 @@ class ToolRun {
       throw new StartFailure(`An argument to ${name} contains a NUL byte, which is not allowed.`, []);
     const found = findProgram(name, this.#request.env, this.#request.cwd);
     if ('problem' in found) throw new StartFailure(found.problem, []);
-    const [program = found.path, ...args] = [...(this.#request.wrapper ?? []), found.path, ...rest];
-    return { program, arguments: args };
+    const [wrapper, ...options] = this.#request.wrapper ?? [];
+    if (wrapper === undefined) return { program: found.path, arguments: rest };
+    return { program: wrapper, arguments: [...options, found.path, ...rest] };
   }
 
   async #attend(tool: StartedTool): Promise<ToolOutcome> {

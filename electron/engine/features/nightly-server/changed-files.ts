@@ -52,7 +52,8 @@ const exists = (path: string): boolean => attempt(() => lstatSync(path)) !== nul
 function isInside(folder: string, target: string): boolean {
   let present = target;
   while (!exists(present)) present = dirname(present);
-  const [root, real] = [folder, present].map((path) => attempt(() => realpathSync(path)));
+  const root = attempt(() => realpathSync(folder));
+  const real = attempt(() => realpathSync(present));
   return (
     pathBelow(folder, target) !== null &&
     root != null &&

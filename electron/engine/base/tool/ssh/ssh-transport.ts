@@ -23,7 +23,7 @@ export interface SshDeps {
 const SSH_FAILED = 255;
 const RETRY_MS = 1_000;
 const LONGEST_RETRY_MS = 10_000;
-/** It must fit into a pipe's buffer, so that the host never waits for a program that does not read it. */
+/** Inline input must fit into a pipe's buffer. Otherwise the host would block if the program does not read it. */
 const MAX_INLINE_BYTES = 32 * 1024;
 
 /** Remote resources that a tool holds while it runs. */
