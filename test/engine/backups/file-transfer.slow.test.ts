@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { StageRequest } from '../../../electron/contract/stage-request.ts';
-import type { BackupContext } from '../../../electron/engine/backups/core/context.ts';
+import { plainRestore, type StepRestore } from '../../../electron/engine/backups/restore/for-step/step-restore.ts';
 import { stageForStep } from '../../../electron/engine/backups/restore/for-step/stage-for-step.ts';
 import { createAttributedFolder, listAttributes, portableAttributes } from '../../support/file-attributes.ts';
 import { FolderReceiver } from '../../support/folder-receiver.ts';
@@ -34,11 +34,14 @@ beforeEach(() => {
 interface Options {
   name?: string;
   only?: string;
-  context?: Partial<BackupContext>;
+  namespaces?: StepRestore['namespaces'];
 }
 
 /** Returns the reason if nothing is restored. */
-async function restore(receiver: FolderReceiver, { name = 'app.tar', only, context }: Options = {}): Promise<string> {
+async function restore(
+  receiver: FolderReceiver,
+  { name = 'app.tar', only, namespaces = [] }: Options = {},
+): Promise<string> {
   const bench = makeBench();
   onTestFinished(() => bench.remove());
   sh(`touch -d 2026-01-02 ${name}`);
@@ -52,7 +55,7 @@ async function restore(receiver: FolderReceiver, { name = 'app.tar', only, conte
     into: 'folder',
     known_as: '/srv/app',
   });
-  const staged = await stageForStep(request, false, { ...bench.context(), receiver, ...context });
+  const staged = await stageForStep(request, { ...plainRestore(receiver), namespaces }, bench.context());
   if ('outcome' in staged) return `${staged.outcome}: ${staged.summary}`;
   notes = staged.notes.join('\n');
   receiver.swap(staged.facts);
@@ -185,8 +188,8 @@ it.runIf(process.getuid?.() === 0)('corrects the owners that only the end of the
     { inner: 0, outer: 1000, count: 1 },
     { inner: 1, outer: 100_000, count: 65_536 },
   ];
-  const context = { namespaces: [{ users: ranges, groups: ranges }] };
-  expect(await restore(receiverWith(), { context })).toBe(RESTORED);
+  const namespaces = [{ users: ranges, groups: ranges }];
+  expect(await restore(receiverWith(), { namespaces })).toBe(RESTORED);
   expect(sh('stat -c %u:%g live/a live/b')).toBe('0:0\n33:33');
 });
 

@@ -7,6 +7,7 @@ import { expect, it } from 'vitest';
 import { stageRequestOf } from '../../../electron/contract/step.ts';
 import { HOUR_MS, iso } from '../../../electron/contract/wording.ts';
 import { stageForStep } from '../../../electron/engine/backups/restore/for-step/stage-for-step.ts';
+import { plainRestore, type StepRestore } from '../../../electron/engine/backups/restore/for-step/step-restore.ts';
 import { createSecretStore } from '../../../electron/engine/base/secrets/secret-store.ts';
 import { recogniseOwnBackup } from '../../../electron/engine/data-folder/open/list-copies.ts';
 import { findFirstNewBackup } from '../../../electron/engine/features/status/first-new-backup.ts';
@@ -97,11 +98,11 @@ async function movingShop(tool: keyof typeof JOBS, stanza?: string) {
         const read = new Set<string | undefined>();
         const live = mkdtempSync(join(folder.dataDir, 'live-'));
         const receiver = new FolderReceiver(live);
-        const staged = await stageForStep({ ...request, copy }, false, {
-          ...context,
-          receiver,
+        const restore: StepRestore = {
+          ...plainRestore(receiver),
           onOpened: async ({ restored }) => restored?.files?.list.forEach(({ name }) => read.add(name.split('/')[0])),
-        });
+        };
+        const staged = await stageForStep({ ...request, copy }, restore, context);
         if ('outcome' in staged) throw new Error(staged.summary);
         receiver.swap(staged.facts);
         const text = execFileSync('sh', ['-c', 'cat *'], { cwd: live, encoding: 'utf8' });

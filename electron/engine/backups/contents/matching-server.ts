@@ -38,7 +38,7 @@ export async function restoreOnMatchingServer<Restored extends RestoredBackup>(
   );
   const isPackaged = offered.some((one) => !('archive' in one) && one.engine === need.family);
   const restoring = restoreOnBestServer(context, need, images, restore);
-  return isPackaged && context.sendDump === undefined ? orRehearsal(context, restoring) : restoring;
+  return isPackaged && context.needsData !== true ? orRehearsal(context, restoring) : restoring;
 }
 
 /** @throws RehearsalNeeded if this laptop lacks the server, or a part of it */

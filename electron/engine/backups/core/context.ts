@@ -1,4 +1,7 @@
-/** Local resources needed to read a backup: programs, secrets, temporary space and the clock. */
+/**
+ * The environment in which a backup is read: programs, secrets, temporary space, caches and the clock. What a restore
+ * asks for is in `BackupRestoreRequest`, and reaches a format in its `ReadTask`.
+ */
 import type { Clock } from '../../base/platform/clock.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
 import type { SecretStore, SecretHandle } from '../../base/secrets/secret.ts';
@@ -13,19 +16,12 @@ import type { RestoredContent } from './restored.ts';
 import type { ProgressTracker } from './track-progress.ts';
 import type { ProductionImages } from '../servers/production-image.ts';
 import type { ContentOrigin } from './content-origin.ts';
-import type { DataReceiver } from './data-receiver.ts';
-import type { FileOwners } from './restored-files.ts';
 import type { SharedReads } from './shared-reads.ts';
 import type { JointRead } from './joint-read.ts';
 import type { HostStay } from '../names/host-stays.ts';
-import type { NamespaceIds } from '../../../contract/snapshot.ts';
 import type { StreamIn } from './backup-stream.ts';
 import type { DumpSummary } from './dump-summary.ts';
-import type { BackupInspection, SentDump } from './inspection.ts';
-import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
-import type { CheckVerdict } from './outcome.ts';
 import type { ProductionWitness } from './production-witness.ts';
-import type { TargetPolicy } from './repository-source.ts';
 import type { RestoreScope } from './restore-scope.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
@@ -76,11 +72,12 @@ export interface BackupContext {
   streamsFiles?: boolean | undefined;
   /** Selects the files whose digests a streamed backup computes on the way, which saves a second pass. */
   digestsFile?: ((name: string, size: number) => boolean) | undefined;
-  /** In a rebuild, returns the owners that the target's files have in production, or null if they are unknown. */
-  productionOwners?: () => FileOwners | null;
-  rootGuard?: RootGuard | null | undefined;
-  /** The user namespaces that production's files have been in, the most likely first. */
-  namespaces?: readonly NamespaceIds[];
+  /** If true, a restore needs the data, so no rehearsal can stand in for a server that this laptop lacks. */
+  needsData?: boolean;
+  /** If true, a lost store is awaited for minutes, because the read could not be resumed later. */
+  awaitsStore?: boolean;
+  /** If true, the extended attributes of a plain folder are read, which only a step can restore. */
+  keepsAttributes?: boolean;
   /** If true, the restored files are kept, so modes and links are preserved, as are owners when running as root. */
   keepsFiles?: boolean;
   /**
@@ -106,26 +103,8 @@ export interface BackupContext {
   reads?: SharedReads | undefined;
   /** Set if other steps of a run restore from the same backup. */
   joint?: JointRead | undefined;
-  /** In a restore, takes the data while it is being read. */
-  receiver?: DataReceiver | undefined;
-  /** Set if the receiver's host may run restic or Borg itself. */
-  targetPolicy?: TargetPolicy | undefined;
-  /** Called for the backup and for each nested backup that is opened. */
+  /** A restore test calls it for the backup and for each nested backup that it opens. */
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
-  /** Returns why a step must not read the restore point that it has found, or null. */
-  refuseCopy?: ((copy: DatedRestorePoint) => CheckVerdict | null) | undefined;
-  /** Called with the restore point that a step is about to read. */
-  onSelected?: ((backup: RecognisedBackup, copy: DatedRestorePoint) => void) | undefined;
-  /** A step restores the other files of a snapshot once the operator has accepted the loss of exactly these. */
-  corruptFiles?: { areExpected: boolean; report(files: readonly string[]): 'accepted' | 'new' } | undefined;
-  /** Called with what the start of a dump says, before it is sent to its target. It throws to prevent that. */
-  beforeLoading?: ((dump: DumpToLoad) => Promise<void>) | undefined;
-  /** Receives the paths of a repository's snapshot, before a restore reads any of them. */
-  onListed?: ((names: readonly string[]) => void) | undefined;
-  /** Receives `OwnedDump.logins` or `DumpPass.lateLogins`, and returns the statements that apply them. */
-  updateLogins?: ((logins: ReadonlyMap<string, string>) => string) | undefined;
-  /** Set by a restore whose target takes this dump directly. `date` returns the creation time that the dump states. */
-  sendDump?: ((input: BackupInput, date: (read: BackupInspection) => number | null) => Promise<SentDump>) | undefined;
   /** Used if this laptop has no server that matches the backup. */
   productionImages?: ProductionImages | undefined;
   /** Whether escrowed unseal keys have opened a Vault snapshot with this seal. */
@@ -172,12 +151,4 @@ export function findMissingKeyPart({ secrets, declaredSecrets }: BackupContext, 
   const passphrase = passphraseSecretOf(key);
   const parts = declaredSecrets?.[passphrase] === undefined ? [key] : [key, passphrase];
   return parts.find((name) => secrets.get(name) === null);
-}
-
-/** Guards a step that restores the root of an archive, which may turn out to hold a whole server. */
-export interface RootGuard {
-  /** Whether a file must stay off the target until all paths are known. */
-  isDoubtful(path: string): boolean;
-  /** Returns why the step must not run. Some reasons need no paths. */
-  findProblem(paths: Iterable<string>): string | null;
 }

@@ -9,6 +9,7 @@ import type { BackupContext, OpenedContent } from './context.ts';
 import type { FoundFault } from './fault.ts';
 import type { FileTap } from './file-pass.ts';
 import { firstFailed, isAtLeast, levelFailed, type LevelResult, type Levels, levelsBelow } from './ladder.ts';
+import type { BackupInspection, SentDump } from './inspection.ts';
 import type { RestoreOnTarget } from './repository-source.ts';
 import type { RestoredBackup, RestoredContent } from './restored.ts';
 import type { BackupSpec } from './spec.ts';
@@ -40,6 +41,15 @@ export interface OpenCopy extends Pick<OpenedContent, 'dump' | 'counts'> {
   restored: RestoredContent | null;
 }
 
+/** A step restores the other files of a snapshot once the operator has accepted the loss of exactly these. */
+export interface CorruptFilesPolicy {
+  areExpected: boolean;
+  report(files: readonly string[]): 'accepted' | 'new';
+}
+
+/** @param date returns the creation time that the dump states */
+export type SendDump = (input: BackupInput, date: (read: BackupInspection) => number | null) => Promise<SentDump>;
+
 export interface ReadTask {
   spec: BackupSpec;
   context: BackupContext;
@@ -54,6 +64,11 @@ export interface ReadTask {
   tap?: FileTap | undefined;
   /** Set by a restore step whose target may read a repository itself. */
   restoreOnTarget?: RestoreOnTarget | undefined;
+  /** Set by a restore whose target takes this dump directly. */
+  sendDump?: SendDump | undefined;
+  corruptFiles?: CorruptFilesPolicy | undefined;
+  /** Receives the paths of a repository's snapshot, before a restore reads any of them. */
+  onListed?: ((names: readonly string[]) => void) | undefined;
   /** True if each pass fetches or decrypts the backup again. */
   isCostlyToRead?: boolean | undefined;
   /** Identifies a repository from one test to the next, even if this read uses a mirror. Absent for a nested one. */

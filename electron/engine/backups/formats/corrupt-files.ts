@@ -3,6 +3,7 @@ import { countOf } from '../../../contract/wording.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import type { BackupContext } from '../core/context.ts';
 import { FaultError } from '../core/fault.ts';
+import type { ReadTask } from '../core/reading.ts';
 import type { PathFilter } from '../core/restore-scope.ts';
 
 const MAX_NAMED = 5;
@@ -35,11 +36,11 @@ async function search(find: FindCorruptFiles, isWanted: PathFilter, context: Bac
 export async function findAcceptedLoss(
   find: FindCorruptFiles,
   isWanted: PathFilter,
-  context: BackupContext,
+  { context, corruptFiles }: ReadTask,
 ): Promise<string[]> {
-  if (context.corruptFiles?.areExpected !== true) return [];
+  if (corruptFiles?.areExpected !== true) return [];
   const files = await search(find, isWanted, context);
-  if (files.length === 0 || context.corruptFiles.report(files) === 'accepted') return files;
+  if (files.length === 0 || corruptFiles.report(files) === 'accepted') return files;
   throw new FaultError(describeCorruptFiles(files));
 }
 
@@ -48,11 +49,11 @@ export async function withCorruptFiles(
   thrown: unknown,
   find: FindCorruptFiles,
   isUnread: PathFilter,
-  context: BackupContext,
+  { context, corruptFiles }: ReadTask,
 ): Promise<unknown> {
   if (!(thrown instanceof FaultError) || thrown.fault !== 'damaged') return thrown;
   const files = await search(find, isUnread, context);
   if (files.length === 0) return thrown;
-  context.corruptFiles?.report(files);
+  corruptFiles?.report(files);
   return new FaultError(describeCorruptFiles(files));
 }

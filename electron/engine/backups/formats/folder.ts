@@ -79,8 +79,7 @@ function passOverFolder(top: string): FilePass<BackupInspection> {
   let entries: PassedEntry[] | null = null;
   const listForRestore = async (context: BackupContext): Promise<PassedEntry[]> => {
     const all = listTree(top, false);
-    // Only a step can restore attributes.
-    if (context.receiver === undefined) return all;
+    if (context.keepsAttributes !== true) return all;
     const attributed = await readAttributes(top, context);
     pass.hasUnreadAttributes = attributed.hasUnreadAttributes === true;
     for (const entry of all) entry.owner = attributed.get(entry.name) ?? entry.owner;

@@ -29,12 +29,12 @@ export interface SelectableSnapshot {
  * @throws FaultError or InconclusiveError if the program fails
  */
 export async function streamSelection(task: ReadTask, snapshot: SelectableSnapshot, by: string): Promise<boolean> {
-  const { reading, context } = task;
-  context.onListed?.(snapshot.entries.map(({ name }) => name));
+  const { reading } = task;
+  task.onListed?.(snapshot.entries.map(({ name }) => name));
   reading.begin('restored');
   const extraction = task.only === undefined ? null : planExtraction(snapshot.entries, task.only);
   const isSelected = selectorOf(extraction);
-  const lost = await findAcceptedLoss(snapshot.findCorruptFiles, isSelected, context);
+  const lost = await findAcceptedLoss(snapshot.findCorruptFiles, isSelected, task);
   const loss =
     lost.length === 0 ? undefined : `${listCorruptFiles(lost)} could not be read from the corrupt repository`;
   const selection = { extraction, lost: new Set(lost), received: new Set<string>() };
@@ -46,7 +46,7 @@ export async function streamSelection(task: ReadTask, snapshot: SelectableSnapsh
   } catch (thrown) {
     if (thrown instanceof NotStreamable && !reading.holds('restored')) return false;
     const isUnread: PathFilter = (name) => isSelected(name) && !selection.received.has(name);
-    throw await withCorruptFiles(thrown, snapshot.findCorruptFiles, isUnread, context);
+    throw await withCorruptFiles(thrown, snapshot.findCorruptFiles, isUnread, task);
   }
 }
 

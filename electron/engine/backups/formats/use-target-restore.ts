@@ -9,9 +9,9 @@ export async function useTargetRestore(task: ReadTask, describe?: () => Reposito
   const { reading, restoreOnTarget } = task;
   if (restoreOnTarget === undefined || describe === undefined) return false;
   // Only this laptop's read leaves out exactly the files that the operator has given up.
-  if (task.context.corruptFiles?.areExpected === true) return false;
+  if (task.corruptFiles?.areExpected === true) return false;
   const source = describe();
-  task.context.onListed?.(source.entries.map(({ name }) => name));
+  task.onListed?.(source.entries.map(({ name }) => name));
   reading.begin('restored');
   const restored = await restoreOnTarget(source, reading.facts);
   if (restored === null) return false;

@@ -9,7 +9,7 @@ import { findGapsInFiles } from '../parts/gaps-in-files.ts';
 import { checkMainFiles } from '../parts/main-files.ts';
 import { judgeMainFiles } from '../judge/judge-main-files.ts';
 import { predictPart } from '../names/part-names.ts';
-import type { BackupContext } from '../core/context.ts';
+import type { BackupContext, OpenedContent } from '../core/context.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import { readCopy, type ReadRequest } from '../read/read-copy.ts';
 import type { BackupNode } from '../tree/node.ts';
@@ -20,7 +20,8 @@ import { filterForFiles, type PathFilter } from '../core/restore-scope.ts';
 import type { ContentOrigin } from '../core/content-origin.ts';
 import { type Enclosure, originOf } from './origin-of.ts';
 
-interface RestoreOpening extends Pick<ReadRequest, 'spec' | 'context' | 'isPart' | 'only' | 'tap' | 'restoreOnTarget'> {
+interface RestoreOpening extends Omit<ReadRequest, 'use' | 'isRestore'> {
+  onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
   enclosure: Enclosure | undefined;
   replacesData?: boolean;
   /** Called before any file is examined. Throwing RestoreFailed marks the backup as failed. */
@@ -31,7 +32,7 @@ interface RestoreOpening extends Pick<ReadRequest, 'spec' | 'context' | 'isPart'
 
 /** @param extract extracts the data while the backup is open; throwing RestoreFailed marks the backup as failed */
 export async function openForRestore(
-  { replacesData = false, paths = [], enclosure, accept, ...request }: RestoreOpening,
+  { replacesData = false, paths = [], enclosure, accept, onOpened, ...request }: RestoreOpening,
   extract: (copy: OpenCopy, origin: ContentOrigin) => Promise<void> = async () => {},
 ): Promise<BackupNode> {
   const found: { gaps: Caveats[]; unproven?: RestoredContent['unproven'] } = { gaps: [] };
@@ -56,7 +57,7 @@ export async function openForRestore(
       const { spec, context, isPart } = request;
       const madeMs = reading.timing?.at ?? context.clock.now();
       const origin = originOf(reading, enclosure, madeMs);
-      await context.onOpened?.({
+      await onOpened?.({
         ...copy,
         name: spec.at,
         isPart,

@@ -42,8 +42,8 @@ export interface CountedDump {
 
 /** Returns false if the dump must be exported from a temporary server instead. */
 export async function readIntoTarget(task: DumpTask): Promise<boolean> {
-  const { input, context, reading } = task;
-  const sent = await attemptPass(task, async () => context.sendDump?.(input, (inspection) => task.date(inspection)));
+  const { input, reading } = task;
+  const sent = await attemptPass(task, async () => task.sendDump?.(input, (inspection) => task.date(inspection)));
   if (sent === undefined) return false;
   if (sent === null || !(await task.note(sent.inspection))) return true;
   const { restored, dump, counts, warnings, note } = sent;
@@ -57,8 +57,8 @@ export async function readIntoTarget(task: DumpTask): Promise<boolean> {
 }
 
 /** Only applies to a restore test. A disk that is full even without the dump is reported as such. */
-export function findLoadObstacle({ context, reading }: ReadTask, thrown: unknown): LoadObstacle | null {
-  if (context.sendDump !== undefined || reading.levels.restored !== undefined) return null;
+export function findLoadObstacle({ context, reading, sendDump }: ReadTask, thrown: unknown): LoadObstacle | null {
+  if (sendDump !== undefined || reading.levels.restored !== undefined) return null;
   if (thrown instanceof RehearsalNeeded) return 'server';
   return verdictFromReadError(thrown, context).evidence.reason === 'no-space' && hasRoom(context, 0) ? 'space' : null;
 }

@@ -270,7 +270,7 @@ async function readInspected(task: LocalTask, inspection: BackupInspection): Pro
     await withFreeSpace(context, needed, (guarded) => restore({ ...task, context: guarded }, bytes, inspection));
   } catch (thrown) {
     // A dump can still be loaded into its target if this laptop lacks a server or the space for a test restore.
-    const isUsable = context.sendDump !== undefined && reading.levels.restored === undefined;
+    const isUsable = task.sendDump !== undefined && reading.levels.restored === undefined;
     if (isUsable && !context.signal.aborted) await task.use({ input, restored: null });
     throw thrown;
   }

@@ -74,7 +74,7 @@ export function shareCount(task: ReadTask, location: CopyLocation, count: Shared
 }
 
 export function findSharedCount(task: ReadTask, location: CopyLocation): SharedCount | undefined {
-  if (!task.reading.wants('restored') || task.context.sendDump !== undefined) return undefined;
+  if (!task.reading.wants('restored') || task.sendDump !== undefined) return undefined;
   const kept = task.context.reads?.find(testKeyOf(task, location));
   return kept instanceof KeptCount ? kept.count : undefined;
 }

@@ -23,7 +23,7 @@ import { writeTar } from './write-tar.ts';
 /** Captures are size-limited. */
 const MAX_NOTED_ROLES = 25;
 
-interface Demands {
+interface Demands extends Pick<DumpDelivery, 'updateLogins'> {
   content: Content;
   /** Empty to keep the owners from the backup. */
   owner: string;
@@ -44,12 +44,7 @@ export async function prepareDatabase(
   const data = join(context.scratchDir, STAGED.data);
   if (owned.form === 'folder') await writeTar(source, data, context.signal);
   else if (staged.sent === undefined) renameSync(source, data);
-  const { facts: early, notes } = prepareLoad(
-    owned,
-    demands.content,
-    { ...demands, folder: context.scratchDir },
-    context,
-  );
+  const { facts: early, notes } = prepareLoad(owned, demands.content, { ...demands, folder: context.scratchDir });
   const amount = tables.length > 0 ? summarizeTables(tables, units).amount : 'a dump with unknown row counts';
   const late = (staged.sent?.lateRoles ?? []).map((role) => createdEntry(owned, role, 'NOLOGIN'));
   const facts = { ...early, amount, late_roles: late.slice(0, MAX_NOTED_ROLES).join('') };
@@ -75,8 +70,7 @@ export async function prepareDatabase(
 export function prepareLoad(
   owned: OwnedDump,
   { dialect }: Content,
-  demands: Pick<DumpDelivery, 'folder' | 'owner'>,
-  { updateLogins }: Pick<BackupContext, 'updateLogins'>,
+  demands: Pick<DumpDelivery, 'folder' | 'owner' | 'updateLogins'>,
 ): PreparedInput {
   const write = (file: string, text: string, encoding?: BufferEncoding): void =>
     writeFileSync(join(demands.folder, file), text, encoding);
@@ -93,7 +87,7 @@ export function prepareLoad(
     return { facts: { ...facts, owners: demands.owner === '' ? 'present' : 'place' }, notes: [] };
   }
   const owner = Buffer.from(demands.owner).toString('latin1');
-  write(STAGED.roles, roleScript(owned, owner, owned.logins && updateLogins?.(owned.logins)), 'latin1');
+  write(STAGED.roles, roleScript(owned, owner, owned.logins && demands.updateLogins?.(owned.logins)), 'latin1');
   const keepsOwners = owned.mainOwner !== null && (owner === '' || owned.roles.has(owner));
   const hasCron = owned.extensions?.has('pg_cron') === true;
   const notes: string[] = [];

@@ -55,10 +55,10 @@ class BufferedPass {
   readonly pass: DumpPass;
   hasEnded = false;
   readonly #head: Buffer[] = [];
-  readonly #updateLogins: BackupContext['updateLogins'];
+  readonly #updateLogins: DumpDelivery['updateLogins'];
   #failure: { thrown: unknown } | null = null;
 
-  constructor(pass: DumpPass, { updateLogins }: BackupContext) {
+  constructor(pass: DumpPass, { updateLogins }: DumpDelivery) {
     this.pass = pass;
     this.#updateLogins = updateLogins;
   }
@@ -110,7 +110,7 @@ class BufferedPass {
 async function sendSelected(transfer: DumpTransfer, database: string | null): Promise<Result> {
   const { delivery, context } = transfer;
   const open = async (): Promise<BufferedPass> =>
-    new BufferedPass(await transfer.open(database === null ? { kind: 'all' } : { kind: 'one', database }), context);
+    new BufferedPass(await transfer.open(database === null ? { kind: 'all' } : { kind: 'one', database }), delivery);
   let reader = await open();
   try {
     await reader.readHead();
@@ -151,13 +151,13 @@ const ownedOf = ({ engine }: DumpTransfer, { owned }: DumpFindings): StagedDatab
   owned.databases !== undefined || engineOfFormat(engine)?.server?.hasOwners === true ? owned : undefined;
 
 async function prepareTarget(transfer: DumpTransfer, found: DumpFindings): Promise<void> {
-  const { engine, name, order, delivery, receiver, context } = transfer;
+  const { engine, name, order, delivery, receiver } = transfer;
   const owned = ownedOf(transfer, found);
   if (owned !== undefined && !order.takesOwners(owned)) throw new ExportNeeded();
   await delivery.requireFree?.({ owned, names: [...(found.names ?? [])] });
   const dumpedFrom = found.dumpedFrom && `${found.dumpedFrom.name} ${found.dumpedFrom.series ?? ''}`.trim();
-  await context.beforeLoading?.({ engine, name, dumpedFrom, restored: null, dump: summaryOfSent(found) });
-  const { facts } = prepareLoad(found.owned, FORMATS[engine].content, delivery, context);
+  await delivery.beforeLoading?.({ engine, name, dumpedFrom, restored: null, dump: summaryOfSent(found) });
+  const { facts } = prepareLoad(found.owned, FORMATS[engine].content, delivery);
   await receiver.open(facts);
 }
 

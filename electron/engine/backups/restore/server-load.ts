@@ -39,6 +39,7 @@ export class ServerLoad {
   /** @param time The dump must have been created before it. */
   delivery(time: string | undefined): DumpDelivery {
     return {
+      receiver: this.runner,
       folder: this.#context.scratchDir,
       owner: '',
       undo: this.#target.isPresent ? 'impossible' : 'discard',

@@ -95,7 +95,13 @@ export async function stageBackup(
   given: BackupContext,
 ): Promise<Staging> {
   const passwordSecret = spec.cipher?.secret ?? given.passwordSecret;
-  const context = { ...withUnusedArchive(spec, given), passwordSecret, keepsFiles: order.target.kind === 'folder' };
+  const context: BackupContext = {
+    ...withUnusedArchive(spec, given),
+    passwordSecret,
+    needsData: true,
+    keepsFiles: order.target.kind === 'folder',
+    keepsAttributes: order.step !== undefined,
+  };
   const stage = async (extractsAll: boolean, mayDeferLoad = true): Promise<Work> => {
     const work: Work = {
       order,
@@ -146,7 +152,14 @@ async function stageLevel(
   const wanted = isCopied && format.isRestoredFirst !== true ? 'listed' : 'restored';
   const asked: BackupSpec = { ...spec, database: undefined, level: wanted };
   const dump = new DumpStaging(inWork, level);
-  const request = { spec: asked, context: { ...context, dataFolderTo, sendDump: dump.send }, isPart: way.length > 1 };
+  const request = {
+    spec: asked,
+    context: { ...context, dataFolderTo },
+    isPart: way.length > 1,
+    sendDump: dump.send,
+    onOpened: order.onOpened,
+    corruptFiles: order.corruptFiles,
+  };
   const replacesData = order.step !== undefined && order.target.kind === 'folder' && order.only === null;
   const paths = order.step === undefined || order.only === null ? [] : [order.only];
   const only = work.extractsAll ? undefined : paths[0];
@@ -248,6 +261,7 @@ async function stageFiles(
             spec: { ...part.spec, level: 'listed' },
             context,
             isPart: true,
+            onOpened: order.onOpened,
             enclosure: { outer, found: part.found },
           }),
         );

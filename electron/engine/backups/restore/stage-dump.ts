@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { mkdirSync } from 'node:fs';
 import type { BackupContext } from '../core/context.ts';
-import type { OpenCopy } from '../core/reading.ts';
+import type { OpenCopy, SendDump } from '../core/reading.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { tableAskedOf } from '../names/selection.ts';
 import { type Level, partOf, plainName } from '../plan/opened-path.ts';
@@ -93,19 +93,17 @@ export class DumpStaging {
     this.#table = order.only === null || isWholePart(order, part) ? null : tableAskedOf(order.only, part);
   }
 
-  readonly send: BackupContext['sendDump'] = async (input, dateOf) => {
+  readonly send: SendDump = async (input, dateOf) => {
     const { work, way } = this.#at;
     const { order, context } = work;
     const { delivery, target } = order;
-    const { receiver } = context;
     const { engine, name } = this.#level;
     const format = FORMATS[engine];
     const isWhole = target.kind === 'all-databases' || (target.kind === 'server' && this.#table === null);
-    if (!isWhole || format.transfer === undefined || delivery === undefined || receiver === undefined)
-      throw new ExportNeeded();
+    if (!isWhole || format.transfer === undefined || delivery === undefined) throw new ExportNeeded();
     const date = way.length === 1 ? dateOf : () => null;
     const own = restrictDelivery(this.#at, delivery);
-    const transfer = { engine, name, order, delivery: own, receiver, context, date };
+    const transfer = { engine, name, order, delivery: own, receiver: delivery.receiver, context, date };
     try {
       const sent = await format.transfer(input, context, (open) => sendDump({ ...transfer, open }));
       this.#sent = sent.staged;

@@ -3,6 +3,9 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { CountedTable, DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import { ENGINES } from '../../databases/registry.ts';
 import type { Content } from '../contents/content.ts';
+import type { DumpToLoad, OpenedContent } from '../core/context.ts';
+import type { DataReceiver } from '../core/data-receiver.ts';
+import type { CorruptFilesPolicy } from '../core/reading.ts';
 import type { OwnedDump } from '../formats/dump-pass.ts';
 import { repositoryOf } from '../formats/formats.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
@@ -11,8 +14,12 @@ import { databaseContentOf } from '../formats/database-contents.ts';
 import type { CreateDestination, DeliveredFiles } from './file-delivery.ts';
 import type { LatestRow } from './latest-row.ts';
 
+/** Receives `OwnedDump.logins` or `DumpPass.lateLogins`, and returns the statements that apply them. */
+export type UpdateLogins = (logins: ReadonlyMap<string, string>) => string;
+
 /** How a dump reaches a database server. */
 export interface DumpDelivery {
+  receiver: DataReceiver;
   /** The folder from which the plan's actions read their input files. */
   folder: string;
   /** Empty to keep the owners from the backup. */
@@ -26,6 +33,9 @@ export interface DumpDelivery {
   accepts(tables: readonly CountedTable[] | null, madeMs: number | null): boolean;
   /** Throws EngineError if the dump would overwrite something. */
   requireFree?(dump: Pick<StagedDatabase, 'names' | 'owned'>): Promise<void>;
+  /** Called with what the start of a dump says, before it is sent. It throws to prevent that. */
+  beforeLoading?: ((dump: DumpToLoad) => Promise<void>) | undefined;
+  updateLogins?: UpdateLogins | undefined;
 }
 
 export interface BackupRestoreRequest {
@@ -40,6 +50,9 @@ export interface BackupRestoreRequest {
   destination?: CreateDestination;
   delivery?: DumpDelivery | undefined;
   step?: { newest: string; wanted: WantedPaths };
+  /** Called for the backup and for each nested backup that is opened. */
+  onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
+  corruptFiles?: CorruptFilesPolicy | undefined;
 }
 
 /**

@@ -54,7 +54,7 @@ export async function retry<T>(request: () => Promise<T>, context: BackupContext
 async function waitToRetry(thrown: unknown, tries: number, context: BackupContext): Promise<void> {
   context.signal.throwIfAborted();
   const canRetry = thrown instanceof InconclusiveError && ['unreachable', 'server-error'].includes(thrown.reason);
-  if (!canRetry || tries >= (context.receiver === undefined ? TRIES : TRIES_IN_RESTORE)) throw thrown;
+  if (!canRetry || tries >= (context.awaitsStore === true ? TRIES_IN_RESTORE : TRIES)) throw thrown;
   context.progress('waiting for the backup storage');
   await context.clock.sleep(Math.min(FIRST_WAIT_MS * 2 ** tries, LONGEST_WAIT_MS), context.signal);
   context.signal.throwIfAborted();

@@ -158,7 +158,7 @@ async function readAndDeliver(
   const planFor = (way: readonly Level[], taken: Staged | null): Plan =>
     plan({ at: spec.at, source: backup.source, hasPassphrase, way, taken }, target, isPresent);
   const asked = { ...order, delivery: loading?.delivery(request.time) };
-  const staging = await withStoredCredentials(spec, { ...context, receiver: loading?.runner }, (withKeys) =>
+  const staging = await withStoredCredentials(spec, { ...context, awaitsStore: loading !== null }, (withKeys) =>
     stageBackup(spec, level, asked, withKeys),
   );
   const { staged } = staging;

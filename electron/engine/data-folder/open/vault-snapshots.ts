@@ -7,6 +7,8 @@ import { findBackups } from '../../backups/key-trial/find-backups.ts';
 import { describeObstacle } from '../../backups/key-trial/try-spellings.ts';
 import { selectableLocationsOf } from '../../backups/recognise/backup-locations.ts';
 import { type NamedBackup, sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { NO_TARGET } from '../../backups/restore/for-step/discarding-target.ts';
+import { plainRestore } from '../../backups/restore/for-step/step-restore.ts';
 import { stageForStep } from '../../backups/restore/for-step/stage-for-step.ts';
 import { withPlace } from '../../backups/restore-points/with-place.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
@@ -110,7 +112,11 @@ async function withStaged<T>(
       { ...keyOfBackup(runbook, check), secrets, hosts },
       (context) =>
         removeAfter(createTemporaryFolder(context.scratchDir), async (scratchDir) => {
-          const staged = await stageForStep(request, false, { ...context, ...laptopOf(folder, runbook), scratchDir });
+          const staged = await stageForStep(request, plainRestore(NO_TARGET), {
+            ...context,
+            ...laptopOf(folder, runbook),
+            scratchDir,
+          });
           if ('outcome' in staged) throw notReached(context.redactor.text(staged.summary));
           return work(join(scratchDir, STAGED.data));
         }),

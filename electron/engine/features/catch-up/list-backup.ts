@@ -21,15 +21,18 @@ async function listFiles(spec: BackupSpec, given: BackupContext): Promise<readon
     ...given,
     passwordSecret: spec.cipher?.secret ?? given.passwordSecret,
     signal: AbortSignal.any([given.signal, withoutSettings.signal]),
-    onListed(names) {
-      if (!names.some((name) => name.startsWith(`${SETTINGS}/`))) withoutSettings.abort();
-    },
+  };
+  const onListed = (names: readonly string[]): void => {
+    if (!names.some((name) => name.startsWith(`${SETTINGS}/`))) withoutSettings.abort();
   };
   let files: readonly RestoredFile[] | undefined;
   const opening = { spec: { ...spec, level: 'restored' }, context, isPart: false, enclosure: undefined } as const;
-  const node = await openForRestore({ ...opening, only: SETTINGS, paths: [SETTINGS] }, async ({ restored }) => {
-    files = restored?.files && listWholeBackup(restored.files);
-  });
+  const node = await openForRestore(
+    { ...opening, only: SETTINGS, paths: [SETTINGS], onListed },
+    async ({ restored }) => {
+      files = restored?.files && listWholeBackup(restored.files);
+    },
+  );
   if (withoutSettings.signal.aborted) return [];
   if (files === undefined) throw new EngineError('bad', judgeNode(node, { isCheck: true }).summary);
   return files;

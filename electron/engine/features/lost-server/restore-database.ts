@@ -58,9 +58,9 @@ export function restoreDatabase(
       only: part,
       database: undefined,
       takesOwners: () => true,
-      delivery: { folder: context.scratchDir, owner: '', undo: 'discard', accepts: () => true },
+      delivery: { receiver: runner, folder: context.scratchDir, owner: '', undo: 'discard', accepts: () => true },
     };
-    const staging = await stagePart(request, spec, order, { ...context, receiver: runner }).catch(
+    const staging = await stagePart(request, spec, order, { ...context, awaitsStore: true }).catch(
       async (thrown: unknown) => {
         const { fault } = (await runner.concludeFailure()) ?? (await runner.discard());
         throw fault === null ? thrown : new EngineError('bad', fault);

@@ -68,6 +68,7 @@ export interface Repository {
 
 export type RepositoryTask = Repository & ReadTask;
 type Work<T> = (repository: Repository) => Promise<T>;
+type Unlock<T> = (spec: BackupSpec, context: BackupContext, place: ResticLocation) => Promise<T>;
 
 /**
  * `cipher.secret` is the password, if there is one. `stanza` selects a backup series by tag, host, path or HOST:PATH. `restore.set`
@@ -77,21 +78,22 @@ export async function withRestic<T>(
   spec: BackupSpec,
   context: BackupContext,
   work: Work<T>,
-  { mayBeMissing = false } = {},
+  { mayBeMissing = false, needsCache = false } = {},
 ): Promise<T | CheckVerdict> {
   if (spec.sums !== undefined || spec.sha256 !== undefined)
     throw new InconclusiveError(
       'refused',
       'A restic repository has its own checksums. Remove `sums` and `sha256` from the check.',
     );
+  const unlock: Unlock<T> = (located, host, place) => withUnlocked(located, host, place, needsCache, work);
   const remote = parseRepositoryAddress(spec.at);
   if (remote?.program === 'restic')
-    return withBackend(spec, remote, context, (backend) => withRemoteRestic(spec, backend, work, mayBeMissing));
+    return withBackend(spec, remote, context, (backend) => withRemoteRestic(spec, backend, unlock, mayBeMissing));
   if (isRemoteAddress(spec.at)) {
     const { target, env } = readRemoteAddress(spec.at, spec.credentials, context);
-    return withUnlocked(spec, context, { repository: `rclone:${target}`, env, options: [] }, work);
+    return unlock(spec, context, { repository: `rclone:${target}`, env, options: [] });
   }
-  if (!isS3Address(spec.at)) return withLocalRestic(spec, context, work, mayBeMissing);
+  if (!isS3Address(spec.at)) return withLocalRestic(spec, context, unlock, mayBeMissing);
   const address = readS3Address(spec.at);
   const facts = emptyBackupFacts(spec);
   return withS3<T>(spec, address, context, facts, async (store) => {
@@ -105,14 +107,14 @@ export async function withRestic<T>(
       options: storeOptions(store, spec, context),
       facts: { endpoint: store.endpoint, credentials: store.source },
     };
-    return withStoreHeartbeat(askConfig, context, (watched) => withUnlocked(spec, watched, place, work));
+    return withStoreHeartbeat(askConfig, context, (watched) => unlock(spec, watched, place));
   });
 }
 
 async function withRemoteRestic<T>(
   spec: BackupSpec,
   backend: Backend,
-  work: Work<T>,
+  unlock: Unlock<T>,
   mayBeMissing: boolean,
 ): Promise<T | CheckVerdict> {
   const place = await locateRemote(spec, backend);
@@ -120,8 +122,8 @@ async function withRemoteRestic<T>(
   if (!(await ask()) && !mayBeMissing)
     return backupFailed('missing', `No restic repository was found at ${spec.at}.`, emptyBackupFacts(spec));
   // ssh notices a lost connection itself.
-  if (backend.ssh !== null) return withUnlocked(spec, backend.context, place, work);
-  return withStoreHeartbeat(ask, backend.context, (watched) => withUnlocked(spec, watched, place, work));
+  if (backend.ssh !== null) return unlock(spec, backend.context, place);
+  return withStoreHeartbeat(ask, backend.context, (watched) => unlock(spec, watched, place));
 }
 
 /**
@@ -152,7 +154,7 @@ async function withStoreHeartbeat<T>(
 async function withLocalRestic<T>(
   spec: BackupSpec,
   context: BackupContext,
-  work: Work<T>,
+  unlock: Unlock<T>,
   mayBeMissing: boolean,
 ): Promise<T | CheckVerdict> {
   const path = context.resolve(withoutLocalScheme(spec.at));
@@ -166,7 +168,7 @@ async function withLocalRestic<T>(
       `The restic repository at ${path} is corrupt: the config file is empty.`,
       emptyBackupFacts(spec, path),
     );
-  return withUnlocked({ ...spec, at: path }, context, { repository: path, env: {}, options: [] }, work);
+  return unlock({ ...spec, at: path }, context, { repository: path, env: {}, options: [] });
 }
 
 function storeOptions({ endpoint }: S3Store, { ca = '' }: BackupSpec, context: BackupContext): string[] {
@@ -182,6 +184,7 @@ async function withUnlocked<T>(
   spec: BackupSpec,
   context: BackupContext,
   place: ResticLocation,
+  needsCache: boolean,
   work: Work<T>,
 ): Promise<T> {
   const program = requireProgram('restic', context);
@@ -192,8 +195,7 @@ async function withUnlocked<T>(
     const passwordFile = join(hidden, 'password');
     if (password !== null) writeFileSync(passwordFile, password, { mode: 0o600 });
     const isCached = !isAbsolute(place.repository) && hasRoom(context, CACHE_ROOM_BYTES);
-    // `restic dump` cannot leave out a corrupt file.
-    const cache = isCached || context.corruptFiles?.areExpected === true ? join(scratch, 'cache') : null;
+    const cache = isCached || needsCache ? join(scratch, 'cache') : null;
     const always = [
       ...resticOptions(place, cache),
       ...(password === null ? [NO_PASSWORD] : ['--password-file', passwordFile]),

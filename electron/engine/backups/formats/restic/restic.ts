@@ -60,7 +60,11 @@ export const restic: RepositoryFormat = {
     marksIn: (path) =>
       isFolder(`${path}/keys`) && isFolder(`${path}/data`) && isFile(`${path}/config`) ? [`${path}/keys`] : [],
     copies: (spec, context) => withRestic(spec, context, listRepository),
-    read: (task) => withRestic(task.spec, task.context, (repository) => readRepository({ ...task, ...repository })),
+    read: (task) =>
+      withRestic(task.spec, task.context, (repository) => readRepository({ ...task, ...repository }), {
+        // `restic dump` cannot leave out a corrupt file.
+        needsCache: task.corruptFiles?.areExpected === true,
+      }),
   },
 };
 

@@ -3,7 +3,6 @@ import { posix } from 'node:path';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import { listSome } from '../../contents/list-some.ts';
-import type { BackupContext } from '../../core/context.ts';
 import { CAPABILITY, type FileAttributes, withAclIds } from '../../core/file-attributes.ts';
 import type { FileOwner, FileOwners } from '../../core/restored-files.ts';
 import { parentOf } from '../../streamed/entry-tree.ts';
@@ -13,6 +12,7 @@ import { parseIdMap } from '../id-map.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import { matchOwners } from './match-owners.ts';
 import { type BackupTree, selectContent, type SelectedContent } from './select-content.ts';
+import type { StepRestore } from './step-restore.ts';
 import { findUnshift } from './unshift-owners.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 
@@ -23,8 +23,8 @@ export interface ContentRules {
   savedPaths: readonly string[];
   /** Unset if the target has `owner`. */
   production?: FileOwners | null | undefined;
-  namespaces?: BackupContext['namespaces'] | undefined;
-  rootGuard?: BackupContext['rootGuard'];
+  namespaces?: StepRestore['namespaces'];
+  rootGuard?: StepRestore['rootGuard'];
   /** Set if the selection does not depend on the listing. */
   selected?: SelectedContent;
 }

@@ -1,6 +1,7 @@
 /** Sends the files of a `restore` step to the staging folder on its target. */
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import type { BackupContext } from '../../core/context.ts';
+import type { DataReceiver } from '../../core/data-receiver.ts';
 import type { FilePass } from '../../core/file-pass.ts';
 import { savedPathsOf } from '../../open/origin-of.ts';
 import { FileTransfer } from '../../transfer/file-transfer.ts';
@@ -11,23 +12,23 @@ import type { Staged } from '../staged.ts';
 import { ContentGuess } from './guess-content.ts';
 import { type ContentRules, planContent } from './plan-content.ts';
 import { restoreOnTarget } from './restore-on-target.ts';
+import type { StepRestore } from './step-restore.ts';
 import { TargetFolder } from './target-folder.ts';
 import { DiscardingFolder, NO_TARGET } from './discarding-target.ts';
 
 /** @param source Identifies the restore point. */
-export function destinationOfStep(request: StageRequest, source: string): CreateDestination {
+export function destinationOfStep(request: StageRequest, restore: StepRestore, source: string): CreateDestination {
+  const { targetPolicy: policy, receiver, namespaces, rootGuard } = restore;
   return ({ part, isWanted }, context) => {
-    const production = request.owner === '' ? context.productionOwners?.() : null;
-    const rules = { request, isWanted, production, namespaces: context.namespaces, rootGuard: context.rootGuard };
+    const production = request.owner === '' ? restore.productionOwners() : null;
+    const rules = { request, isWanted, production, namespaces, rootGuard };
     const ofPart = `${source}\n${part}`;
-    const { targetPolicy: policy, receiver } = context;
     // Opening a second folder would repeat the step's first actions.
-    let unused = createFolder(ofPart, context);
+    let unused = createFolder(ofPart, receiver, context);
     const folder = unused instanceof TargetFolder ? unused : undefined;
     return {
       restoreOnTarget:
         policy &&
-        receiver &&
         folder &&
         ((repository, facts) => {
           const step = { rules: { ...rules, savedPaths: savedPathsOf(facts) }, policy, receiver, folder };
@@ -35,14 +36,14 @@ export function destinationOfStep(request: StageRequest, source: string): Create
         }),
       start(pass, facts) {
         const started = startTransfer(pass, { ...rules, savedPaths: savedPathsOf(facts) }, unused, context);
-        unused = createFolder(ofPart, context);
+        unused = createFolder(ofPart, receiver, context);
         return started;
       },
       async takeExtracted(files, savedPaths) {
         const names = files.list.map(({ name }) => name);
         const owners = names.some(isWanted) ? await files.owners?.() : undefined;
         const pass = passOverExtracted(await files.onDisk(names), owners);
-        return sendAll(pass, { ...rules, savedPaths }, ofPart, context);
+        return sendAll(pass, { ...rules, savedPaths }, createFolder(ofPart, receiver, context), context);
       },
     };
   };
@@ -52,9 +53,10 @@ export function destinationOfStep(request: StageRequest, source: string): Create
 export async function finishFiles(
   staged: Staged,
   request: StageRequest,
+  receiver: DataReceiver,
   context: BackupContext,
 ): Promise<PreparedInput> {
-  const { finish } = staged.kind === 'files' ? staged : await sendPlain(staged, request, context);
+  const { finish } = staged.kind === 'files' ? staged : await sendPlain(staged, request, receiver, context);
   if (finish === undefined) throw new Error('no files were sent');
   const { facts, notes } = await finish();
   // PostgreSQL rejects a world-readable data folder.
@@ -64,20 +66,30 @@ export async function finishFiles(
 function sendPlain(
   { folder, file, way }: Exclude<Staged, { kind: 'files' }>,
   request: StageRequest,
+  receiver: DataReceiver,
   context: BackupContext,
 ): Promise<DeliveredFiles> {
   const selected = { top: '', names: file === null ? null : [file] };
   const isWanted = (path: string): boolean => file === null || path.split('/')[0] === file;
   const source = way.map(({ name }) => name).join('\n');
-  return sendAll(passOverExtracted(folder), { request, isWanted, savedPaths: [], selected }, source, context);
+  const rules = { request, isWanted, savedPaths: [], selected };
+  return sendAll(passOverExtracted(folder), rules, createFolder(source, receiver, context), context);
 }
 
-function sendAll(pass: FilePass, rules: ContentRules, source: string, context: BackupContext): Promise<DeliveredFiles> {
-  return deliverAll(startTransfer(pass, rules, createFolder(source, context), context), rules.isWanted, context);
+function sendAll(
+  pass: FilePass,
+  rules: ContentRules,
+  folder: TargetFolder | DiscardingFolder,
+  context: BackupContext,
+): Promise<DeliveredFiles> {
+  return deliverAll(startTransfer(pass, rules, folder, context), rules.isWanted, context);
 }
 
-function createFolder(source: string, { receiver, clock }: BackupContext): TargetFolder | DiscardingFolder {
-  if (receiver === undefined) throw new Error('a step restores files without a receiver');
+function createFolder(
+  source: string,
+  receiver: DataReceiver,
+  { clock }: BackupContext,
+): TargetFolder | DiscardingFolder {
   return receiver === NO_TARGET ? new DiscardingFolder() : new TargetFolder(receiver, source, clock.now());
 }
 

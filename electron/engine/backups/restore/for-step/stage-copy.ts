@@ -41,12 +41,14 @@ import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
 import { toDisplayName } from '../../contents/count-tables.ts';
 import { describeImageUse } from '../../servers/production-image.ts';
 import { withoutLoad } from '../stage-dump.ts';
+import type { StepRestore } from './step-restore.ts';
 import { NO_TARGET } from './discarding-target.ts';
 import { listWarnings } from '../../judge/list-warnings.ts';
 import { caveatsOf } from '../../../../contract/backup-facts.ts';
 
 interface Choice {
   order: StageRequest;
+  restore: StepRestore;
   backup: RecognisedBackup;
   copy: DatedRestorePoint;
   time: string | undefined;
@@ -65,7 +67,7 @@ function targetOf({ into, all_databases: isAll, known_as: at }: StageRequest): B
 
 /** @throws EngineError if the requested data is missing from the backup or is ambiguous */
 export async function stageCopy(choice: Choice, context: BackupContext): Promise<PreparedInput | CheckVerdict> {
-  const { order, backup, copy, time } = choice;
+  const { order, restore, backup, copy, time } = choice;
   const spec = await buildSpec({ backup, time }, copy, context);
   if ('outcome' in spec) return spec;
   const { only = '.', database, holds } = order.backup;
@@ -82,9 +84,11 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
     only: only === '.' ? null : only,
     database,
     takesOwners: () => true,
-    delivery: context.receiver === NO_TARGET ? withoutLoad(delivery) : delivery,
+    delivery: restore.receiver === NO_TARGET ? withoutLoad(delivery) : delivery,
     step,
-    destination: destinationOfStep(order, source),
+    destination: destinationOfStep(order, restore, source),
+    onOpened: restore.onOpened,
+    corruptFiles: restore.corruptFiles,
   };
   const level = levelOfCopy(backup, copy, spec.engine);
   const scratchDir = createTemporaryFolder(context.scratchDir);
@@ -113,10 +117,11 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
               owner,
               database: order.all_databases === true ? '' : order.target,
               rows: order.backup.rows,
+              updateLogins: restore.updateLogins,
             },
             context,
           )
-        : await finishFiles(staged, order, context);
+        : await finishFiles(staged, order, restore.receiver, context);
     const caveats = staging.nodes.flatMap(({ node }) => caveatsOf(listWarnings(node)));
     return { ...describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now()), caveats };
   } finally {
@@ -124,12 +129,15 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   }
 }
 
-function deliveryOf({ order, time }: Choice, folder: string): DumpDelivery {
+function deliveryOf({ order, restore, time }: Choice, folder: string): DumpDelivery {
   const isWholeServer = order.all_databases === true || order.target === '';
   const hasStaging = order.into === 'folder' || databaseContentOf(order.into).dialect !== undefined;
   const isDisposable = order.was_occupied === 'false' && !isWholeServer;
   const undo = isWholeServer || !hasStaging ? 'impossible' : 'swap';
   return {
+    receiver: restore.receiver,
+    beforeLoading: restore.beforeLoading,
+    updateLogins: restore.updateLogins,
     folder,
     owner: order.owner,
     undo: isDisposable ? 'discard' : undo,

@@ -12,6 +12,7 @@ import { backupFailed } from '../../core/fault.ts';
 import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed, sourcesOf } from '../../recognise/recognise-named.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import { stageCopy } from './stage-copy.ts';
+import type { StepRestore } from './step-restore.ts';
 import { unknown, type CheckVerdict } from '../../core/outcome.ts';
 import { hasWalArchive } from '../../../../contract/point-in-time.ts';
 import {
@@ -34,22 +35,24 @@ import {
 /**
  * The files are staged in `context.scratchDir`, which the caller must remove.
  * @param asked the request, with its parameters resolved
- * @param isFirstDown whether a service that `at` depends on is down
  * @returns a verdict with the reason if nothing can be restored
  */
 export async function stageForStep(
   asked: StageRequest,
-  isFirstDown: boolean,
+  restore: StepRestore,
   given: BackupContext,
 ): Promise<PreparedInput | CheckVerdict> {
+  const { isFirstDown } = restore;
   const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
-  const problem = context.rootGuard?.findProblem([]);
+  const problem = restore.rootGuard?.findProblem([]);
   if (problem != null) return unknown('refused', problem);
   const request = atNamedLocation(asked, context) ?? (isFirstDown ? asked : await withNameForPath(asked, context));
   const limit = readTimeLimit(request, context.clock.now());
   if (typeof limit === 'string') return unknown('refused', limit);
   const stageAt = (source: NamedBackup): Promise<PreparedInput | CheckVerdict> =>
-    stageSource({ ...request, backup: source }, limit, context).catch((thrown: unknown) => explain(thrown, context));
+    stageSource({ ...request, backup: source }, restore, limit, context).catch((thrown: unknown) =>
+      explain(thrown, context),
+    );
   const [source, ...others] = listSources(request, context);
   if (source === undefined) return NO_SOURCE;
   const first =
@@ -169,6 +172,7 @@ function refuseTime({ copy = '' }: StageRequest, { engine, source }: RecognisedB
 
 async function stageSource(
   request: StageRequest,
+  restore: StepRestore,
   limit: TimeLimit | null,
   context: BackupContext,
 ): Promise<PreparedInput | CheckVerdict> {
@@ -178,8 +182,8 @@ async function stageSource(
   const isReplayed = time !== undefined && hasWalArchive(backup.engine, backup.source.wal);
   for (const copy of copies) {
     const order = demandsOn(copy === backup.copies[0] && !isReplayed, request);
-    context.onSelected?.(backup, copy);
-    const input = context.refuseCopy?.(copy) ?? (await stageCopy({ order, backup, copy, time }, context));
+    restore.onSelected(backup, copy);
+    const input = restore.refuseCopy(copy) ?? (await stageCopy({ order, restore, backup, copy, time }, context));
     if ('outcome' in input || time === undefined || isReplayed) return input;
     // A full read may reveal that the backup is more recent than its name suggests.
     if (Date.parse(input.facts.made_at ?? '') < Date.parse(time))

@@ -7,7 +7,7 @@ import { checkIdOfBackup } from '../../../../contract/system.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
-import type { BackupContext } from '../../../backups/core/context.ts';
+import type { StepRestore } from '../../../backups/restore/for-step/step-restore.ts';
 import { type CheckVerdict, repositoryUnavailable, unknown } from '../../../backups/core/outcome.ts';
 import { planChecks } from '../../../checks/readiness/plan-checks.ts';
 import { nameInRecord } from '../../../checks/readiness/recorded-checks.ts';
@@ -51,7 +51,7 @@ export class BackupRead {
     this.#print = print;
   }
 
-  get hooks(): Pick<BackupContext, 'onSelected' | 'corruptFiles'> {
+  get hooks(): Pick<StepRestore, 'onSelected' | 'corruptFiles'> {
     const { acceptedCorruption: accepted } = this.#step;
     return {
       onSelected: (backup, copy) => {

@@ -3,7 +3,7 @@
  * then have them too. Otherwise they are only named.
  */
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
-import type { BackupContext } from '../../../backups/core/context.ts';
+import type { UpdateLogins } from '../../../backups/restore/staged.ts';
 import { findLaterAccounts } from '../../../backups/formats/mysqldump/dump-logins.ts';
 import { findLaterLogins } from '../../../backups/formats/postgres-dump/later-logins.ts';
 import { parseAddressMap, replaceAddresses } from '../../../rebuild/addresses.ts';
@@ -25,7 +25,7 @@ export async function prepareLoginUpdate(
   context: RunContext,
   { plan }: StepState,
   print: (text: string) => void,
-): Promise<BackupContext['updateLogins']> {
+): Promise<UpdateLogins | undefined> {
   const { values } = context.templateVariables(plan.scope);
   const age = readValue(values, 'settings_age');
   const { system, front } = runbookOf(context.runState.plan, plan.scope);

@@ -21,6 +21,7 @@ import type { BackupContext, DumpToLoad, OpenedContent } from '../../../backups/
 import type { DataReceiver, StageFacts } from '../../../backups/core/data-receiver.ts';
 import { fail, InconclusiveError, type CheckVerdict } from '../../../backups/core/outcome.ts';
 import { findRestorePointTime, stageForStep } from '../../../backups/restore/for-step/stage-for-step.ts';
+import { plainRestore, type StepRestore } from '../../../backups/restore/for-step/step-restore.ts';
 import { removeLeftoverData } from '../../../checks/restore-test/leftover-data.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { judgeBeforeLoading } from '../../../snapshots/checks/data/verify-restored.ts';
@@ -104,18 +105,17 @@ export async function readBackup(
     staged: folder,
   };
   const read = new BackupRead(context, step, order, print);
-  const staged = await stagePinned(context, step, order, {
-    ...probing,
+  const restore: StepRestore = {
+    ...plainRestore(receiverFor(ofStep)),
     ...read.hooks,
-    receiver: receiverFor(ofStep),
-    joint: jointReadOf(context, step, attempt),
     onOpened,
     beforeLoading,
     updateLogins: forRebuild === null ? undefined : await prepareLoginUpdate(context, step, print),
     productionOwners: () => production?.owners() ?? null,
-    digestsFile: observer?.digestsFile,
     targetPolicy: targetPolicyOf(context, step, written),
-  });
+  };
+  const reading = { ...probing, joint: jointReadOf(context, step, attempt), digestsFile: observer?.digestsFile };
+  const staged = await stagePinned(context, step, order, restore, reading);
   if ('outcome' in staged && staged.evidence.reason !== 'mismatch') return read.conclude(staged);
   if ('outcome' in staged || mismatches.length > 0) return fail(mismatches.join(' '));
   observer?.save();
@@ -142,15 +142,14 @@ export async function verifyBackup(
   const read = new BackupRead(context, step, order, print);
   const reading = {
     ...probeContextOf(context, step, step.attempts, signal),
-    ...read.hooks,
     // The step may start meanwhile, and must not take these processes for an earlier attempt.
     marker: `${context.id}/_verify/${step.plan.path}`,
     scratchDir: folder,
     progress: printProgress(context.clock, print),
-    receiver: NO_TARGET,
   };
+  const restore = { ...plainRestore(NO_TARGET), ...read.hooks };
   for (let repeats = 0; ; repeats += 1) {
-    const staged = await stagePinned(context, step, order, reading);
+    const staged = await stagePinned(context, step, order, restore, reading);
     if (!('outcome' in staged)) return null;
     const verdict = read.conclude(staged);
     if (signal.aborted || repeats === MAX_TRANSFER_REPEATS || !awaitsStore(context, step, verdict)) return verdict;
@@ -163,18 +162,21 @@ async function stagePinned(
   context: RunContext,
   step: StepState,
   order: StageRequest,
+  restore: StepRestore,
   reading: BackupContext,
 ): Promise<PreparedInput | CheckVerdict> {
   const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
   const guarding = selectsRoot(order.backup.only) ? await import('./restore-reference.ts') : null;
   const pinned = new PinnedBackup(context, step);
-  const staged = await stageForStep(order, isFirstDown, {
-    ...reading,
-    productionImages: imagesOfStep(context, step),
+  const guarded: StepRestore = {
+    ...restore,
+    isFirstDown,
     namespaces: findNamespaces(context, step),
-    rootGuard: guarding?.guardOfStep(context, step, order),
+    rootGuard: guarding?.guardOfStep(context, step, order) ?? null,
     refuseCopy: pinned.checkListing,
-  });
+  };
+  const productionImages = imagesOfStep(context, step);
+  const staged = await stageForStep(order, guarded, { ...reading, productionImages, awaitsStore: true });
   return 'outcome' in staged ? staged : ((await pinned.checkContent(staged.facts)) ?? staged);
 }
 

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { ProbeOf, RestoredTarget } from '../../../../contract/check.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { DataItem } from '../../../../contract/snapshot.ts';
-import type { RootGuard } from '../../../backups/core/context.ts';
+import type { RootGuard } from '../../../backups/restore/for-step/step-restore.ts';
 import { selectsRoot } from '../../../backups/names/selection.ts';
 import { type MeasuredTree, treesOf } from '../../../baselines/files/measured.ts';
 import { containsItself, examineRoot } from '../../../baselines/files/shared-root.ts';

@@ -1,0 +1,48 @@
+/** What one `restore` step asks for besides its `StageRequest`: where the data goes, and who may object on the way. */
+import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/prove.ts';
+import type { NamespaceIds } from '../../../../contract/snapshot.ts';
+import type { DataReceiver } from '../../core/data-receiver.ts';
+import type { CheckVerdict } from '../../core/outcome.ts';
+import type { TargetPolicy } from '../../core/repository-source.ts';
+import type { FileOwners } from '../../core/restored-files.ts';
+import type { BackupRestoreRequest, DumpDelivery } from '../staged.ts';
+
+/** Guards a step that restores the root of an archive, which may turn out to hold a whole server. */
+export interface RootGuard {
+  /** Whether a file must stay off the target until all paths are known. */
+  isDoubtful(path: string): boolean;
+  /** Returns why the step must not run. Some reasons need no paths. */
+  findProblem(paths: Iterable<string>): string | null;
+}
+
+export interface StepRestore
+  extends
+    Pick<BackupRestoreRequest, 'onOpened' | 'corruptFiles'>,
+    Pick<DumpDelivery, 'beforeLoading' | 'updateLogins'> {
+  /** Takes the data while it is being read. */
+  receiver: DataReceiver;
+  /** Set if the receiver's host may run restic or Borg itself. */
+  targetPolicy?: TargetPolicy | undefined;
+  /** True if a service that the backup's first location depends on is down. */
+  isFirstDown: boolean;
+  /** In a rebuild, returns the owners that the target's files have in production, or null if they are unknown. */
+  productionOwners(): FileOwners | null;
+  /** The user namespaces that production's files have been in, the most likely first. */
+  namespaces: readonly NamespaceIds[];
+  rootGuard: RootGuard | null;
+  /** Called with the restore point that the step is about to read. */
+  onSelected(backup: RecognisedBackup, copy: DatedRestorePoint): void;
+  /** Returns why the step must not read that restore point, or null. */
+  refuseCopy(copy: DatedRestorePoint): CheckVerdict | null;
+}
+
+/** Knows nothing about production, and accepts any restore point. */
+export const plainRestore = (receiver: DataReceiver): StepRestore => ({
+  receiver,
+  isFirstDown: false,
+  productionOwners: () => null,
+  namespaces: [],
+  rootGuard: null,
+  onSelected() {},
+  refuseCopy: () => null,
+});
