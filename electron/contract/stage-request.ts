@@ -73,6 +73,7 @@ export const STAGE_FACTS = [
   'attributes', // `true` if files have extended attributes or ACLs, otherwise `false`
   'acl_option', // the tar option that reads the staged ACLs: `acls` or `xattrs`
   'transfer', // the folder in the target's staging folder that receives the files; the same for one restore point
+  'restored', // the folder on the target that its own restic or Borg has restored; empty if the files are sent
   'staged_sha256', // for an SQLite file
   'file_access', // its MODE or MODE/UID:GID in production; empty without a baseline
 ] as const;

@@ -271,7 +271,11 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     let events = '';
     child.stdout.on('data', (chunk: Buffer) => {
       events += chunk.toString();
-      if (/"step\.row-intent".*"row":"Count the files/u.test(events) && child.pid !== undefined && !child.killed) {
+      if (
+        /"step\.row-intent".*"row":"Set the owners, and count the files/u.test(events) &&
+        child.pid !== undefined &&
+        !child.killed
+      ) {
         process.kill(-child.pid, 'SIGKILL');
         child.kill('SIGKILL');
       }

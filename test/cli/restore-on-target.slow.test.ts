@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CreateBucketCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { DOWNLOAD_MS, installPrograms } from '../support/conda-programs.ts';
 import {
   createAttributedFolder,
@@ -25,6 +25,7 @@ useCheapScryptStandIn();
 const KEY = `pass $word ${randomBytes(6).toString('hex')}`;
 const Bucket = 'restore-on-target';
 const MB = 1_000_000;
+const LIST_WORK = 'ls -A "$(stat -c %m live)" | grep blackstart-restore || :';
 const FETCHED = 'The target restored the files';
 
 let store: ObjectStore;
@@ -103,6 +104,19 @@ function write(backup: object, place: object = {}): void {
   const places = { server, there: { folder: bench.at('live/media'), on: 'server', ...place } };
   const secrets = { key: { sources: [{ env: 'KEY' }] } };
   bench.write({ backups: { files: backup }, places, secrets }, [{ backup: 'files', on: 'there' }]);
+}
+
+/** Restores each of these folders from the local repository, in a step of its own. */
+function writeFolders(names: readonly string[]): void {
+  const server = { ssh: 'root@127.0.0.1', port: Number(new URL(link.endpoint).port) };
+  const folders = names.map((name) => [name, { folder: bench.at(`live/${name}`), on: 'server' }]);
+  const system = {
+    backups: { files: { at: bench.at('repo'), key: 'key' } },
+    places: { server, ...Object.fromEntries(folders) },
+    secrets: { key: { sources: [{ env: 'KEY' }] } },
+  };
+  const steps = names.map((name) => ({ id: name, backup: 'files', on: name, only: name }));
+  bench.write(system, steps);
 }
 
 /** The output of the step, as the audit log has it. */
@@ -217,20 +231,23 @@ it.each(['restic', 'borg'])('runs %s once for all folders, so their hard links c
   const counting = `#!/bin/sh\ncase $* in *--target* | *extract*) echo >> ${bench.at('calls')} ;; esac\nexec /usr/bin/${program} "$@"`;
   writeFileSync(bench.at(`bin/${program}`), counting, { mode: 0o755 });
   setOnTarget(`PATH=${bench.at('bin')}:$PATH`);
-  const names = ['media', 'films'];
-  const server = { ssh: 'root@127.0.0.1', port: Number(new URL(link.endpoint).port) };
-  const folders = names.map((name) => [name, { folder: bench.at(`live/${name}`), on: 'server' }]);
-  const system = {
-    backups: { files: { at: bench.at('repo'), key: 'key' } },
-    places: { server, ...Object.fromEntries(folders) },
-    secrets: { key: { sources: [{ env: 'KEY' }] } },
-  };
-  bench.write(
-    system,
-    names.map((name) => ({ id: name, backup: 'files', on: name, only: name })),
-  );
-  expect(await recover()).toContain(FETCHED);
-  expect(
-    sh('wc -l < calls; stat -c %h live/films/a.bin; ls -A "$(stat -c %m live)" | grep blackstart-restore || :'),
-  ).toBe('1\n2');
+  writeFolders(['media', 'films']);
+  const run = await bench.run('live', '--fetch-on-target');
+  expect(output(), run.why).toContain(FETCHED);
+  expect(sh(`wc -l < calls; stat -c %h live/films/a.bin; ${LIST_WORK}`)).toBe('1\n2');
+  const commands = run.events('step.process').filter(({ step }) => step === 'films');
+  expect(commands).toHaveLength(2);
+});
+
+it('names the work folder that an aborted run leaves', async () => {
+  sh('mkdir old/films live/films; echo one > old/films/one');
+  backUpWithRestic();
+  writeFolders(['media', 'films']);
+  bench.cli.write('answers.yaml', 'point_of_no_return: { media: media }');
+  await bench.run('live', '--fetch-on-target');
+  const work = join(sh('stat -c %m live'), sh(LIST_WORK));
+  expect(work).toMatch(/\/\.blackstart-restore_\w+$/u);
+  onTestFinished(() => rmSync(work, { recursive: true }));
+  const aborted = await bench.cli.run('abort', 'last', '--reason', 'A test', '--by', 'Kim');
+  expect(aborted.stdout, aborted.stderr).toContain(`may still have restored data in ${work},`);
 });

@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { TAR_WITH_ATTRIBUTES } from '../../../electron/engine/base/files/attribute-rules.ts';
 import { StageRequest } from '../../../electron/contract/stage-request.ts';
 import { plainRestore, type StepRestore } from '../../../electron/engine/backups/restore/for-step/step-restore.ts';
 import { stageForStep } from '../../../electron/engine/backups/restore/for-step/stage-for-step.ts';
@@ -169,7 +170,7 @@ it.runIf(mayMount)("stops the transfer once the target's disk is full", () => {
   onTestFinished(disk.unmount);
   const script = join(import.meta.dirname, '../../../electron/engine/databases/folder/extract.sh');
   const unread = sh(`cd srv; truncate -s 1M {1..2000}
-    tar -c . | { sh ${script} ${disk.path} acls '' &> ../said || head -c 1M | wc -c; }`);
+    tar -c . | { bash -c '${TAR_WITH_ATTRIBUTES.replaceAll("'", '"')}; . ${script}' sh ${disk.path} acls '' &> ../said || head -c 1M | wc -c; }`);
   expect(Number(unread)).toBe(MB);
   expect(sh('cat said')).toMatch(/No space left|Wrote only/u);
 });

@@ -52,8 +52,8 @@ it.runIf(process.getuid?.() === 0).each([
 ])('without a baseline, %s', (_, change, writer, owners) => {
   const cwd = mkdtempSync(join(tmpdir(), 'owners-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
-  const adopt = fileURLToPath(new URL('../../../electron/engine/databases/folder/adopt-files.sh', import.meta.url));
+  const adopt = fileURLToPath(new URL('../../../electron/engine/databases/folder/give-owners.sh', import.meta.url));
   const script = `mkdir live new; touch new/a new/b; chown 70:70 live; chown -R 1030 new; ${change}
-    sh "$0" live new 1030 ${writer}; stat -c %u new new/* | xargs`;
+    . "$0"; give_owners live new backup 1030 '' ${writer}; stat -c %u new new/* | xargs`;
   expect(execFileSync('sh', ['-ec', script, adopt], { cwd, stdio: 'pipe' }).toString().trim()).toBe(owners);
 });

@@ -38,16 +38,16 @@ it('reads the disks and mounts of a target', () => {
   expect(stdout).toMatch(/\ndisk data \d+ \d+ \/\nmounted \/proc\n$/u);
 });
 
-it.each([
-  ['stat', 'Unable: its stat does not support %m\n'],
-  ['dd', 'Unable: its dd does not support iflag\n'],
-])("judges BusyBox's %s by its features before a target runs restic", (program, answer) => {
+it("judges BusyBox's stat by its features before a target runs restic", () => {
   const bin = mkdtempSync(join(folder, 'bin'));
-  symlinkSync(join(busybox, program), join(bin, program));
+  symlinkSync(join(busybox, 'stat'), join(bin, 'stat'));
   writeFileSync(
     join(bin, 'prepare'),
     script('backups/target-restore/common.sh') + script('backups/target-restore/await.sh'),
   );
   const argv = ['sh', join(bin, 'prepare'), join(bin, 'staging'), 'name', 'point', 'id', 'restic'];
-  expect(run(argv, `${bin}:/usr/bin:/bin`)).toMatchObject({ status: 0, stdout: answer });
+  expect(run(argv, `${bin}:/usr/bin:/bin`)).toMatchObject({
+    status: 0,
+    stdout: 'Unable: its stat does not support %m\n',
+  });
 });

@@ -50,4 +50,6 @@ export interface DataReceiver {
   query?(sql: string): Promise<{ ok: boolean; printed: string }>;
   /** Absent if the target has no shell, such as a managed database. */
   run?(command: ReceiverCommand): Promise<void>;
+  /** Records a folder that the target restores into, so that an aborted run can name it. */
+  noteWorkFolder?(path: string): Promise<void>;
 }

@@ -60,6 +60,10 @@ export type RestoreOnTarget = (source: RepositorySource, facts: BackupFacts) => 
 export interface TargetPolicy {
   /** The same for all steps that restore one backup on this host, also after a resume. */
   name: string;
+  /** Identifies the run in this process. */
+  run: object;
+  /** The prefix of the step's own request. */
+  prefix: string;
   /** Lists the other steps that will do so. */
   listNeighbours(): StageRequest[];
   /** True for a server's replacement, for a sandbox on this laptop, and with the operator's consent. */

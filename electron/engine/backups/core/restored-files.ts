@@ -72,6 +72,8 @@ export interface RestoredFiles {
   readonly list: readonly RestoredFile[];
   /** The other regular files of the backup, if only some were extracted. They have no content or time. */
   readonly omitted?: readonly RestoredFile[] | undefined;
+  /** The restored files that `list` leaves out, because there are too many to hold in memory. */
+  readonly unlisted?: { bytes: number; files(): Iterable<RestoredFile> } | undefined;
   /** The paths that were not restored, because only root can create them. */
   readonly needsRoot?: readonly string[];
   /** Maps each symlink to its target. */

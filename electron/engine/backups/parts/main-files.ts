@@ -60,7 +60,7 @@ export async function checkMainFiles(
   context: BackupContext,
   isJudged = EVERY_PATH,
 ): Promise<MainFiles> {
-  const backup = describeBackup(files.list);
+  const backup = describeBackup(files);
   const tested = new Set(parts);
   const isPart = (name: string): boolean => tested.has(name) || (name !== '.' && isPart(posix.dirname(name)));
   const scanned = (await scanFiles(files, context.signal)).filter(
@@ -78,14 +78,14 @@ export async function checkMainFiles(
   return { findings: [...pointers, ...findings], onlyRead: await findOnlyRead(typed, backup) };
 }
 
-function describeBackup(list: readonly RestoredFile[]): Backup {
+function describeBackup({ list, unlisted }: RestoredFiles): Backup {
   const common = commonFolder(list);
   const few: RestoredFile[] = [];
   for (const file of list) if (isOwnData(file.name, { common }) && few.push(file) > MAX_IN_SMALL_BACKUP) break;
   return {
     list,
     few: few.length > MAX_IN_SMALL_BACKUP ? null : few,
-    bytes: bytesOf(list),
+    bytes: bytesOf(list) + (unlisted?.bytes ?? 0),
     common,
   };
 }

@@ -3,37 +3,40 @@
 # Arguments: the restore point, the id of the step's folder, the program, the repository's path if it may be mounted
 # here, whether the program must match its package, and whether other steps will follow.
 point=$1 id=$2 program=$3 path=$4 is_attack=$5 is_shared=$6
-for needed in flock gzip perl setsid timeout xargs; do
+for needed in flock gzip perl setsid sha256sum timeout; do
   command -v "$needed" > /dev/null || unable "$needed is not installed"
 done
-# Arguments: a feature that BusyBox may lack, and a command that uses it.
-need() {
-  feature=$1
-  shift
-  "$@" < /dev/null > /dev/null 2>&1 || unable "its $1 does not support $feature"
-}
-need -w flock -s -w 5 0
-need iflag dd iflag=skip_bytes,count_bytes,nofollow status=none
+flock -s -w 5 0 < /dev/null > /dev/null 2>&1 || unable 'its flock does not support -w'
 case ${mount?} in
   /*) ;;
   *) unable 'its stat does not support %m' ;;
 esac
 
-if [ ! -d "${work:?}" ]; then
-  if [ "$is_shared" = true ] && mkdir -m 700 -- "${shared:?}" 2> /dev/null; then work=$shared; fi
-  [ -d "$work" ] || mkdir -m 700 -- "$work" || exit
-fi
-if [ ! -O "$work" ] || [ -L "$work" ]; then
-  unable "another account owns $work"
-fi
-lock
-[ "$(cat "$work/point" 2> /dev/null)" = "$point" ] || remove "$work/tree" "$work/ready" "$work/failure"
+# Another step removes the work folder when it takes the last folder from it.
+while :; do
+  if [ ! -d "${work:?}" ]; then
+    if [ "$is_shared" = true ] && mkdir -m 700 -- "${shared:?}" 2> /dev/null; then work=$shared; fi
+    [ -d "$work" ] || mkdir -m 700 -- "$work" || unable "it cannot create $work"
+  fi
+  if [ ! -O "$work" ] || [ -L "$work" ]; then
+    unable "another account owns $work"
+  fi
+  lock
+  [ ! -d "$work" ] || break
+done
+[ "$(cat "$work/point" 2> /dev/null)" = "$point" ] || remove "$work/tree" "$work/ready" "$work/failure" "$work/outcome"
 echo "$point" > "$work/point"
+mkdir -p "$work/ready"
+echo "Work: $work"
 
-if [ -e "$work/ready/$id" ]; then
-  echo "Ready: $(cat "$work/ready/$id")"
+own=$work/ready/$id
+if [ -e "$own" ]; then
+  [ ! -f "$own" ] || [ -L "$own" ] || echo "Size: $(stat -c %s "$own")"
+  echo "Ready: $(cat "$work/outcome" 2> /dev/null || echo complete)"
   exit 0
 fi
+# This keeps the work folder until the program has run.
+: > "$own.wanted"
 [ ! -e "$work/failure" ] || echo "Failure: $(cat "$work/failure")"
 rm -f "$work/failure"
 [ ! -r "$path/config" ] || echo 'Mounted: true'

@@ -1,17 +1,17 @@
 #!/usr/bin/perl
-# Lists the working folder, and removes what a restore must not create: devices, pipes, sockets and the attributes
-# that match a pattern. Arguments: the processor, and the patterns. It needs only perl-base.
-# Each record has two fields that end with NUL. The last record is `end`.
+# Lists folders, and removes what a restore must not create: devices, pipes, sockets and the attributes
+# that match a pattern. Arguments: the processor, the patterns on separate lines, and the folders. It needs only perl-base.
+# Each record has two fields that end with NUL. A folder's first record is `start`, and its last is `end`.
 use strict;
 use warnings;
 
-my ( $machine, @patterns ) = @ARGV;
+my ( $machine, $patterns, @folders ) = @ARGV;
 
 # The numbers of llistxattr and lremovexattr.
 my %CALLS = ( x86_64 => [ 195, 198 ], aarch64 => [ 12, 15 ], riscv64 => [ 12, 15 ] );
 my $calls = length pack( 'p', undef ) == 8 ? $CALLS{$machine} : undef;
 die "The attributes of files cannot be read on $machine.\n" if !$calls;
-my $refused = join '|', map { quotemeta =~ s/\\\*/.*/r } @patterns;
+my $refused = join '|', map { quotemeta =~ s/\\\*/.*/r } split /\n/, $patterns;
 my $buffer  = "\0" x 65_536;
 my %reported;
 
@@ -22,11 +22,11 @@ sub report_once {
 }
 
 sub filter_attributes {
-    my ($path) = @_;
+    my ( $path, $is_linked ) = @_;
     my $length = syscall $calls->[0], $path, $buffer, length $buffer;
     for my $name ( $length > 0 ? split /\0/, substr $buffer, 0, $length : () ) {
         if ( $name !~ /\A(?:$refused)\z/s ) {
-            report_once( 'kept', 'acl', $path ) if $name =~ /\Asystem\.posix_acl_/;
+            report_once( 'kept', $is_linked ? 'linked-acl' : 'acl', $path ) if $name =~ /\Asystem\.posix_acl_/;
             report_once( 'kept', 'any', $path );
         }
         elsif ( syscall( $calls->[1], $path, my $copy = $name ) == 0 ) {
@@ -41,20 +41,32 @@ sub filter_attributes {
     return;
 }
 
-my @open = (q{.});
-while ( defined( my $path = pop @open ) ) {
-    my ( undef, undef, $mode, undef, $uid, $gid, undef, $size, undef, $mtime ) = lstat $path or die "lstat: $!\n";
-    my $type = -l _ ? 'l' : -d _ ? 'd' : -f _ ? 'f' : 's';
-    if ( $type eq 's' ) {
-        unlink $path or die "unlink: $!\n";
+sub list_working_folder {
+    my @open = (q{.});
+    while ( defined( my $path = pop @open ) ) {
+        my ( undef, undef, $mode, $links, $uid, $gid, undef, $size, undef, $mtime ) = lstat $path or die "lstat: $!\n";
+        my $type = -l _ ? 'l' : -d _ ? 'd' : -f _ ? 'f' : 's';
+        if ( $type eq 's' ) {
+            unlink $path or die "unlink: $!\n";
+        }
+        else {
+            filter_attributes( $path, $type eq 'f' && $links > 1 );
+        }
+        my $target = $type eq 'l' ? readlink $path : q{};
+        printf "%s %u %u %o %s %s %s\0%s\0", $type, $uid, $gid, $mode & oct 7777, $size, $mtime, $path =~ s{\A\./?}{}r, $target;
+        next if $type ne 'd';
+        opendir my $folder, $path or die "opendir: $!\n";
+        push @open, map { "$path/$_" } grep { $_ ne q{.} && $_ ne q{..} } readdir $folder;
     }
-    else {
-        filter_attributes($path);
-    }
-    my $target = $type eq 'l' ? readlink $path : q{};
-    printf "%s %u %u %o %s %s %s\0%s\0", $type, $uid, $gid, $mode & oct 7777, $size, $mtime, $path =~ s{\A\./?}{}r, $target;
-    next if $type ne 'd';
-    opendir my $folder, $path or die "opendir: $!\n";
-    push @open, map { "$path/$_" } grep { $_ ne q{.} && $_ ne q{..} } readdir $folder;
+    print "end\0\0";
+    return 1;
 }
-print "end\0\0";
+
+# A folder that cannot be listed does not affect the others.
+opendir my $top, q{.} or die "opendir: $!\n";
+for my $folder ( grep { !-l && -d } @folders ) {
+    %reported = ();
+    print "start $folder\0\0";
+    chdir $folder and ( eval { list_working_folder() } or print {*STDERR} $@ );
+    chdir $top or die "chdir: $!\n";
+}

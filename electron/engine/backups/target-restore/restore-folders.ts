@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { createTurns } from '../../base/platform/turns.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -18,11 +19,15 @@ const RECEIVE_PROGRAM = scriptFile(new URL('./receive-program.sh', import.meta.u
 const RESTORE = scriptFile(new URL('./restore.sh', import.meta.url));
 const STORE_SECRET = /KEY|SECRET|PASS|TOKEN|SAS|REPOSITORY/u;
 
+/** The first step restores the data of all, and the others find theirs ready. The key is the name of the work folder. */
+export const takeTurn = createTurns();
+
+/** A folder, or one file. */
 export interface BackupFolder {
   id: string;
   /** Its path in the backup, which is empty for the whole. */
   path: string;
-  /** Its path on the target. */
+  /** Its path on the target, or `.` for any file system. */
   destination: string;
   files: number;
   bytes: number;
@@ -34,12 +39,26 @@ export interface FolderRestore {
   commands: TargetCommands;
   own: BackupFolder;
   others: readonly BackupFolder[];
+  /** The work folder must be where the steps of other folders find it. */
+  isShared: boolean;
 }
 
 export interface RestoreOutcome {
   /** Null if another step or attempt has run the program. */
   route: 'direct' | 'relay' | null;
   hasLostAttributes: boolean;
+  /** The work folder. Its folder `ready` has what was restored, by id. */
+  work: string;
+  /** Null unless the step's own data is a regular file. */
+  size: number | null;
+}
+
+/** @throws TargetUnable */
+export async function requireConsent({ password, key }: RepositorySource, policy: TargetPolicy): Promise<void> {
+  // A key that has a passphrase is of no use without it.
+  const secret = password ?? key;
+  if (!policy.mayRead || (secret !== null && !(await policy.mayReceive(secret))))
+    throw new TargetUnable('it may not open the repository. To allow that, use --fetch-on-target');
 }
 
 /** @throws TargetUnable */
@@ -72,7 +91,15 @@ export async function restoreFolders(restore: FolderRestore, context: BackupCont
 
 function outcomeOf(printed: Printed, route: RestoreOutcome['route']): RestoreOutcome | null {
   const ready = printed('Ready');
-  return ready === undefined ? null : { route, hasLostAttributes: ready === 'attributes-lost' };
+  const work = printed('Work');
+  if (ready === undefined || work === undefined) return null;
+  const size = printed('Size');
+  return {
+    route,
+    work,
+    hasLostAttributes: ready === 'attributes-lost',
+    size: size === undefined ? null : Number(size),
+  };
 }
 
 function reportBytes({ own, others }: FolderRestore, { progress }: BackupContext): (done: number) => void {
@@ -81,9 +108,9 @@ function reportBytes({ own, others }: FolderRestore, { progress }: BackupContext
 }
 
 function awaitTarget(restore: FolderRestore, context: BackupContext): Promise<Printed> {
-  const { source, policy, commands, own, others } = restore;
+  const { source, policy, commands, own, isShared } = restore;
   const path = source.direct?.repository.startsWith('/') === true ? source.direct.repository : '/dev/null';
-  const args = [source.id, own.id, source.program, path, String(policy.isAttack), String(others.length > 0)];
+  const args = [source.id, own.id, source.program, path, String(policy.isAttack), String(isShared)];
   const command = { title: `Look for ${source.program} and its results on the target`, script: AWAIT, args };
   return commands.ask(command, reportBytes(restore, context));
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs restic or Borg once for all folders on this file system, and marks each as ready, or writes why it failed.
+# Runs restic or Borg once for all folders on this file system, and moves each into `ready`, or writes why it failed.
 # Arguments: the route, the program, the restore point, the repository, the folders, and the program's options. Each
 # line of the folders has an id, a size, and then, after tabs, the destination and the path in the backup.
 # Stdin has three lines in base64: the password, Borg's key and the CA certificates. The environment follows, up to an
@@ -84,7 +84,7 @@ if [ "$route" = direct ]; then
     decode "$password" | timeout 30 restic "$@" cat snapshot "$point" > /dev/null 2> errors
   else
     decode "$password" | timeout 30 borg "$@" list --last 1 > /dev/null 2> errors
-  fi || fail "the store did not answer: $(grep . errors | head -n 1 | cut -c 1-300)"
+  fi || fail "the store did not answer: $(grep . errors | grep -vE 'unknown unencrypted|^Do you want' | head -n 1 | cut -c 1-300)"
 fi
 
 if [ "$program" = restic ]; then
@@ -137,15 +137,20 @@ echo "$pid" > pid
 helpers="$helpers $! $pid"
 
 # The data is complete if the program only lacked a privilege, or Borg names the files that a repair has changed.
-outcome=complete
-if ! wait "$pid"; then
+wait "$pid"
+status=$?
+if [ "$status" != 0 ]; then
+  # Borg announces this on every run, because its cache is new.
+  sed -i '/previously unknown unencrypted repository/d; /^Do you want to continue/d' errors
   unset_metadata='(chown|xattr|mknod|acl|extended attribute).*(not permitted|invalid argument|not supported)'
   others=$(grep -viE "$unset_metadata|all-zero\) chunks|^Fatal: There were [0-9]+ errors|^$" errors | head -n 1)
-  if [ -n "$others" ] || [ ! -s errors ]; then
+  if [ -n "$others" ] || [ ! -s errors ] || [ "$status" != 1 ]; then
     fail "$program failed: $(printf %s "${others:-it was stopped}" | cut -c 1-300)"
   fi
-  ! grep -qiE 'xattr|acl|extended attribute' errors || outcome=attributes-lost
+  ! grep -qiE 'xattr|acl|extended attribute' errors || echo attributes-lost > outcome
 fi
-while read -r id _; do
-  echo "$outcome" > "ready/$id"
+while read -r id _ path; do
+  remove "ready/$id".*
+  mv -T -- "tree${path%/}" "ready/$id" || fail "$program did not restore $path, or it cannot be moved"
 done < wanted
+remove tree

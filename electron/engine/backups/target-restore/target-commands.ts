@@ -1,12 +1,16 @@
-/** Runs this folder's scripts on a step's target. Its files end up inside the step's staging folder, which is private. */
+/** Runs this folder's scripts on a step's target. They share a private work folder there. */
+import { hash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { scriptFile } from '../../base/shell/script-file.ts';
-import type { ReceiverCommand } from '../core/data-receiver.ts';
+import type { DataReceiver, ReceiverCommand } from '../core/data-receiver.ts';
+import type { TargetPolicy } from '../core/repository-source.ts';
 import { bytesOfName } from '../transfer/exact-names.ts';
 
 const COMMON = scriptFile(new URL('./common.sh', import.meta.url));
-const FOR_EACH = 'cd "$1" && shift && { gzip -d | xargs -0 -r -x "$@" && printf y || printf n; } | gzip';
+const REMOVE = scriptFile(new URL('./remove.sh', import.meta.url));
+const RUN_PERL = '{ cd "$work/ready" && gzip -d | perl -e "$1"; } | gzip -1';
+const REMOVAL = 'Remove what the target has restored';
 const SUCCESS = 'y'.charCodeAt(0);
 
 /** The backup must pass through the laptop, which alone may call it faulty. The message is a clause that says why. */
@@ -23,23 +27,26 @@ export const inputOf = (bytes: Uint8Array): NonNullable<ReceiverCommand['input']
 
 export const withCommonPart = (script: string): string => `${COMMON}\n${script}`;
 
+export const workNameOf = ({ name }: TargetPolicy): string => hash('sha256', name).slice(0, 12);
+
 export class TargetCommands {
-  /** Where the top of the backup is in the staging folder. */
-  static readonly TREE = 'restored';
-  readonly tree: string;
-  readonly #run: (command: ReceiverCommand) => Promise<void>;
+  readonly #receiver: DataReceiver;
+  #work: string | undefined;
   readonly #commonArgs: readonly string[];
 
-  /** @param name Names the work folder that several steps share. */
-  constructor(run: (command: ReceiverCommand) => Promise<void>, staging: string, name: string) {
-    this.#run = run;
+  /**
+   * @param staging The work folder is on its file system.
+   * @param name Names the work folder that several steps share.
+   */
+  constructor(receiver: DataReceiver, staging: string, name: string) {
+    this.#receiver = receiver;
     this.#commonArgs = [staging, name];
-    this.tree = `${staging}/${TargetCommands.TREE}`;
   }
 
   /** Runs a script whose output is not text. */
-  run({ script, args, ...command }: ReceiverCommand): Promise<void> {
-    return this.#run({ ...command, script: withCommonPart(script), args: [...this.#commonArgs, ...args] });
+  async run({ script, args, ...command }: ReceiverCommand): Promise<void> {
+    if (this.#receiver.run === undefined) throw new TargetUnable('it has no shell');
+    await this.#receiver.run({ ...command, script: withCommonPart(script), args: [...this.#commonArgs, ...args] });
   }
 
   /** @throws TargetUnable if the script reports an obstacle */
@@ -60,33 +67,37 @@ export class TargetCommands {
     const printed: Printed = (key) => lines.find((line) => line.startsWith(`${key}: `))?.slice(key.length + 2);
     const obstacle = printed('Unable');
     if (obstacle !== undefined) throw new TargetUnable(obstacle);
+    const work = printed('Work');
+    if (work !== undefined && work !== this.#work) await this.#receiver.noteWorkFolder?.(work);
+    this.#work ??= work;
     return printed;
   }
 
-  /** Runs a script that compresses its output. */
-  read(command: ReceiverCommand): Promise<Buffer> {
-    return readCompressed((onOutput) => this.run({ ...command, onOutput }));
+  /** Runs a script that compresses its output, and returns that as it is. */
+  async read(command: ReceiverCommand): Promise<Buffer> {
+    const chunks: Buffer[] = [];
+    await this.run({ ...command, onOutput: (bytes) => void chunks.push(Buffer.from(bytes)) });
+    return Buffer.concat(chunks);
   }
 
-  /** Runs xargs among the restored files, and returns the output. */
-  async xargs(title: string, command: readonly string[], items: readonly string[]): Promise<Buffer> {
-    if (items.length === 0) return Buffer.alloc(0);
-    const input = inputOf(gzipSync(Buffer.concat(items.map((item) => bytesOfName(`${item}\0`)))));
-    const args = [this.tree, ...command];
-    const output = await readCompressed((onOutput) => this.#run({ title, script: FOR_EACH, args, input, onOutput }));
+  /**
+   * Runs a program among the restored folders. It reads fields that end with NUL, and prints `y` last if it succeeds.
+   * @throws TargetUnable
+   */
+  async runPerl(title: string, program: string, fields: readonly string[]): Promise<Buffer> {
+    if (fields.length === 0) return Buffer.alloc(0);
+    const input = inputOf(gzipSync(Buffer.concat(fields.map((field) => bytesOfName(`${field}\0`)))));
+    const output = gunzipSync(await this.read({ title, script: RUN_PERL, args: [program], input }));
     if (output.at(-1) !== SUCCESS) throw new TargetUnable(`the action "${title}" failed`);
     return output.subarray(0, -1);
   }
 
-  /** Keeps the folders that other steps have yet to take. */
-  async removeWork(): Promise<void> {
-    const script = 'remove "$1"; [ -n "$(ls -A "$work/ready" 2> /dev/null)" ] || remove "$work"';
-    await this.run({ title: 'Remove what the target has restored', script, args: [this.tree] });
+  /** Removes restored folders or files by their ids, and the work folder if it has no others. */
+  async remove(ids: readonly string[]): Promise<void> {
+    if (ids.length > 0) await this.run({ title: REMOVAL, script: REMOVE, args: ids });
   }
-}
 
-async function readCompressed(run: (onOutput: (bytes: Uint8Array) => void) => Promise<void>): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  await run((bytes) => void chunks.push(Buffer.from(bytes)));
-  return gunzipSync(Buffer.concat(chunks));
+  removeAll(): Promise<void> {
+    return this.run({ title: REMOVAL, script: 'remove "$work"', args: [] });
+  }
 }

@@ -63,6 +63,7 @@ function listTree(
   };
   const { folders, links } = files.outline();
   for (const { name, size, mtimeMs } of files.list) add(name, 'file', size, mtimeMs);
+  for (const { name, size, mtimeMs } of files.unlisted?.files() ?? []) add(name, 'file', size, mtimeMs);
   for (const name of links) add(name, 'link', 0, 0);
   for (const [name, mtimeMs] of folders) add(name, 'folder', 0, mtimeMs);
   return builder.finish();

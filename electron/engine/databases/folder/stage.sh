@@ -41,6 +41,7 @@ fi
 
 # An interrupted transfer starts over.
 fact transfer ''
+fact restored ''
 
 # With --acls, tar would write the account names of this computer instead of ids.
 fact acl_option xattrs

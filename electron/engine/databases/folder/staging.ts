@@ -8,7 +8,7 @@ const STAGE = scriptFile(new URL('./stage.sh', import.meta.url));
 
 export const FOLDER_STAGING: ManualStaging = {
   script: `attribute_options=(${OPTIONS.join(' ')})\n${STAGE}`,
-  facts: ['form', 'files', 'mode', 'main_owner', 'owners', 'attributes', 'acl_option', 'transfer'],
+  facts: ['form', 'files', 'mode', 'main_owner', 'owners', 'attributes', 'acl_option', 'transfer', 'restored'],
   formats: { tar: ['tar', 'tgz'], zip: ['zip'], '7z': ['7z'] },
   clients: [],
   programs: [],

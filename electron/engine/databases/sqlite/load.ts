@@ -1,6 +1,5 @@
 /** Restores a SQLite file using only standard Linux utilities, including the BusyBox versions. */
 import type { StepAction } from '../../../contract/step.ts';
-import { IF_ROOT } from '../folder/load.ts';
 import {
   ifOccupied,
   type LoadTarget,
@@ -14,6 +13,7 @@ import {
 import { requireEmpty } from '../core/require-empty.ts';
 import { shellWord } from '../../../contract/quoting.ts';
 
+const IF_ROOT = 'if [ "$(id -u)" = 0 ]; then';
 const COUNT_FILE = [
   'set -e',
   'mkdir -p -m 700 -- "$(dirname -- "$1")"',

@@ -1,56 +1,100 @@
-/** Applies a step's rules for owners to the folder that the target has restored. */
+/** Applies a step's rules for owners to the folder that the target has restored, and hands it to the step's actions. */
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { CAPABILITY_ATTRIBUTE } from '../../../base/files/attribute-rules.ts';
 import { toDisplayName } from '../../contents/count-tables.ts';
+import type { DataReceiver } from '../../core/data-receiver.ts';
 import type { FileOwner } from '../../core/restored-files.ts';
-import type { RestoreOutcome } from '../../target-restore/restore-folders.ts';
-import { type TargetCommands, TargetUnable } from '../../target-restore/target-commands.ts';
+import type { InspectedFolder } from '../../target-restore/inspect-folders.ts';
+import type { ListingIndex } from '../../target-restore/listing-index.ts';
 import type { TargetEntry, TargetTree } from '../../target-restore/target-tree.ts';
-import { FileListing } from '../../transfer/file-listing.ts';
-import type { FilePlan } from '../../transfer/staging-folder.ts';
-import type { DeliveredFiles } from '../file-delivery.ts';
+import { translateAcls } from '../../target-restore/translate-acls.ts';
+import type { ListedPath } from '../../transfer/file-listing.ts';
 import { parseIdMap } from '../id-map.ts';
-import { type ContentRules, isInside, planContent } from './plan-content.ts';
-import type { OwnFolder } from './select-folders.ts';
-import type { TargetShell } from './target-shell.ts';
+import type { PreparedInput } from '../prepared-input.ts';
+import {
+  type ContentRules,
+  ContentTotals,
+  createOwnerRule,
+  findMainOwner,
+  isInside,
+  type OwnerRule,
+  relativeTo,
+} from './plan-content.ts';
+import { type NewOwner, TargetShell } from './target-shell.ts';
 
-const OWN_LINKS = '[ "$(id -u)" != 0 ] || chown -h "$@"';
 const LOST_ATTRIBUTES = 'Warning: the target could not set some extended attributes or ACLs.';
 
-interface RestoredFolder {
-  tree: TargetTree;
-  own: OwnFolder;
-  outcome: RestoreOutcome;
-  rules: ContentRules;
+export function changesIds({ new_ids: ids }: StageRequest): boolean {
+  return [...parseIdMap(ids?.users ?? ''), ...parseIdMap(ids?.groups ?? '')].some(([from, to]) => from !== to);
 }
 
-const idsOf = ({ uid, gid }: FileOwner): string => `${uid}:${gid}`;
-
-/** @throws TargetUnable */
+/** Call this once the backup has been verified. Until then, the files stay in the private work folder. */
 export async function arrangeRestored(
-  { tree, own, outcome, rules }: RestoredFolder,
-  commands: TargetCommands,
-  shell: TargetShell,
-): Promise<DeliveredFiles> {
-  if (tree.hasAcls && changesIds(rules.request)) throw new TargetUnable('the ids in the ACLs must be translated');
-  const entries = tree.entries.filter(({ path }) => path === own.path || isInside(path, own.path));
-  const listing = new FileListing();
-  for (const [place, entry] of entries.entries())
-    if (entry.type !== 'folder' || own.isRecorded(entry.name))
-      listing.add({ ...entry, name: entry.path, stored: entry.size }, place);
-  const { plan, input } = planContent(listing, { ...rules, selected: { top: own.path, names: null } });
-  await correctOwners(entries, plan, commands, shell);
+  { outcome, samples: { tree } }: InspectedFolder,
+  index: ListingIndex,
+  rules: ContentRules,
+  receiver: DataReceiver,
+): Promise<PreparedInput> {
+  const { id, path: top } = tree.folder;
+  const createRule = prepareOwnerRule(tree, index, rules);
+  const rule = createRule();
+  const totals = new ContentTotals({ top, names: null });
+  const changesAcls = tree.hasAcls && changesIds(rules.request);
+  let hasChanges = changesAcls;
+  for (const entry of tree.entries()) {
+    const listed = toListed(entry, index);
+    totals.add(entry.path, listed);
+    if (findChange(entry, listed, rule) !== null) hasChanges = true;
+  }
+  const input = totals.describe(rule);
+
+  // Another attempt must not find the changed owners, and translate them again.
+  const name = hasChanges ? `${id}.changed` : id;
+  const shell = new TargetShell(receiver, `${outcome.work}/ready`, id);
+  if (hasChanges) await shell.setOwners(listChanges(tree, index, createRule()), name);
+  const restored = `${shell.staging}/${name}`;
+  if (changesAcls) await shell.run(translateAcls(restored, rules.request.new_ids));
+  const facts = { ...input.facts, attributes: String(tree.hasAttributes), restored };
+  await receiver.open(facts);
   const lost = outcome.hasLostAttributes ? [LOST_ATTRIBUTES] : [];
-  return {
-    paths: [own.path],
-    async finish() {
-      await shell.promote(own.path, []);
-      return {
-        facts: { ...input.facts, attributes: String(tree.hasAttributes) },
-        notes: [...input.notes, ...describeRemoved(tree), ...lost],
-      };
-    },
-  };
+  return { facts, notes: [...input.notes, ...describeRemoved(tree), ...lost] };
+}
+
+function toListed({ type, name, size, mtimeMs, target, owner }: TargetEntry, { folders }: ListingIndex): ListedPath {
+  const isImplied = type === 'folder' && folders.get(name)?.isRecorded !== true;
+  const mode = isImplied ? (name === '' ? 0o700 : 0o755) : owner.mode;
+  return { type, place: -1, size, mtimeMs, target, mode, recorded: isImplied ? undefined : owner };
+}
+
+function prepareOwnerRule(tree: TargetTree, index: ListingIndex, rules: ContentRules): () => OwnerRule {
+  const top = tree.folder.path;
+  const sampled = new Map<string, FileOwner>();
+  function* listOwners(): Generator<FileOwner> {
+    for (const entry of tree.entries()) {
+      const { recorded } = toListed(entry, index);
+      if (recorded === undefined) continue;
+      const name = relativeTo(top, entry.path);
+      if (name === '' || rules.production?.has(name) === true) sampled.set(structuredClone(name), recorded);
+      if (isInside(entry.path, top)) yield recorded;
+    }
+  }
+  const main = findMainOwner(listOwners());
+  return () => createOwnerRule(top, { main, at: (name) => sampled.get(name), of: ({ recorded }) => recorded }, rules);
+}
+
+function findChange({ type, path, owner }: TargetEntry, listed: ListedPath, rule: OwnerRule): NewOwner | null {
+  if (type === 'special') return null;
+  const { uid, gid, mode } = rule.onTarget(path, listed);
+  const hasIds = uid === owner.uid && gid === owner.gid;
+  if (type === 'symlink') return hasIds ? null : { uid, gid };
+  return hasIds && mode === owner.mode ? null : { uid, gid, mode };
+}
+
+function* listChanges(tree: TargetTree, index: ListingIndex, rule: OwnerRule): Generator<[string, NewOwner]> {
+  for (const entry of tree.entries()) {
+    const change = findChange(entry, toListed(entry, index), rule);
+    if (change !== null) yield [relativeTo(tree.folder.path, entry.path), change];
+  }
 }
 
 function describeRemoved({ removed }: TargetTree): string[] {
@@ -60,30 +104,4 @@ function describeRemoved({ removed }: TargetTree): string[] {
       ? `Warning: file capabilities are not restored from a backup. Check files such as ${example} with getcap.`
       : `The attribute ${toDisplayName(name)} is not restored from a backup. Files such as ${example} had it.`;
   });
-}
-
-function changesIds({ new_ids: ids }: StageRequest): boolean {
-  return [...parseIdMap(ids?.users ?? ''), ...parseIdMap(ids?.groups ?? '')].some(([from, to]) => from !== to);
-}
-
-async function correctOwners(
-  entries: readonly TargetEntry[],
-  plan: FilePlan,
-  commands: TargetCommands,
-  shell: TargetShell,
-): Promise<void> {
-  const changed = new Map<string, FileOwner>();
-  const links: { path: string; ids: string }[] = [];
-  for (const { type, path, owner } of entries) {
-    const wanted = plan.get(path)?.owner ?? owner;
-    const ids = idsOf(wanted);
-    if (ids === idsOf(owner) && (type === 'symlink' || wanted.mode === owner.mode)) continue;
-    if (type === 'symlink') links.push({ path: `./${path}`, ids });
-    else changed.set(path, wanted);
-  }
-  if (changed.size > 0) await shell.setOwners(changed);
-  for (const [ids, group] of Map.groupBy(links, (link) => link.ids)) {
-    const paths = group.map(({ path }) => path);
-    await commands.xargs('Set the owners of the symlinks', ['sh', '-c', OWN_LINKS, 'sh', ids], paths);
-  }
 }

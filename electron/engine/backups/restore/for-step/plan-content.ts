@@ -43,6 +43,15 @@ export interface OwnerRule {
   describe(): PreparedInput;
 }
 
+/** The owners that the backup has. */
+interface RecordedOwners {
+  of: (listed: ListedPath) => FileOwner | undefined;
+  /** Takes a path relative to the restored folder. It is only asked for those that production's listing has. */
+  at: (name: string) => FileOwner | undefined;
+  main: FileOwner | undefined;
+  hasUnreadAttributes?: () => boolean;
+}
+
 interface Seen {
   reassigned: number;
   attributed: number;
@@ -65,27 +74,49 @@ export function planContent(listing: FileListing, rules: ContentRules): PlannedC
     isInside(path, top) && (named?.has(relativeTo(top, path).split('/', 1)[0] ?? '') ?? true);
   const owners = assignOwners(listing, top, rules);
   const plan = new Map<string, PlannedPath>();
-  const specials: string[] = [];
-  const total = { files: 0, bytes: 0 };
+  const totals = new ContentTotals({ top, names });
   for (const [path, listed] of listing.paths) {
     if (path !== top && !isSelected(path)) continue;
-    if (listed.type === 'special') specials.push(relativeTo(top, path));
-    else plan.set(path, { listed, owner: owners.onTarget(path, listed) });
-    if (listed.type !== 'file') continue;
-    total.files += 1;
-    total.bytes += listed.size;
+    totals.add(path, listed);
+    if (listed.type !== 'special') plan.set(path, { listed, owner: owners.onTarget(path, listed) });
   }
-  const ofOwners = owners.describe();
-  const facts = {
-    ...ofOwners.facts,
-    form: names === null ? 'folder' : 'files',
-    amount: `${countOf(total.files, 'file', 'files')} (${formatBytes(total.bytes)})`,
-    files: String(total.files),
-  };
-  const what = names === null ? 'The folder is restored' : `The restore is limited to ${listSome(names)}`;
-  const notes = [`${what} from /${top} in the backup.`, ...ofOwners.notes];
-  if (specials.length > 0) notes.push(`Named pipes, sockets and devices are not restored: ${listSome(specials)}.`);
-  return { top, plan, input: { facts, notes } };
+  return { top, plan, input: totals.describe(owners) };
+}
+
+/** Counts what a step restores. */
+export class ContentTotals {
+  readonly #selected: SelectedContent;
+  readonly #specials: string[] = [];
+  #files = 0;
+  #bytes = 0;
+
+  constructor(selected: SelectedContent) {
+    this.#selected = selected;
+  }
+
+  add(path: string, { type, size }: ListedPath): void {
+    if (type === 'special') this.#specials.push(relativeTo(this.#selected.top, path));
+    if (type !== 'file') return;
+    this.#files += 1;
+    this.#bytes += size;
+  }
+
+  /** @param owners It must have seen each path. */
+  describe(owners: OwnerRule): PreparedInput {
+    const { top, names } = this.#selected;
+    const ofOwners = owners.describe();
+    const facts = {
+      ...ofOwners.facts,
+      form: names === null ? 'folder' : 'files',
+      amount: `${countOf(this.#files, 'file', 'files')} (${formatBytes(this.#bytes)})`,
+      files: String(this.#files),
+    };
+    const what = names === null ? 'The folder is restored' : `The restore is limited to ${listSome(names)}`;
+    const notes = [`${what} from /${top} in the backup.`, ...ofOwners.notes];
+    if (this.#specials.length > 0)
+      notes.push(`Named pipes, sockets and devices are not restored: ${listSome(this.#specials)}.`);
+    return { facts, notes };
+  }
 }
 
 export function selectFromListing(listing: FileListing, rules: ContentRules): SelectedContent {
@@ -107,13 +138,15 @@ export function selectFromListing(listing: FileListing, rules: ContentRules): Se
 }
 
 export function assignOwners(listing: FileListing, top: string, rules: ContentRules): OwnerRule {
-  const { request, production, namespaces } = rules;
-  const unshift = findUnshift(ownersIn(listing, ''), namespaces);
-  const recordedOf = (listed: ListedPath | undefined): FileOwner | undefined =>
-    listed?.recorded && unshift(listed.recorded);
-  const recordedAt = (name: string): FileOwner | undefined =>
-    recordedOf(listing.paths.get(name === '' ? top : posix.join(top, name)));
-  const main = mainOwnerOf(ownersIn(listing, top).map(unshift));
+  const unshift = findUnshift(ownersIn(listing, ''), rules.namespaces);
+  const of = (listed: ListedPath | undefined): FileOwner | undefined => listed?.recorded && unshift(listed.recorded);
+  const at = (name: string): FileOwner | undefined => of(listing.paths.get(name === '' ? top : posix.join(top, name)));
+  const main = findMainOwner(ownersIn(listing, top).map(unshift));
+  return createOwnerRule(top, { of, at, main, hasUnreadAttributes: () => listing.hasUnreadAttributes }, rules);
+}
+
+export function createOwnerRule(top: string, owners: RecordedOwners, { request, production }: ContentRules): OwnerRule {
+  const { of: recordedOf, at: recordedAt, main } = owners;
   const { users, groups } = parseNewIds(request);
   // The folder alone says too little about its content.
   const match = production != null && production.size > 1 ? matchOwners(production, recordedAt) : null;
@@ -146,7 +179,7 @@ export function assignOwners(listing: FileListing, top: string, rules: ContentRu
         acl_option: 'acls',
       };
       const unowned = main === undefined ? ['The backup does not record file ownership.'] : [];
-      return { facts, notes: [...unowned, ...describeAccess(seen, listing)] };
+      return { facts, notes: [...unowned, ...describeAccess(seen, owners.hasUnreadAttributes?.() === true)] };
     },
   };
 }
@@ -165,7 +198,7 @@ function attributesOnTarget(recorded: FileAttributes, users: IdMap, groups: IdMa
   return attributes.size === 0 ? undefined : attributes;
 }
 
-function describeAccess({ reassigned, capable }: Seen, { hasUnreadAttributes }: FileListing): string[] {
+function describeAccess({ reassigned, capable }: Seen, hasUnreadAttributes: boolean): string[] {
   const notes: string[] = [];
   if (reassigned > 0)
     notes.push(`Production's owners replace the backup's for ${countOf(reassigned, 'path', 'paths')}.`);
@@ -184,7 +217,13 @@ function ownersIn({ paths }: FileListing, top: string): FileOwner[] {
   return owners;
 }
 
-function mainOwnerOf(owners: readonly FileOwner[]): FileOwner | undefined {
-  const groups = [...Map.groupBy(owners, ({ uid }) => uid).values()];
-  return groups.toSorted((a, b) => b.length - a.length)[0]?.[0];
+/** Returns the first owner with the most common user id. */
+export function findMainOwner(owners: Iterable<FileOwner>): FileOwner | undefined {
+  const users = new Map<number, { owner: FileOwner; count: number }>();
+  for (const owner of owners) {
+    const user = users.get(owner.uid) ?? { owner, count: 0 };
+    user.count += 1;
+    users.set(owner.uid, user);
+  }
+  return [...users.values()].toSorted((a, b) => b.count - a.count)[0]?.owner;
 }

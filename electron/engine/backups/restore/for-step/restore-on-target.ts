@@ -2,25 +2,23 @@
  * Restores a step's folder with the target's own restic or Borg. Its files are then judged like streamed ones. After any
  * obstacle, the backup passes through the laptop, so only the laptop's own read can call it corrupt.
  */
-import { hash } from 'node:crypto';
-import { createTurns } from '../../../base/platform/turns.ts';
 import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
-import { toDisplayName } from '../../contents/count-tables.ts';
+import { countOf } from '../../../../contract/wording.ts';
 import { listSome } from '../../contents/list-some.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { DataReceiver } from '../../core/data-receiver.ts';
 import type { JointRead } from '../../core/joint-read.ts';
 import type { RepositorySource, TargetPolicy } from '../../core/repository-source.ts';
-import { type FolderRestore, restoreFolders, type RestoreOutcome } from '../../target-restore/restore-folders.ts';
-import { TargetCommands, TargetUnable } from '../../target-restore/target-commands.ts';
+import { type InspectedFolder, inspectFolders } from '../../target-restore/inspect-folders.ts';
+import { indexListing } from '../../target-restore/listing-index.ts';
+import { type BackupFolder, requireConsent, takeTurn } from '../../target-restore/restore-folders.ts';
+import { TargetCommands, TargetUnable, workNameOf } from '../../target-restore/target-commands.ts';
 import { TargetFiles } from '../../target-restore/target-files.ts';
-import { takeFolder } from '../../target-restore/target-tree.ts';
 import type { RestoredOnTarget } from '../file-delivery.ts';
-import { arrangeRestored } from './arrange-restored.ts';
+import { arrangeRestored, changesIds } from './arrange-restored.ts';
 import type { ContentRules } from './plan-content.ts';
-import { selectFolders } from './select-folders.ts';
+import { createOmittedLister, selectOtherFolders, selectOwnFolder } from './select-folders.ts';
 import type { TargetFolder } from './target-folder.ts';
-import { TargetShell } from './target-shell.ts';
 
 export interface StepOnTarget {
   rules: ContentRules;
@@ -31,10 +29,10 @@ export interface StepOnTarget {
 
 const ROUTES = { direct: ', directly from the store', relay: ", through this laptop's read-only relay" };
 
-/** The first step restores the folders of all, and the others find theirs ready. */
-const takeTurn = createTurns();
-/** Why the program has failed for these steps. It would fail for each of the others too. */
-const failures = new WeakMap<JointRead, string>();
+/** What the first step has found out for the others, by the id of the folder. A retry starts afresh. */
+const inspections = new WeakMap<JointRead, Map<string, InspectedFolder | TargetUnable>>();
+/** The folders of each run that a step has got. It may still be running, but they must not be restored again. */
+const claims = new WeakMap<object, Set<string>>();
 
 /** Returns null if the backup must be streamed. */
 export async function restoreOnTarget(
@@ -58,56 +56,86 @@ async function restoreAndVerify(
   step: StepOnTarget,
   context: BackupContext,
 ): Promise<RestoredOnTarget> {
-  const { rules, policy, receiver, folder } = step;
-  if (receiver.run === undefined) throw new TargetUnable('it has no shell');
+  const { rules, policy, receiver } = step;
   if ((rules.namespaces ?? []).length > 0) throw new TargetUnable('the ids of a rootless engine must be translated');
-  const { own, others } = selectFolders(source.entries, rules, policy.listNeighbours());
-  if (!(await mayOpen(source, policy)))
-    throw new TargetUnable('it may not open the repository. To allow that, use --fetch-on-target');
+  const own = selectOwnFolder(source, rules);
+  const inspected = await takeTurn(workNameOf(policy), () => claimFolder(source, own, step, context), context.signal);
+  if (inspected.samples.tree.hasLinkedAcls && changesIds(rules.request)) {
+    await (await openCommands(step)).remove([own.id]);
+    throw new TargetUnable('the ids in the ACL of a hard link must be translated');
+  }
+  const listOmitted = createOmittedLister(source, own, rules.request.backup.holds ?? []);
+  const files = new TargetFiles(inspected.samples, listOmitted, createTemporaryFolder(context.scratchDir), context);
+  const finish = () => arrangeRestored(inspected, indexListing(source), rules, receiver);
+  return { files, delivered: { paths: [own.path], finish }, describe: () => describeRestore(source, inspected, files) };
+}
 
-  await folder.open();
+async function claimFolder(
+  source: RepositorySource,
+  own: BackupFolder,
+  step: StepOnTarget,
+  context: BackupContext,
+): Promise<InspectedFolder> {
+  const { policy, rules } = step;
+  const { joint } = context;
+  const known = (joint && inspections.get(joint)) ?? new Map<string, InspectedFolder | TargetUnable>();
+  if (joint !== undefined) inspections.set(joint, known);
+  const claimed = claims.get(policy.run) ?? new Set<string>();
+  claims.set(policy.run, claimed);
+  // Steps on several hosts can restore the same folder.
+  const keyOf = (id: string): string => `${workNameOf(policy)} ${id}`;
+  if (!known.has(keyOf(own.id))) {
+    await requireConsent(source, policy);
+    const others = selectOtherFolders(source, own, policy.listNeighbours(), rules.savedPaths);
+    const open = others.filter(({ id }) => !known.has(keyOf(id)) && !claimed.has(keyOf(id)));
+    for (const [id, result] of await inspect(source, [own, ...open], step, context)) known.set(keyOf(id), result);
+  }
+  const result = known.get(keyOf(own.id));
+  known.delete(keyOf(own.id));
+  claimed.add(keyOf(own.id));
+  if (result === undefined) throw new Error("the step's own folder was not inspected");
+  if (result instanceof TargetUnable) throw result;
+  return result;
+}
+
+async function inspect(
+  source: RepositorySource,
+  [own, ...others]: readonly [BackupFolder, ...BackupFolder[]],
+  step: StepOnTarget,
+  context: BackupContext,
+): Promise<Map<string, InspectedFolder | TargetUnable>> {
+  const { policy, folder } = step;
+  const commands = await openCommands(step);
   if (folder.hasLeftovers) throw new TargetUnable('an earlier attempt has already sent some of the files');
-  const { staging } = folder.shell;
-  const commands = new TargetCommands(receiver.run.bind(receiver), staging, hash('sha256', policy.name).slice(0, 12));
   try {
-    const restore = { source, policy, commands, own, others };
-    const { outcome, tree } = await takeTurn(policy.name, () => restoreAndTake(restore, context), context.signal);
-    const files = tree.entries.filter(({ type }) => type === 'file');
-    if (files.length !== own.files) throw new TargetUnable("its files do not match the backup's listing");
-
-    const restored = new TargetFiles(tree.entries, own.omitted(), commands, createTemporaryFolder(context.scratchDir));
-    await restored.inspect(context);
-    const shell = new TargetShell(receiver, staging, TargetCommands.TREE);
-    const delivered = await arrangeRestored({ tree, own, outcome, rules }, commands, shell);
-    return { files: restored, delivered, describe: () => describeRestore(source, outcome, restored) };
+    return await inspectFolders({ source, policy, commands, own, others, isShared: others.length > 0 }, context);
   } catch (thrown) {
     // If a link has failed, the files are kept for the next attempt.
-    if (thrown instanceof TargetUnable) await commands.removeWork();
-    throw thrown;
+    if (!(thrown instanceof TargetUnable)) throw thrown;
+    const ids = [own, ...others].map(({ id }) => id);
+    await commands.remove(ids);
+    // The program would fail for each of the other steps too.
+    return new Map(ids.map((id) => [id, thrown]));
   }
 }
 
-async function mayOpen({ password, key }: RepositorySource, policy: TargetPolicy): Promise<boolean> {
-  if (!policy.mayRead) return false;
-  // A key that has a passphrase is of no use without it.
-  const secret = password ?? key;
-  return secret === null || policy.mayReceive(secret);
+/** The step's first actions refuse a folder that must be empty, and select the file system. */
+async function openCommands({ policy, receiver, folder }: StepOnTarget): Promise<TargetCommands> {
+  await folder.open();
+  return new TargetCommands(receiver, folder.shell.staging, workNameOf(policy));
 }
 
-async function restoreAndTake(restore: FolderRestore, context: BackupContext) {
-  const { joint } = context;
-  const earlier = joint && failures.get(joint);
-  if (earlier !== undefined) throw new TargetUnable(earlier);
-  const outcome = await restoreFolders(restore, context).catch((thrown: unknown) => {
-    if (thrown instanceof TargetUnable && joint !== undefined) failures.set(joint, thrown.message);
-    throw thrown;
-  });
-  return { outcome, tree: await takeFolder(restore.commands, restore.own) };
-}
-
-function describeRestore({ program }: RepositorySource, { route }: RestoreOutcome, files: TargetFiles): string {
-  const notes = [`The target restored the files with ${program}${route === null ? '' : ROUTES[route]}.`];
-  const unchecked = [...files.unchecked].map(toDisplayName);
+function describeRestore(
+  { program }: RepositorySource,
+  { outcome, samples }: InspectedFolder,
+  files: TargetFiles,
+): string {
+  const notes = [
+    `The target restored the files with ${program}${outcome.route === null ? '' : ROUTES[outcome.route]}.`,
+  ];
+  const unchecked = files.listUnchecked();
+  if (files.unlisted !== undefined)
+    notes.push(`This laptop counted all ${countOf(samples.tree.files, 'file', 'files')}, but examined only a sample.`);
   if (unchecked.length > 0)
     notes.push(`This laptop read only samples, so it did not check the file format of ${listSome(unchecked)}.`);
   return notes.join(' ');

@@ -13,6 +13,7 @@ const PROMOTE = scriptFile(new URL('./promote-staged.sh', import.meta.url));
 /** The paths would exceed the size limit of arguments, and do not belong in the journal. */
 const RUN_INPUT = 'cd -- "$1" && LC_ALL=C exec sh -e';
 const MAX_LINE_LENGTH = 24_000;
+const MAX_GROUPED = 50_000;
 /** `sha256sum` prints these characters differently in each implementation. */
 const ESCAPED_IN_SUMS = /[\\\n\r]/u;
 
@@ -24,6 +25,13 @@ export interface Leftover extends FileOwner {
   size: number;
   /** In seconds. */
   mtime: number;
+}
+
+/** A symlink must not have a mode, because chmod would follow it. */
+export interface NewOwner {
+  uid: number;
+  gid: number;
+  mode?: number;
 }
 
 const wordOf = (path: string): string => shellText(`./${path}`);
@@ -63,7 +71,7 @@ export class TargetShell {
       const owner = { uid: Number(uid), gid: Number(gid), mode: mode & 0o7777 };
       found.set(path, { ...owner, isFolder, size: Number(size), mtime: Number(mtime) });
     });
-    await this.#run({ title: 'List the files of the earlier attempt', script: LIST, args: [this.folder], onOutput });
+    await this.run({ title: 'List the files of the earlier attempt', script: LIST, args: [this.folder], onOutput });
     return found;
   }
 
@@ -72,7 +80,7 @@ export class TargetShell {
     const file = printfFormatOf(`${this.#inner}/${path}`);
     const args = [this.staging, file, String(from / KEPT_BLOCK_BYTES), String(hasAttributes)];
     const input = { stream, isSelfChecking: true };
-    return this.#run({ title: 'Resume the partial file', script: CONTINUE, args, input });
+    return this.run({ title: 'Resume the partial file', script: CONTINUE, args, input });
   }
 
   /** Returns the files that do not have these SHA-256 digests, or cannot be read. */
@@ -100,14 +108,18 @@ export class TargetShell {
     return this.#runLines('Remove the staged files that are not needed', lines);
   }
 
-  /** As with tar, only root sets owners. No path may be a symlink. */
-  setOwners(owners: ReadonlyMap<string, FileOwner>): Promise<void> {
-    const groups = Map.groupBy(owners, ([, { uid, gid, mode }]) => `${uid}:${gid} ${mode.toString(8)}`);
+  /**
+   * As with tar, only root sets owners.
+   * @param renamed The name that the folder gets first.
+   */
+  setOwners(owners: Iterable<[string, NewOwner]>, renamed?: string): Promise<void> {
+    const inner = this.#inner;
     function* lines(): Generator<string> {
+      if (renamed !== undefined) yield `mv -T ${shellText(`../${inner}`)} ${shellText(`../${renamed}`)}`;
       yield 'user=$(id -u)';
-      yield 'own() { ids=$1 mode=$2; shift 2; [ "$user" != 0 ] || chown -h "$ids" "$@"; chmod "$mode" "$@"; }';
-      for (const [access, group] of groups)
-        for (const words of inLines(group.map(([path]) => path))) yield `own ${access} ${words}`;
+      yield `own() { ids=$1 mode=$2; shift 2; [ "$user" != 0 ] || chown -h "$ids" "$@"; [ "$mode" = - ] || chmod "$mode" "$@"; }`;
+      for (const groups of groupByAccess(owners))
+        for (const [access, paths] of groups) for (const words of inLines(paths)) yield `own ${access} ${words}`;
     }
     return this.#runLines('Set the owners and modes of the staged files', lines());
   }
@@ -115,20 +127,37 @@ export class TargetShell {
   /** Makes `top` the staging folder, if that has all the files `markers`. */
   promote(top: string, markers: readonly string[]): Promise<void> {
     const args = [this.staging, printfFormatOf(top === '' ? this.#inner : `${this.#inner}/${top}`), ...markers];
-    return this.#run({ title: 'Verify that the transfer is complete', script: PROMOTE, args });
+    return this.run({ title: 'Verify that the transfer is complete', script: PROMOTE, args });
   }
 
   #runLines(title: string, lines: Iterable<string>, onOutput?: ReceiverCommand['onOutput']): Promise<void> {
     async function* stream(): AsyncGenerator<Buffer> {
       for (const line of lines) yield bytesOfName(`${line}\n`);
     }
-    return this.#run({ title, script: RUN_INPUT, args: [this.folder], input: { stream: stream() }, onOutput });
+    return this.run({ title, script: RUN_INPUT, args: [this.folder], input: { stream: stream() }, onOutput });
   }
 
-  async #run(command: ReceiverCommand): Promise<void> {
+  async run(command: ReceiverCommand): Promise<void> {
     if (this.#receiver.run === undefined) throw new Error('the folder target has no shell');
     await this.#receiver.run(command);
   }
+}
+
+/** Yields the groups of a limited number of paths at a time. */
+function* groupByAccess(owners: Iterable<[string, NewOwner]>): Generator<Map<string, string[]>> {
+  let groups = new Map<string, string[]>();
+  let count = 0;
+  for (const [path, { uid, gid, mode }] of owners) {
+    const access = `${uid}:${gid} ${mode?.toString(8) ?? '-'}`;
+    const paths = groups.get(access) ?? [];
+    paths.push(path);
+    groups.set(access, paths);
+    count += 1;
+    if (count % MAX_GROUPED !== 0) continue;
+    yield groups;
+    groups = new Map();
+  }
+  yield groups;
 }
 
 function* inLines(paths: Iterable<string>): Generator<string> {

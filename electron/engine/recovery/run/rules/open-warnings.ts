@@ -1,12 +1,13 @@
 /**
- * Lists warnings about parameters that do not match the server, a stale snapshot, an invalid certificate, a wrong clock
- * and lost file attributes. They remain on the run and in its report until the cause is fixed.
+ * Lists warnings about parameters that do not match the server, a stale snapshot, an invalid certificate, a wrong clock,
+ * lost file attributes and unused data on the target. They remain on the run and in its report until the cause is fixed.
  */
 import { HEALTH_CERTIFICATE } from '../../../../contract/rebuild.ts';
 import { runbookOf } from '../state/plan.ts';
 import { type RunState, valuesInScope } from '../state/state.ts';
 import { describeHostMismatch } from '../../../runbooks/system-file/health-check-address.ts';
 import { describeStaleCopy, listStaleCopies } from './stale-copies.ts';
+import { listUnusedWork } from './unused-work.ts';
 import { ATTRIBUTES_LOST, ATTRIBUTES_OUTCOME } from '../../../../contract/run/lost-attributes.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
 import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
@@ -24,6 +25,7 @@ export function listOpenWarnings(runState: RunState): string[] {
     ...warnings.filter((text) => text !== ''),
     ...listStaleCopies(runState).map(describeStaleCopy),
     ...listLostAttributes(runState),
+    ...listUnusedWork(runState),
   ];
 }
 

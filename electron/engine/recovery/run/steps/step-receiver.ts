@@ -15,6 +15,7 @@ import { SentStream } from '../../../base/tool/sent-stream.ts';
 import { replaceColumns } from '../../../runbooks/format/table-rows.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { OPENED_ROW, readsData } from '../rules/interrupted-transfer.ts';
+import { WORK_FOLDER } from '../rules/unused-work.ts';
 import { requireStep } from '../state/state.ts';
 import { STAGED } from '../../../databases/core/load-target.ts';
 import { RESERVE } from '../../../../contract/disk-space.ts';
@@ -76,11 +77,13 @@ export class StepReceiver {
 
   /** @param ofStep The facts that do not depend on the backup. */
   forReader(ofStep: StageFacts): DataReceiver {
-    const { shell } = this.#request;
+    const { shell, prefix } = this.#request;
     return {
       open: (facts) => this.#guard(() => this.#open({ ...facts, ...ofStep })),
       send: (data) => this.#send(data),
       query: (sql) => this.#query(sql),
+      noteWorkFolder: (path) =>
+        this.#runner.recordCaptures('Create the work folder', { [`${prefix}_${WORK_FOLDER}`]: path }),
       ...(shell === undefined ? {} : { run: (command) => this.#run(shell, command) }),
     };
   }

@@ -26,6 +26,8 @@ export function targetPolicyOf(context: RunContext, step: StepState, request: St
   const isTrusted = isInLocalSandbox || runState.created.fetch_on_target === true;
   return {
     name: JSON.stringify([context.id, scope, name, shell]),
+    run: context,
+    prefix: request.prefix,
     listNeighbours: () => listNeighbourRequests(context, step),
     isLive,
     isAttack: isLive && context.rebuildRecords(front.id)?.isAttack() === true,
