@@ -136,6 +136,8 @@ export const StepAction = z.strictObject({
   by_hand: z.string().optional(),
   /** The action is skipped unless a capture from an earlier action has this value. */
   only_if: z.strictObject({ name: Name, is: z.string() }).optional(),
+  /** Replaces `run` if the dump is on the target's host. There, the script `{{row.script}}` feeds the client. */
+  run_with_feeder: Argv.optional(),
   /** The client for this database may print row data, so only its error message is recorded. */
   hides_rows: DatabaseId.optional(),
   /**

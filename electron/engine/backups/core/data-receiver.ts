@@ -10,6 +10,8 @@ export interface SentData {
   isSelfChecking?: boolean;
   /** The stream answers the program's output, so it has no end of its own. */
   isDialogue?: boolean;
+  /** A script on the target's host that reads the stream. The client's command follows its arguments. */
+  feeder?: Pick<ReceiverCommand, 'script' | 'args' | 'onOutput'>;
   /** Receives the error output if the program fails. If it throws, that counts as an error of the stream. */
   explain?(printed: string): Promise<void>;
 }

@@ -7,6 +7,7 @@ export interface ListedEntry {
   name: string;
   type: 'file' | 'link' | 'symlink' | 'folder' | 'special' | 'other';
   size: number;
+  mtimeMs?: number;
   owner?: FileOwner | undefined;
 }
 

@@ -26,6 +26,8 @@ const SAME_JOB_MS = 3_600_000;
 
 export const isChecksumList = (path: string): boolean => LIST.test(basename(path));
 
+export const isChecksumFile = (path: string): boolean => isChecksumList(path) || ENDING.test(path);
+
 type SumsBeside = ReadonlyMap<string, readonly ChecksumEntry[]>;
 
 /** A sidecar checksum file has the backup's name, possibly minus some extensions. Unreadable files are ignored. */

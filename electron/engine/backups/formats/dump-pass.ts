@@ -1,6 +1,7 @@
 /** One read of a dump that verifies it, counts its rows, and yields what the target's client loads. */
 import type { RestoredQuery } from '../contents/count-tables.ts';
 import type { DumpSummary } from '../core/dump-summary.ts';
+import type { LoadPhases } from '../core/held-rows.ts';
 import type { ServerVersion } from '../core/restored.ts';
 import type { BackupInspection } from '../core/inspection.ts';
 
@@ -71,6 +72,11 @@ export interface DumpPass {
   warnings?(): string[];
   /** Asks the target what it supports, and returns the data in that form. */
   adapt?(data: AsyncIterable<Buffer>, query: RestoredQuery): Promise<AsyncIterable<Buffer>>;
+  /**
+   * Divides all of an outline's adapted data among the sessions that load it on the target. Returns null if the rows
+   * cannot be put in place of their placeholders safely.
+   */
+  planSessions?(outline: Buffer, mayRunInParallel: boolean): Promise<LoadPhases | null>;
   /**
    * Classifies the error output of the target's client. `unclear` can result from corruption that only a checksum at
    * the end of the dump reveals.

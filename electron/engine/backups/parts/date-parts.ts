@@ -35,7 +35,7 @@ const IN_BACKUP_FOLDER = /(?:^|\/)(?:backup|dump)s?\/[^/]+$/iu;
 
 export function dateParts<Part extends UndatedPart>(
   parts: readonly Part[],
-  { list }: RestoredFiles,
+  { list }: Pick<RestoredFiles, 'list'>,
 ): (Part & PartDates)[] {
   const now = Date.now();
   const newestMs = list.reduce((newest, { mtimeMs }) => (mtimeMs > now ? newest : Math.max(newest, mtimeMs)), 0);

@@ -1,4 +1,5 @@
 /** Streams a dump into its target, without a temporary server or a copy on this laptop. */
+import { buffer } from 'node:stream/consumers';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import { engineOfFormat } from '../../databases/registry.ts';
@@ -6,10 +7,12 @@ import type { BackupContext } from '../core/context.ts';
 import type { DataReceiver } from '../core/data-receiver.ts';
 import { filledDatabases, UNNAMED } from '../core/dump-summary.ts';
 import { type BackupInspection, type SentDump, DumpRejected } from '../core/inspection.ts';
+import { InconclusiveError } from '../core/outcome.ts';
 import { RestoreFailed } from '../core/restored.ts';
 import { drain, type DumpFindings, type DumpPass, ExportNeeded, type PassOpener } from '../formats/dump-pass.ts';
 import { FORMATS } from '../formats/formats.ts';
 import type { RestoredQuery } from '../contents/count-tables.ts';
+import type { TargetDump } from '../target-dumps/target-dump.ts';
 import { askLatestRow } from './latest-row.ts';
 import { LoadedDump } from './loaded-dump.ts';
 import { prepareLoad } from './prepare-database.ts';
@@ -50,6 +53,19 @@ const HEAD_BYTES = 4 * 1024 * 1024;
 /** The limit while the definitions, which name the owners and extensions, have not ended. */
 const MAX_HEAD_BYTES = 64 * 1024 * 1024;
 
+interface Client {
+  query: RestoredQuery;
+  /** Extracts the error from the client's output, without row values. */
+  complaint: (printed: string) => string;
+}
+
+const rejected = (complaint: string): DumpRejected => new DumpRejected(`the server rejected the dump: ${complaint}`);
+
+/** Returns null unless this laptop is reading the outline of a dump that is on the target. */
+export function outlinedDumpOf(delivery: DumpDelivery | undefined): TargetDump | null {
+  return delivery?.onTarget?.state === 'outlined' ? delivery.onTarget : null;
+}
+
 /** Reads the start of a dump before the target is touched, and then sends all of it. */
 class BufferedPass {
   readonly pass: DumpPass;
@@ -74,17 +90,31 @@ class BufferedPass {
     }
   }
 
-  /** @param complaint Extracts the error from the client's output, without row values. */
-  async send(receiver: DataReceiver, query: RestoredQuery, complaint: (printed: string) => string): Promise<void> {
+  async send(receiver: DataReceiver, { query, complaint }: Client): Promise<void> {
     const all = this.#all();
     const explain = async (printed: string): Promise<void> => {
       const blamed = this.pass.blame(printed);
-      if (blamed === 'dump') throw new DumpRejected(`the server rejected the dump: ${complaint(printed)}`);
+      if (blamed === 'dump') throw rejected(complaint(printed));
       if (blamed === 'unclear') await drain(all);
       // A read that the client had requested may have received the error.
       if (this.#failure !== null) throw this.#failure.thrown;
     };
     await receiver.send({ stream: (await this.pass.adapt?.(all, query)) ?? all, explain });
+  }
+
+  /** Like `send`, for a pass over an outline. */
+  async loadOnTarget({ engine, delivery }: DumpTransfer, dump: TargetDump, { query, complaint }: Client): Promise<void> {
+    const all = this.#all();
+    const outline = await buffer((await this.pass.adapt?.(all, query)) ?? all);
+    // The first of two loads also saves the dump, in its order.
+    const isSaved = delivery.undo === 'swap' && engineOfFormat(engine)?.loading.loadsTwice === true;
+    const phases = await this.pass.planSessions?.(outline, !isSaved);
+    if (phases == null) throw new InconclusiveError('unsupported', 'Its rows may contain statements.');
+    await dump.load(this.pass.findings().owned.form, phases, async (printed) => {
+      // The load may only have failed because of its order.
+      if (delivery.undo !== 'impossible') throw new InconclusiveError('not-loaded', `The load failed: ${complaint(printed)}`);
+      if (this.pass.blame(printed) === 'dump') throw rejected(complaint(printed));
+    });
   }
 
   /** Does not wait, because the source may be stalled. */
@@ -176,7 +206,9 @@ async function load(transfer: DumpTransfer, reader: BufferedPass, database: stri
     FORMATS[engine].content.dialect?.client?.complaint(printed) ??
     engineOfFormat(engine)?.loading.summarize?.(printed).error ??
     'no error message';
-  await reader.send(receiver, loadedDump(transfer, pass.findings()).queryIn(), complaint);
+  const client = { query: loadedDump(transfer, pass.findings()).queryIn(), complaint };
+  const onTarget = outlinedDumpOf(transfer.delivery);
+  await (onTarget === null ? reader.send(receiver, client) : reader.loadOnTarget(transfer, onTarget, client));
   const found = pass.findings();
   requireSelection(found, database, order);
   const loaded = loadedDump(transfer, found);

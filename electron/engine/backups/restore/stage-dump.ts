@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { mkdirSync } from 'node:fs';
 import type { BackupContext } from '../core/context.ts';
+import { InconclusiveError } from '../core/outcome.ts';
 import type { OpenCopy, SendDump } from '../core/reading.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { tableAskedOf } from '../names/selection.ts';
@@ -14,7 +15,7 @@ import { readCompressed } from '../layers/read-compressed.ts';
 import { isWholePart } from './choose-parts.ts';
 import { stageDatabase } from './stage-database.ts';
 import type { BackupRestoreRequest, DumpDelivery, StagedContent, StagedDatabase } from './staged.ts';
-import { sendDump } from './send-dump.ts';
+import { outlinedDumpOf, sendDump } from './send-dump.ts';
 
 interface DumpLevel {
   work: {
@@ -93,7 +94,14 @@ export class DumpStaging {
     this.#table = order.only === null || isWholePart(order, part) ? null : tableAskedOf(order.only, part);
   }
 
-  readonly send: SendDump = async (input, dateOf) => {
+  /** A temporary server must never load an outline. */
+  readonly send: SendDump = (input, dateOf) =>
+    this.#send(input, dateOf).catch((thrown: unknown) => {
+      if (!(thrown instanceof ExportNeeded) || outlinedDumpOf(this.#at.work.order.delivery) === null) throw thrown;
+      throw new InconclusiveError('unsupported', 'The dump must be exported from a temporary server.');
+    });
+
+  readonly #send: SendDump = async (input, dateOf) => {
     const { work, way } = this.#at;
     const { order, context } = work;
     const { delivery, target } = order;

@@ -11,6 +11,7 @@ import { repositoryOf } from '../formats/formats.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
 import type { Level, RestoreTarget, Taken, TakenDatabase } from '../plan/opened-path.ts';
 import { databaseContentOf } from '../formats/database-contents.ts';
+import type { TargetDump } from '../target-dumps/target-dump.ts';
 import type { CreateDestination, DeliveredFiles } from './file-delivery.ts';
 import type { LatestRow } from './latest-row.ts';
 
@@ -36,6 +37,8 @@ export interface DumpDelivery {
   /** Called with what the start of a dump says, before it is sent. It throws to prevent that. */
   beforeLoading?: ((dump: DumpToLoad) => Promise<void>) | undefined;
   updateLogins?: UpdateLogins | undefined;
+  /** Set if the target may restore the dump from its repository, and load it itself. */
+  onTarget?: TargetDump;
 }
 
 export interface BackupRestoreRequest {

@@ -34,6 +34,10 @@ export interface LoadTarget {
   hasProductionOwner?: boolean;
   /** Wraps a database client command so that it connects to the target from this laptop. */
   client(argv: string[], readsInput?: boolean): string[];
+  /** Like `client`, but behind the feeder of a dump on the target's host. Returns undefined if there is no such host. */
+  withFeeder?(argv: string[]): string[] | undefined;
+  /** True if the client runs in a container or a pod, where its stdin is always a pipe. */
+  isInContainer?: boolean;
   /** Adds only the login options, for a client started by a script on the target's host. */
   withLogin(argv: string[]): string[];
   /** Wraps a command so that it runs on the target's host. */
@@ -58,6 +62,15 @@ export const COUNTS_BY_HAND = 'Instead of running counts.sql, count the rows in 
 
 export const stagedFile = ({ fact }: LoadTarget, name: keyof typeof STAGED): StepAction['stdin'] => ({
   file: `${fact('staged')}/${STAGED[name]}`,
+});
+
+export type LoadCommand = Pick<StepAction, 'run' | 'run_with_feeder' | 'stdin'>;
+
+/** @param onHost The client's command for a dump that is on the target's host. */
+export const readingDump = (target: LoadTarget, argv: string[], onHost = argv): LoadCommand => ({
+  run: target.client(argv, true),
+  run_with_feeder: target.withFeeder?.(onHost),
+  stdin: stagedFile(target, 'data'),
 });
 
 /** The last line that `counts.sql` prints. Any earlier lines list tables with too few rows. */

@@ -4,11 +4,9 @@
  */
 import type { StepAction } from '../../../contract/step.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
-import { type LoadTarget, script, stagedFile } from './load-target.ts';
+import { type LoadCommand, type LoadTarget, readingDump, script } from './load-target.ts';
 
 const SAVED_DUMP = scriptFile(new URL('./saved-dump.sh', import.meta.url));
-
-export type LoadCommand = Pick<StepAction, 'run' | 'stdin'>;
 
 interface SavedDump {
   loadAndSave: (argv: string[]) => LoadCommand;
@@ -22,8 +20,8 @@ interface SavedDump {
   leftWith(left: string): StepAction['on_failure'];
 }
 
-/** @param loadOnce Returns the command that reads the data from this laptop. */
-export function savedDumpOf(target: LoadTarget, loadOnce: (argv: string[]) => LoadCommand): SavedDump {
+export function savedDumpOf(target: LoadTarget): SavedDump {
+  const loadOnce = (argv: string[]): LoadCommand => readingDump(target, argv);
   if (target.hasOwnHost !== true)
     return {
       loadAndSave: loadOnce,
@@ -35,13 +33,12 @@ export function savedDumpOf(target: LoadTarget, loadOnce: (argv: string[]) => Lo
     };
   const name = target.fact('new');
   const command = (operation: string, ...argv: string[]): string[] => script([SAVED_DUMP], operation, name, ...argv);
-  const withClient = (operation: string, argv: string[]): string[] =>
-    target.client(command(operation, ...target.withLogin(argv)), operation === 'save');
+  const withClient = (operation: string, argv: string[]): string[] => command(operation, ...target.withLogin(argv));
   return {
-    loadAndSave: (argv) => ({ run: withClient('save', argv), stdin: stagedFile(target, 'data') }),
+    loadAndSave: (argv) => loadOnce(withClient('save', argv)),
     checks: [{ title: 'Check that the dump is saved on the target', run: target.onMachine(command('check')) }],
-    loadSaved: (argv) => ({ run: withClient('load', argv) }),
-    removeWith: (argv) => withClient('remove', argv),
+    loadSaved: (argv) => ({ run: target.client(withClient('load', argv)) }),
+    removeWith: (argv) => target.client(withClient('remove', argv)),
     removal: [{ title: 'Remove the saved dump', run: target.onMachine(command('remove')) }],
     leftWith: (left) => ({
       left: `${left} If you abandon the restore, delete blackstart-dump-${name} in the target's temporary folder (usually /var/tmp).`,

@@ -12,13 +12,15 @@ import {
   incompleteDatabase,
   incompleteServer,
   keptName,
+  type LoadCommand,
   type LoadTarget,
+  readingDump,
   type ReplacedData,
   onFailure,
   stagedFile,
 } from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
-import { type LoadCommand, savedDumpOf } from '../core/saved-dump.ts';
+import { savedDumpOf } from '../core/saved-dump.ts';
 import { MYSQL_CATALOG } from './catalog.ts';
 
 const text = (template: string): string => `'${quoteTemplate(template, '|mysql')}'`;
@@ -45,10 +47,7 @@ function commandsOf(target: LoadTarget) {
     target.client([...argv, `--database=${database}`], true);
   const loader = (database: string): string[] => [client, UTF8, ...LOAD_OPTIONS, `--database=${database}`];
   const loading = (database: string): string[] => target.client(loader(database), true);
-  const loadOnce = (argv: string[]): LoadCommand => ({
-    run: target.client(argv, true),
-    stdin: stagedFile(target, 'data'),
-  });
+  const loadOnce = (argv: string[]): LoadCommand => readingDump(target, argv);
   const execute = (...statements: string[]): string[] => [
     ...rows,
     `--database=${NO_DATABASE}`,
@@ -56,7 +55,6 @@ function commandsOf(target: LoadTarget) {
   ];
   return {
     loading,
-    loadOnce,
     execute,
     ask: (...statements: string[]): string[] => target.client(execute(...statements)),
     // Scheduled events are excluded, because they would keep modifying the copy.
@@ -135,8 +133,8 @@ function loadAllDatabases(target: LoadTarget): StepAction[] {
 
 function loadAndReplace(target: LoadTarget): StepAction[] {
   const { name: live, named, fact } = target;
-  const { ask, copy, execute, load, loadOnce, count } = commandsOf(target);
-  const saved = savedDumpOf(target, loadOnce);
+  const { ask, copy, execute, load, count } = commandsOf(target);
+  const saved = savedDumpOf(target);
   const fresh = fact('new');
   const kept = fact('kept');
   const create = (database: string): string => `CREATE DATABASE ${name(database)} {{${named('options')}}}`;

@@ -16,6 +16,7 @@ import {
   type ReplacedData,
   undoneName,
   onFailure,
+  readingDump,
   stagedFile,
 } from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
@@ -23,6 +24,8 @@ import { PG_RESTORE, PSQL } from './clients.ts';
 import { POSTGRES_CATALOG } from './catalog.ts';
 import { ENCODING_OPTIONS, PROVIDER_OPTIONS, WANTED_LOCALE } from './create-databases.ts';
 import { timescaleActions } from './timescale.ts';
+
+const IN_PARALLEL = ['--jobs=4', '/dev/stdin'];
 
 const inOneLine = (sql: string): string => sql.replace(/\n\s*/gu, ' ');
 const text = (template: string): string => `'${quoteTemplate(template, '|sql')}'`;
@@ -86,6 +89,12 @@ function commandsOf(target: LoadTarget) {
     run: target.client(argv, true),
     stdin: stagedFile(target, file),
   });
+  const restoreArchive = (database: string) => {
+    const common = [...PG_RESTORE, '--no-tablespaces', `--dbname=${database}`];
+    const inOrder = [...common, '--single-transaction'];
+    // Several jobs need a file that they can seek in.
+    return readingDump(target, inOrder, target.isInContainer === true ? inOrder : [...common, ...IN_PARALLEL]);
+  };
   // A user who only adds tables may not have access to other databases.
   const server = mode === 'add' ? name : name === 'postgres' && mode !== 'all-databases' ? 'template1' : 'postgres';
   const identifier = (database: string): string => `"${quoteTemplate(database, '|sqlname')}"`;
@@ -93,7 +102,6 @@ function commandsOf(target: LoadTarget) {
   return {
     psql,
     timescale,
-    reading,
     server,
     roles: {
       title: 'Create missing roles',
@@ -116,13 +124,13 @@ function commandsOf(target: LoadTarget) {
         title: 'Load the dump (if it is an archive)',
         only_if: { name: named('form'), is: 'archive' },
         hides_rows: 'postgres',
-        ...reading('data', ...PG_RESTORE, '--no-tablespaces', '--single-transaction', `--dbname=${database}`),
+        ...restoreArchive(database),
       },
       {
         title: 'Load the dump (if it is plain SQL)',
         only_if: { name: named('form'), is: 'sql' },
         hides_rows: 'postgres',
-        ...reading('data', ...PSQL, '--single-transaction', `--dbname=${database}`, '--file=-'),
+        ...readingDump(target, [...PSQL, '--single-transaction', `--dbname=${database}`, '--file=-']),
       },
     ],
     count: (database: string): StepAction => ({
@@ -135,7 +143,7 @@ function commandsOf(target: LoadTarget) {
 
 export function intoPostgres(target: LoadTarget): StepAction[] {
   const { name, mode } = target;
-  const { psql, timescale, reading, server, roles, readOptions, create, drop, load, count } = commandsOf(target);
+  const { psql, timescale, server, roles, readOptions, create, drop, load, count } = commandsOf(target);
   switch (mode) {
     case 'replace':
       return loadAndSwap(target);
@@ -160,7 +168,7 @@ export function intoPostgres(target: LoadTarget): StepAction[] {
       // The load runs in a single transaction, so a failure needs no cleanup.
       return [roles, ...load(name), count(name)];
     case 'all-databases': {
-      const data = reading('data', ...PSQL, `--dbname=${server}`, '--file=-');
+      const data = readingDump(target, [...PSQL, `--dbname=${server}`, '--file=-']);
       return [
         requireEmpty('The server has no data', psql(server, POSTGRES_CATALOG.countOnServer)),
         roles,

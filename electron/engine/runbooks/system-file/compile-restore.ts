@@ -17,7 +17,7 @@ import { veleroActions } from '../../platforms/kubernetes/steps/velero-actions.t
 import { TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
 import { withClaimPod } from '../../platforms/kubernetes/steps/claim-actions.ts';
 import { GROUP_MAP, USER_MAP } from '../../platforms/systemd/steps/systemd-target.ts';
-import { machineOf, ResolvedTargets } from './resolved-targets.ts';
+import { machineOf, ResolvedTargets, sshHostOf } from './resolved-targets.ts';
 import type { StepPlacer } from './step-placer.ts';
 import type { LoadTarget } from '../../databases/core/load-target.ts';
 import { planLoad } from '../../databases/plan-load.ts';
@@ -43,6 +43,7 @@ export function compileRestore(
   const { owner } = place.behaviour.fields;
   const target = targetOf(place);
   const isNewHost = step.new_host === true && !place.isTemporary;
+  const host = isServer(place) ? sshHostOf(place) : null;
   const loadTarget: LoadTarget = {
     into,
     mode,
@@ -57,6 +58,8 @@ export function compileRestore(
     isInFolder: isInFolder(database, placer.resolver),
     program: database?.engine.loading.programOf?.(database.target),
     client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
+    withFeeder: (argv) => (host === null ? undefined : placer.behindScript(place, host, argv)),
+    isInContainer: machineOf(place) !== host,
     withLogin: (argv) => [...place.behaviour.enter({ argv, env: {} }).argv],
     onMachine: (argv, readsInput) => placer.onMachineOf(place, argv, readsInput),
     fact: (fact) => `{{${named(fact)}}}`,
@@ -82,7 +85,7 @@ export function compileRestore(
     is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
     was_occupied: isNewHost ? '{{target_occupied}}' : undefined,
     new_ids: newIdsOf(loadTarget, placer.resolver),
-    shell: shellOf(place, loadTarget),
+    shell: shellOf(host ?? place, placer),
     saves_dump: placeOfSavedDump(loadTarget),
     prefix,
   };
@@ -124,11 +127,12 @@ function placeOfSavedDump(target: LoadTarget): StageRequest['saves_dump'] {
 }
 
 /** A server whose client runs on this laptop can be anywhere. */
-function shellOf(place: ResolvedTarget, target: LoadTarget): StageRequest['shell'] {
-  const isServer = (databaseOf(place.definition)?.by ?? 'path') !== 'path';
+function shellOf(place: ResolvedTarget, placer: StepPlacer): StageRequest['shell'] {
   const isHere = (machineOf(place)?.definition ?? 'laptop') === 'laptop';
-  return isServer && isHere ? undefined : target.onMachine(['sh', '-c', '{{row.script}}'], true);
+  return isServer(place) && isHere ? undefined : placer.onMachineOf(place, ['sh', '-c', '{{row.script}}'], true);
 }
+
+const isServer = ({ definition }: ResolvedTarget): boolean => (databaseOf(definition)?.by ?? 'path') !== 'path';
 
 const hasOwnHost = (place: ResolvedTarget): boolean =>
   ['ssh', 'pod', 'container'].includes(kindOf(machineOf(place)?.definition ?? 'laptop'));

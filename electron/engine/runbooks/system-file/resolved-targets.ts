@@ -224,9 +224,9 @@ function hasOwnAddress(place: Target): boolean {
   return 'host' in place && place.host !== undefined && !/^(?:localhost$|127\.0\.0\.1$|\/)/u.test(place.host);
 }
 
-/** Wraps the command so that it runs on the target when started from this laptop. */
-export function wrapForTarget(place: ResolvedTarget | null, command: PlacedCommand): PlacedCommand {
-  return place === null ? command : wrapForTarget(place.parent, place.behaviour.enter(command));
+/** Wraps the command so that it runs on the target when started from this laptop, or from a target around it. */
+export function wrapForTarget(place: ResolvedTarget | null, command: PlacedCommand, from?: ResolvedTarget): PlacedCommand {
+  return place === null || place === from ? command : wrapForTarget(place.parent, place.behaviour.enter(command), from);
 }
 
 /**
@@ -237,6 +237,12 @@ export function machineOf(place: ResolvedTarget | null): ResolvedTarget | null {
   return ['laptop', 'ssh', 'pod', 'container', 'volume'].includes(kindOf(place.definition))
     ? place
     : machineOf(place.parent);
+}
+
+/** Returns the SSH host that a target runs on, also in a container. Returns null for this laptop and for a cluster. */
+export function sshHostOf(place: ResolvedTarget | null): ResolvedTarget | null {
+  if (place === null || kindOf(place.definition) === 'kubernetes') return null;
+  return kindOf(place.definition) === 'ssh' ? place : sshHostOf(place.parent);
 }
 
 /** Returns a description such as "the database shop, on root@shop.example.com". */

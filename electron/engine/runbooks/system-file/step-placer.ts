@@ -43,6 +43,12 @@ export class StepPlacer {
     return toArgv({ ...reached, env: {} });
   }
 
+  /** Wraps a program for its target, behind the script `{{row.script}}` on a host around that. It reads the script's output. */
+  behindScript(place: ResolvedTarget, host: ResolvedTarget, argv: readonly string[]): string[] {
+    const inner = wrapForTarget(place, { argv, env: {}, readsInput: true }, host);
+    return this.#looking(() => this.at(host, ['sh', '-c', '{{row.script}}', 'sh', ...inner.argv], inner));
+  }
+
   /** Wraps a program that only modifies this folder or file, which does not have to exist. */
   onMachineOf(place: ResolvedTarget, argv: readonly string[], readsInput = false): string[] {
     return this.#looking(() => this.at(machineOf(place), argv, { readsInput }));

@@ -1,5 +1,6 @@
 /** Recognises the statements that dump tools write. Each of them only affects the session or the current database. */
 import { isLeftOut } from '../../contents/mariadb/adapt-dump.ts';
+import { findHeldRows } from '../../core/held-rows.ts';
 import type { MysqlStatement } from './split-mysql.ts';
 
 export type StatementKind =
@@ -59,7 +60,8 @@ export function classifyStatement({ sql, groups, isCompound, readsFile }: MysqlS
   const [, verb, modifiers, table, columns] = ROWS.exec(start) ?? [];
   if (verb !== undefined && !isCompound && !readsFile) {
     const isPlain = verb === 'INSERT' && modifiers === '' && groups.before === Number(columns !== undefined);
-    return { kind: 'rows', name: unquote(table), rows: isPlain ? groups.after : null };
+    const rows = findHeldRows(start)?.rows ?? groups.after;
+    return { kind: 'rows', name: unquote(table), rows: isPlain ? rows : null };
   }
   const text = start.replace(/\/\*M?!\d*|\*\//gu, ' ').trim();
   const object = OBJECT.exec(text)?.[1];

@@ -5,6 +5,7 @@ import { createsTableTwice, type DumpSummary, UNNAMED } from '../../core/dump-su
 import type { BackupInspection } from '../../core/inspection.ts';
 import { QueryFailed } from '../../core/restored.ts';
 import { type DumpPass, type DumpSelection, type OwnedDump, WITHOUT_OWNERS } from '../dump-pass.ts';
+import { planMysqlSessions } from './plan-sessions.ts';
 import { dumpedFrom, MysqlNotes, type MysqlText } from './read-mysqldump.ts';
 import { describeSubstituteServer } from './restore-text.ts';
 import { MysqlSplitter } from './split-mysql.ts';
@@ -78,6 +79,7 @@ export function mysqlPass(
       const isAdapted = selection.kind === 'one' && findForeign()?.kind === 'MySQL';
       return target !== null && isAdapted ? translate(bytes, new DumpText(target)) : bytes;
     },
+    planSessions: planMysqlSessions,
     blame(printed) {
       if (/^ERROR 1050 /mu.test(printed) && createsTableTwice(filter)) return 'dump';
       const isSameServer = notes.text.servers.length > 0 && findForeign() === undefined;

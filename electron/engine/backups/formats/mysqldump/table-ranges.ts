@@ -2,6 +2,7 @@
  * Finds the rows of the large tables in a dump, as byte ranges that other sessions can load once the rest has been
  * loaded. No side effects.
  */
+import { findHeldRows } from '../../core/held-rows.ts';
 import { classifyStatement, type StatementKind } from './classify-statement.ts';
 import { MysqlSplitter, type MysqlStatement } from './split-mysql.ts';
 
@@ -11,11 +12,16 @@ export interface DumpRange {
   end: number;
 }
 
+/** Bytes of the dump, or a text of its own. */
+export type SessionPiece = DumpRange | Buffer;
+
 export interface TableRange {
   name: string;
   /** The SET and USE statements before the rows, without their delimiters. */
   session: readonly DumpRange[];
   rows: DumpRange;
+  /** The size of the rows, of which an outline only has placeholders. */
+  bytes: number;
   /** Statements for before and after the rows. They are empty unless the secondary indexes can be built last. */
   dropIndexes: Buffer;
   addIndexes: Buffer;
@@ -42,6 +48,7 @@ interface FoundTable {
   definition: string;
   sessionLength: number;
   rows?: DumpRange;
+  bytes: number;
   /** False if it has a trigger, or if its rows are not in one piece. */
   isMovable: boolean;
 }
@@ -68,7 +75,7 @@ class TableFinder {
       this.#session.push({ start: at, end: at + sql.length });
     if (found.kind === 'table') {
       if (this.#find(found.name) !== undefined) return false;
-      const table = { name: found.name, definition: sql.toString('latin1'), sessionLength: 0 };
+      const table = { name: found.name, definition: sql.toString('latin1'), sessionLength: 0, bytes: 0 };
       this.#tables.set(this.#keyOf(found.name), { ...table, isMovable: found.keepsRows });
     }
     if (found.kind === 'object' && /^CREATE\b[^(]*?\sTRIGGER\s/iu.test(text)) {
@@ -89,6 +96,7 @@ class TableFinder {
     if (delimiter !== ';' || (table.rows !== undefined && !isContinued)) table.isMovable = false;
     if (table.rows === undefined) table.sessionLength = this.#session.length;
     table.rows = { start: table.rows?.start ?? at, end: at + sql.length + delimiter.length };
+    table.bytes += findHeldRows(sql.toString('latin1', 0, HEAD_BYTES))?.bytes ?? sql.length;
     this.#filling = table;
     return true;
   }
@@ -102,10 +110,10 @@ class TableFinder {
   }
 
   listLarge(): TableRange[] {
-    return [...this.#tables.values()].flatMap(({ name, definition, sessionLength, rows, isMovable }) =>
-      rows === undefined || !isMovable || rows.end - rows.start < MIN_TABLE_BYTES
+    return [...this.#tables.values()].flatMap(({ name, definition, sessionLength, rows, bytes, isMovable }) =>
+      rows === undefined || !isMovable || bytes < MIN_TABLE_BYTES
         ? []
-        : { name, rows, session: this.#session.slice(0, sessionLength), ...deferIndexes(definition) },
+        : { name, rows, bytes, session: this.#session.slice(0, sessionLength), ...deferIndexes(definition) },
     );
   }
 }
@@ -141,6 +149,11 @@ export async function findTableRanges(dump: AsyncIterable<Buffer>): Promise<Dump
   if (tables.length === 0 || tables.some(({ rows }) => rows.end > size)) return null;
   const starts = [0, ...tables.map(({ rows }) => rows.end)];
   const rest = starts.map((start, index) => ({ start, end: tables[index]?.rows.start ?? size }));
-  const lengthOf = ({ rows }: TableRange): number => rows.end - rows.start;
-  return { rest, tables: tables.toSorted((a, b) => lengthOf(b) - lengthOf(a)) };
+  return { rest, tables: tables.toSorted((a, b) => b.bytes - a.bytes) };
+}
+
+/** Returns the input of the session that loads a table. */
+export function listSessionPieces({ session, dropIndexes, rows, addIndexes }: TableRange): SessionPiece[] {
+  const settings = session.flatMap((setting) => [setting, Buffer.from('\n;\n')]);
+  return [...settings, dropIndexes, rows, Buffer.from('\nCOMMIT;\n'), addIndexes];
 }

@@ -1,4 +1,5 @@
 /** Passes a custom or tar archive to pg_restore unchanged, so that it crosses the link in compressed form. */
+import { UNNAMED } from '../../core/dump-summary.ts';
 import type { DumpPass, DumpSelection } from '../dump-pass.ts';
 import { askTarget } from './ask-target.ts';
 import { type DumpItem, majorVersion } from './dump-item.ts';
@@ -22,7 +23,7 @@ export function archivePass(
   read: Buffer[],
   { kind }: DumpSelection,
 ): DumpPass {
-  const { entries, head } = opened.archive;
+  const { entries, head, isOutline = false } = opened.archive;
   const survey = new DumpSurvey();
   const guard = kind === 'none' ? null : new StatementGuard();
   const roles = new DumpRoles();
@@ -30,6 +31,11 @@ export function archivePass(
   let isSameVersion = false;
   // pg_restore commits after the last rows. Only a second copy of the definitions can follow them.
   const held = entries.reduce((sum, { sql }) => sum + sql.length + ENTRY_BYTES, HELD_BYTES);
+
+  // With --inserts the blocks contain statements, and their decompression reads ahead of the parser.
+  const hasStatementsInBlocks = entries.some(({ hasData, type, copy }) => hasData && type !== 'BLOBS' && copy.length === 0);
+  // Only the server can count the rows of blocks that stay on the target.
+  if (isOutline) survey.section(UNNAMED).counter.tables.isExact = false;
 
   function take(item: DumpItem): void {
     const statement = survey.take(item);
@@ -59,8 +65,7 @@ export function archivePass(
       ...survey.summarize(),
       owned: { form: 'archive', database: null, ...roles.describe(new Map()) },
       dumpedFrom: serverOf(opened),
-      // With --inserts the blocks contain statements, and their decompression reads ahead of the parser.
-      needsFirstPass: entries.some(({ hasData, type, copy }) => hasData && type !== 'BLOBS' && copy.length === 0),
+      needsFirstPass: hasStatementsInBlocks,
     }),
     warnings: () => findFileWarnings(opened),
     inspection: () => requireIntact(opened, 'database'),
@@ -68,6 +73,11 @@ export function archivePass(
       const { major } = await askTarget(query);
       isSameVersion = major !== null && major === majorVersion(head.server ?? '');
       return bytes;
+    },
+    async planSessions() {
+      // TimescaleDB's catalog must be loaded in order.
+      const needsOrder = this.findings().owned.extensions?.has('timescaledb') === true;
+      return isOutline && !hasStatementsInBlocks && !needsOrder ? [] : null;
     },
     blame(printed) {
       return blameLoadError(printed, this.findings(), isSameVersion);

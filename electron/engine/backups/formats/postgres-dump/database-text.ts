@@ -29,6 +29,10 @@ const FORBID_COMMIT = Buffer.from(
 );
 const ALLOW_COMMIT = Buffer.from('CLOSE incomplete_dump;\n');
 
+/** @param sql A statement without its semicolon. */
+export const isCommitGuard = (sql: Buffer): boolean =>
+  [FORBID_COMMIT, ALLOW_COMMIT].some((guard) => guard.subarray(0, -';\n'.length).equals(sql));
+
 export class DatabaseText {
   readonly #wanted: string;
   readonly #survey: DumpSurvey;

@@ -20,7 +20,7 @@ import { SqlDumpNotes } from './sql-dump-notes.ts';
 export const HEAD_BYTES = 64 * 1024;
 
 /** Below this size, the overhead of parallel sessions outweighs the gain. */
-const PARALLEL_FROM_BYTES = 4 * 1024 * 1024;
+export const PARALLEL_FROM_BYTES = 4 * 1024 * 1024;
 
 /** The copy of an archive must leave room for the database, which is several times as large. */
 const ROOM_FOR_COPY = 10;

@@ -14,6 +14,7 @@ const KEY = new RegExp(
   String.raw`^ALTER TABLE ONLY ${NAME}\.${NAME}\s+ADD CONSTRAINT ${NAME} (PRIMARY KEY|UNIQUE|FOREIGN KEY) `,
   'u',
 );
+const INDEXED = new RegExp(String.raw`^(?:ALTER TABLE|CREATE (?:UNIQUE )?INDEX ${NAME} ON)(?: ONLY)? (${NAME}\.${NAME})\s`, 'u');
 
 /** Statements of the same kind are independent of each other. Returns null for statements that must run in order. */
 export function parallelKind(sql: Buffer): 'index' | 'foreign-key' | null {
@@ -21,6 +22,11 @@ export function parallelKind(sql: Buffer): 'index' | 'foreign-key' | null {
   const key = KEY.exec(head)?.[1];
   if (key === 'FOREIGN KEY') return 'foreign-key';
   return key !== undefined || /^CREATE (?:UNIQUE )?INDEX (?!CONCURRENTLY)/u.test(head) ? 'index' : null;
+}
+
+/** Returns the schema-qualified name of the table that a statement adds an index to, or null. */
+export function indexedTable(sql: Buffer): string | null {
+  return parallelKind(sql) === 'index' ? (INDEXED.exec(sql.toString('latin1', 0, 300))?.[1] ?? null) : null;
 }
 
 /** Returns the schema-qualified table name, or null if the COPY is not in pg_dump's usual form. */

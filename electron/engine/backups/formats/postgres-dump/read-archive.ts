@@ -2,8 +2,10 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { sqlName } from '../../../../contract/quoting.ts';
 import type { BackupContext } from '../../core/context.ts';
+import { HELD_MARK } from '../../core/held-rows.ts';
 import { ArchiveBytes } from './archive-bytes.ts';
 import { customBlocks, folderBlocks, tarBlocks, type ArchiveBlock } from './archive-blocks.ts';
 import { readArchiveContents, type ArchiveEntry } from './archive-contents.ts';
@@ -21,6 +23,8 @@ export interface Archive {
   items: DumpItems;
   /** Number of unexpected bytes after the last block. Set once `items` is exhausted. */
   extraBytes?: number;
+  /** True if the blocks stay on the target. See `outlineArchive`. */
+  isOutline?: boolean;
 }
 
 interface Contents {
@@ -58,6 +62,10 @@ export async function openArchive(
   const found = await readContents(bytes);
   if (found === null) return (await bytes.peek(262)).toString('latin1', 257) === 'ustar' ? openTar(bytes) : null;
   const { head, entries, length } = found;
+  if ((await bytes.peek(HELD_MARK.length)).toString('latin1') === HELD_MARK) {
+    const definitions = entries.map((entry) => ({ ...entry, hasData: false }));
+    return { format: 'custom', head, entries, items: readItems(head, definitions, Readable.from([])), isOutline: true };
+  }
   const blocks = async function* (): AsyncGenerator<ArchiveBlock> {
     yield* customBlocks(bytes, head, entries, context);
     archive.extraBytes = await readArchiveTail(bytes, entries, length);
@@ -70,6 +78,13 @@ export async function openArchive(
     items: readItems(head, entries, blocks(), furtherPasses),
   };
   return archive;
+}
+
+/** Returns the table of contents of a custom archive, with a mark in place of the blocks. Returns null if `start` lacks it. */
+export async function outlineArchive(start: Buffer): Promise<Buffer | null> {
+  const bytes = new ArchiveBytes(Readable.from([start]));
+  const found = await readContents(bytes).catch(() => null);
+  return found === null ? null : Buffer.concat([start.subarray(0, bytes.position), Buffer.from(HELD_MARK)]);
 }
 
 async function* readBlocksAgain(path: string, context: BackupContext): AsyncGenerator<ArchiveBlock> {

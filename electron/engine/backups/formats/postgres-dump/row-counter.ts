@@ -1,6 +1,7 @@
 /** Counts the rows that the statements of one database load. Anything that pg_dump does not write makes it inexact. */
 import { sqlName } from '../../../../contract/quoting.ts';
 import { type DumpedTable, DumpedTables } from '../../core/dumped-tables.ts';
+import { findHeldRows } from '../../core/held-rows.ts';
 import { createdExtension } from './dump-roles.ts';
 import { RUNS_CODE } from './program-watch.ts';
 import { MAX_TOKENS, type SqlToken, tokenizeSql } from './sql-words.ts';
@@ -9,6 +10,8 @@ import { isCreateTable, type Statement } from './statement.ts';
 const NEWLINE = 0x0a;
 const BACKSLASH = 0x5c;
 const TAIL_BYTES = 8;
+/** Enough for the placeholder of rows that are held on the target. */
+const START_BYTES = 128;
 /** In an archive, the rows include their end marker. */
 const END_MARKER = /\n\\\.(\n*)$/u;
 const NAME = String.raw`(?:"[^"]*"|[^\s"()])+`;
@@ -27,6 +30,7 @@ export class RowCounter {
   /** Undefined for a table that the dump does not create, such as that of an extension. */
   #filled: DumpedTable | undefined;
   #inserted = '';
+  #start = '';
   #tail = '';
 
   statement(statement: Statement): void {
@@ -56,11 +60,13 @@ export class RowCounter {
     if (this.#hasTrigger || !/ FROM stdin;?\s*$/u.test(text)) this.tables.isExact = false;
     this.#filled = this.#find(words.slice(1));
     this.#inserted = '';
+    this.#start = '';
     this.#tail = '\n';
   }
 
   rows(bytes: Buffer): void {
     if (this.#tail === '') return;
+    this.#start += bytes.toString('latin1', 0, START_BYTES - this.#start.length);
     let lines = 0;
     for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, at + 1)) {
       lines += 1;
@@ -75,6 +81,9 @@ export class RowCounter {
 
   endRows(): void {
     this.#add(-(END_MARKER.exec(this.#tail)?.[1]?.length ?? 0));
+    // A placeholder has been counted as one row.
+    this.#add((findHeldRows(this.#start)?.rows ?? 1) - 1);
+    this.#start = '';
     this.#tail = '';
   }
 

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';
 import type { DumpPass, DumpSelection, DumpFindings } from '../dump-pass.ts';
-import { UNNAMED } from '../../core/dump-summary.ts';
+import { isCountedExactly, UNNAMED } from '../../core/dump-summary.ts';
 import { askTarget } from './ask-target.ts';
 import { DatabaseText } from './database-text.ts';
 import type { DumpItem } from './dump-item.ts';
@@ -10,6 +10,7 @@ import { DumpSurvey } from './dump-survey.ts';
 import { type DumpScope, requireIntact, serverOf } from './inspect-dump.ts';
 import { blameLoadError } from './load-errors.ts';
 import type { OpenedDump } from './open-dump.ts';
+import { planPostgresSessions } from './plan-sessions.ts';
 import type { SqlDumpNotes } from './sql-dump-notes.ts';
 import { StatementGuard } from './statement-guard.ts';
 import { END_OF_STATEMENT, type Statement } from './statement.ts';
@@ -135,6 +136,12 @@ export function sqlPass(
       isSameVersion = major !== null && major === opened.notes.writtenBy;
       if (text instanceof DatabaseText) text.createRolesExcept(roles);
       return canRestrict ? bytes : unrestricted(bytes);
+    },
+    async planSessions(outline, mayRunInParallel) {
+      const found = this.findings();
+      // The count is inexact if the order of the statements may matter. With pg_cron, the load has the live name.
+      const isIndependent = isCountedExactly(found) && found.owned.extensions?.has('pg_cron') !== true;
+      return planPostgresSessions(outline, mayRunInParallel && selection.kind === 'one' && isIndependent);
     },
     blame(printed) {
       return blameLoadError(printed, this.findings(), isSameVersion);

@@ -17,6 +17,7 @@ import { withStoredCredentials } from '../../sources/s3/stored-credentials.ts';
 import { databaseContentOf } from '../../formats/database-contents.ts';
 import { severalDatabases } from '../choose-parts.ts';
 import { describeCaveat, describeFinding, explainNothingStaged } from '../conclude-restore.ts';
+import { stageOnTargetFirst } from './stage-on-target.ts';
 import { stageVeleroClaim } from './stage-velero-claim.ts';
 import { isVeleroPath } from '../../../../contract/velero.ts';
 import { partOf } from '../../plan/opened-path.ts';
@@ -94,7 +95,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   const scratchDir = createTemporaryFolder(context.scratchDir);
   try {
     const staging = await withStoredCredentials(spec, { ...context, scratchDir }, (withKeys) =>
-      stageBackup(spec, level, asked, withKeys),
+      stageOnTargetFirst({ order, restore, asked }, (request) => stageBackup(spec, level, request, withKeys), withKeys),
     );
     context.signal.throwIfAborted();
     const findings = judgeStaging(staging);

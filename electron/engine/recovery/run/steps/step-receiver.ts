@@ -135,6 +135,8 @@ export class StepReceiver {
   #send(input: SentData): Promise<void> {
     if (this.opened === null) throw new Error('the receiver is not open');
     const { row } = this.opened;
+    if (input.feeder !== undefined)
+      return this.#execute(withFeeder(row, input.feeder), { input, onOutput: input.feeder.onOutput });
     if (!this.#isLoadedAgain()) return this.#execute(row, { input });
     this.savedDump = join(this.#folder, 'saved-dump');
     const stream = saveStream(input.stream, this.savedDump, (thrown) => this.#failToSave(row, thrown));
@@ -155,8 +157,7 @@ export class StepReceiver {
   }
 
   #run(shell: readonly string[], command: ReceiverCommand): Promise<void> {
-    const script = `set -- ${command.args.map(shellText).join(' ')}\n${command.script}`.replaceAll('{{', '{{{{');
-    const argv = shell.map((word) => replaceColumns(word, () => script));
+    const argv = withScript(shell, command);
     return this.#execute(commandRow(this.#runner.execution.step, command.title, argv), command);
   }
 
@@ -199,6 +200,18 @@ export class StepReceiver {
       throw failed;
     }
   }
+}
+
+/** Fills in `{{row.script}}`. The script's own arguments precede any that the command has. */
+function withScript(argv: readonly string[], { script, args }: Pick<ReceiverCommand, 'script' | 'args'>): string[] {
+  const filled = `set -- ${args.map(shellText).join(' ')} "$@"\n${script}`.replaceAll('{{', '{{{{');
+  return argv.map((word) => replaceColumns(word, () => filled));
+}
+
+function withFeeder(row: RowStep, feeder: NonNullable<SentData['feeder']>): RowStep {
+  const argv = row.action?.run_with_feeder;
+  if (argv === undefined) throw new Error(`the action "${row.key}" cannot read a dump on the target`);
+  return { ...row, step: commandRow(row.step, row.key, withScript(argv, feeder)).step };
 }
 
 /**
