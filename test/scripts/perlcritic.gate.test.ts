@@ -1,5 +1,5 @@
 // @needs perlcritic
-/** Lints the merge program, and checks that a minimal Debian can run it. */
+/** Lints the programs that run on a target, and checks that a minimal Debian can run the merge program. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,6 +12,13 @@ const cwd = join(ROOT, 'electron/engine/platforms/server/merge');
 it('finds nothing in the merge program', () => {
   const files = globSync('**/*.p[lm]', { cwd });
   expect(files.toSorted()).toEqual(Object.keys(PROGRAM).toSorted());
+  const { status, stdout } = spawnSync('perlcritic', ['--quiet', ...files], { cwd, encoding: 'utf8' });
+  expect({ status, stdout }).toEqual({ status: 0, stdout: '' });
+});
+
+it('finds nothing in the programs that restore a backup', () => {
+  const files = globSync('../../../backups/**/*.pl', { cwd });
+  expect(files.length).toBeGreaterThan(2);
   const { status, stdout } = spawnSync('perlcritic', ['--quiet', ...files], { cwd, encoding: 'utf8' });
   expect({ status, stdout }).toEqual({ status: 0, stdout: '' });
 });

@@ -23,23 +23,30 @@ sub read_phases {
     die "The list of sessions is incomplete.\n";
 }
 
+sub read_block {
+    my ( $start, $length ) = @_;
+    open my $dump, '<:raw', $path or die "The dump cannot be opened: $!\n";
+    my $block;
+    my $count = sysseek( $dump, $start, 0 ) && sysread $dump, $block, $length < $BLOCK_BYTES ? $length : $BLOCK_BYTES;
+    close $dump;
+    return $count ? $block : die "The dump cannot be read to its end.\n";
+}
+
 # Returns false if the client has stopped reading.
 sub send_rows {
     my ( $input, $start, $length ) = @_;
-    open my $dump, '<:raw', $path or die "The dump cannot be opened: $!\n";
-    sysseek $dump, $start, 0 or die "The dump cannot be read: $!\n";
     my $unreported = 0;
     while ( $length > 0 ) {
-        my $count = sysread $dump, my $block, $length < $BLOCK_BYTES ? $length : $BLOCK_BYTES;
-        die "The dump cannot be read to its end.\n" if !$count;
+        my $block = read_block( $start, $length );
         print {$input} $block or return 0;
-        $length     -= $count;
-        $unreported += $count;
+        $start      += length $block;
+        $length     -= length $block;
+        $unreported += length $block;
         next if $unreported < $REPORT_BYTES && $length > 0;
         syswrite STDOUT, "\n$mark $unreported\n";
         $unreported = 0;
     }
-    return close $dump;
+    return 1;
 }
 
 sub send_session {
