@@ -75,7 +75,7 @@ describe('PostgreSQL', () => {
   let source: Source;
   const placeOf = (postgres: string) => {
     const { host: address, port, user } = source.server;
-    return { postgres, host: address, port, user, as: 'nobody' };
+    return { postgres, host: address, port, user, as: 'postgres' };
   };
 
   beforeAll(async () => {
@@ -87,7 +87,6 @@ describe('PostgreSQL', () => {
       `${TABLES.map(create).join('')} ALTER TABLE payments ADD FOREIGN KEY (parent) REFERENCES invoices;
       CREATE TABLE few AS SELECT 1 AS id`,
     );
-    shellIn({ folder: scratch.folder }, `chmod a+x $(dirname ${source.server.host}) ${source.server.host} . || :`);
   });
   afterAll(async () => {
     await source.server.stop();

@@ -75,6 +75,8 @@ interface Loading<T> {
   onlyAdds?(target: T): boolean;
   /** It cannot rename a database, so a replacement is loaded as a test first. */
   loadsTwice?: boolean;
+  /** The rules by which a target finds the rows of a dump. Without them, every dump is streamed. */
+  outline?: 'postgres' | 'mysql';
   /** Returns `LoadTarget.program`, if the engine has several clients. */
   programOf?(target: T): string;
   /** Says what the staged file `data` is, and what a person does about the other staged files. */

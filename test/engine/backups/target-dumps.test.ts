@@ -38,7 +38,9 @@ function outlineOf(server: 'postgres' | 'mysql', dump: string | Buffer): Promise
 
 function feed(dump: string, phases: LoadPhases, client: string, end = 'end\n') {
   writeFileSync(join(folder, 'plain'), dump);
-  const frames = phases.flatMap((sessions, phase) => sessions.map((one) => `${phase} ${one.length}\n${one.toString()}`));
+  const frames = phases.flatMap((sessions, phase) =>
+    sessions.map((one) => `${phase} ${one.length}\n${one.toString()}`),
+  );
   const args = [FEED_SESSIONS, 'plain', HELD_MARK, '3', 'sh', '-c', client];
   return spawnSync('perl', args, { cwd: folder, input: frames.join('') + end, encoding: 'utf8' });
 }
@@ -53,13 +55,18 @@ async function plan(pass: DumpPass, mayRunInParallel: boolean) {
 }
 
 const inPieces = (bytes: Buffer, size: number): Readable =>
-  Readable.from(Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) => bytes.subarray(at * size, (at + 1) * size)));
+  Readable.from(
+    Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) => bytes.subarray(at * size, (at + 1) * size)),
+  );
 
 describe('MariaDB and MySQL', () => {
   const table = (name: string): string =>
     `CREATE TABLE \`${name}\` (\n  \`id\` int,\n  PRIMARY KEY (\`id\`),\n  KEY \`by_note\` (\`note\`)\n) ENGINE=InnoDB;\n`;
   const passOver = (outline: Buffer): DumpPass =>
-    mysqlPass(inPieces(outline, 7), SHOP, () => ({ listed: levelVerified('a test', ''), intact: levelVerified('a test', '') }));
+    mysqlPass(inPieces(outline, 7), SHOP, () => ({
+      listed: levelVerified('a test', ''),
+      intact: levelVerified('a test', ''),
+    }));
   const ROWS = String.raw`INSERT INTO ${'`a`'} VALUES (1,'it\'s ),(; \\',NULL),(-2.5e+3,_binary 'ü\0',0xFF);
 INSERT INTO ${'`a`'} VALUES
 (3,'two''s',b'01'),
@@ -129,7 +136,8 @@ describe('PostgreSQL', () => {
   });
 
   it('refuses rows inside the body of a function', async () => {
-    const body = 'CREATE FUNCTION public.f() RETURNS int AS $$\nCOPY t FROM stdin;\n$$; DROP TABLE a;\n\\.\n$$ LANGUAGE sql;\n';
+    const body =
+      'CREATE FUNCTION public.f() RETURNS int AS $$\nCOPY t FROM stdin;\n$$; DROP TABLE a;\n\\.\n$$ LANGUAGE sql;\n';
     const outline = await outlineOf('postgres', filled('a', '1\n') + body);
     expect((await plan(passOver(outline), true)).phases).toBeNull();
   });
@@ -211,7 +219,7 @@ describe('the dump of a step', () => {
     expect(select(null, 'stdin')).toBe('stdin');
   });
 
-  it.each([
+  it.each<[string | null, ...string[]]>([
     [null, 'a.sql', 'b.sql'],
     [null, 'shop.sql', 'photo.jpg'],
     ['shop.sql', 'b/shop.sql', 'b/shop.sql.sha256'],

@@ -103,7 +103,11 @@ class BufferedPass {
   }
 
   /** Like `send`, for a pass over an outline. */
-  async loadOnTarget({ engine, delivery }: DumpTransfer, dump: TargetDump, { query, complaint }: Client): Promise<void> {
+  async loadOnTarget(
+    { engine, delivery }: DumpTransfer,
+    dump: TargetDump,
+    { query, complaint }: Client,
+  ): Promise<void> {
     const all = this.#all();
     const outline = await buffer((await this.pass.adapt?.(all, query)) ?? all);
     // The first of two loads also saves the dump, in its order.
@@ -112,7 +116,8 @@ class BufferedPass {
     if (phases == null) throw new InconclusiveError('unsupported', 'Its rows may contain statements.');
     await dump.load(this.pass.findings().owned.form, phases, async (printed) => {
       // The load may only have failed because of its order.
-      if (delivery.undo !== 'impossible') throw new InconclusiveError('not-loaded', `The load failed: ${complaint(printed)}`);
+      if (delivery.undo !== 'impossible')
+        throw new InconclusiveError('not-loaded', `The load failed: ${complaint(printed)}`);
       if (this.pass.blame(printed) === 'dump') throw rejected(complaint(printed));
     });
   }

@@ -168,7 +168,8 @@ async function stageLevel(
   const tapped = delivery !== null && isTapped ? { tap: delivery.tap, accept: () => delivery.accept() } : {};
   level.isFolder ||= level.engine === 'folder';
   // A repository inside another backup is only on this laptop.
-  const restoreOnTarget = way.length === 1 ? (delivery?.restoreOnTarget ?? order.delivery?.onTarget?.restore) : undefined;
+  const restoreOnTarget =
+    way.length === 1 ? (delivery?.restoreOnTarget ?? order.delivery?.onTarget?.restore) : undefined;
   const opening = { ...request, ...tapped, replacesData, paths, only, enclosure, restoreOnTarget };
   const node = await openForRestore(opening, async (copy, origin) => {
     const { input, restored } = copy;

@@ -99,7 +99,9 @@ export class TargetDump {
   /** @param reason A clause. */
   async giveUp(reason: string): Promise<void> {
     const { progress, redactor } = this.#context;
-    progress(`reading the dump through this laptop, because the target cannot load it itself: ${redactor.text(reason)}`);
+    progress(
+      `reading the dump through this laptop, because the target cannot load it itself: ${redactor.text(reason)}`,
+    );
     await this.release();
   }
 

@@ -20,8 +20,8 @@ interface SavedDump {
   leftWith(left: string): StepAction['on_failure'];
 }
 
-export function savedDumpOf(target: LoadTarget): SavedDump {
-  const loadOnce = (argv: string[]): LoadCommand => readingDump(target, argv);
+/** @param loadOnce Returns the command that reads the data from this laptop. */
+export function savedDumpOf(target: LoadTarget, loadOnce: (argv: string[]) => LoadCommand): SavedDump {
   if (target.hasOwnHost !== true)
     return {
       loadAndSave: loadOnce,
@@ -35,7 +35,7 @@ export function savedDumpOf(target: LoadTarget): SavedDump {
   const command = (operation: string, ...argv: string[]): string[] => script([SAVED_DUMP], operation, name, ...argv);
   const withClient = (operation: string, argv: string[]): string[] => command(operation, ...target.withLogin(argv));
   return {
-    loadAndSave: (argv) => loadOnce(withClient('save', argv)),
+    loadAndSave: (argv) => readingDump(target, withClient('save', argv)),
     checks: [{ title: 'Check that the dump is saved on the target', run: target.onMachine(command('check')) }],
     loadSaved: (argv) => ({ run: target.client(withClient('load', argv)) }),
     removeWith: (argv) => target.client(withClient('remove', argv)),

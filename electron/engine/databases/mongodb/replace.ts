@@ -4,9 +4,16 @@
  */
 import { EVERY_DATABASE } from '../../../contract/databases.ts';
 import type { StepAction } from '../../../contract/step.ts';
-import { type LoadTarget, stagedFile, keptName, onFailure, incompleteDatabase } from '../core/load-target.ts';
+import {
+  type LoadCommand,
+  type LoadTarget,
+  stagedFile,
+  keptName,
+  onFailure,
+  incompleteDatabase,
+} from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
-import { type LoadCommand, savedDumpOf } from '../core/saved-dump.ts';
+import { savedDumpOf } from '../core/saved-dump.ts';
 import { MONGORESTORE_OPTIONS, replayOplog, restoreCommand, HAS_DOCUMENTS, SYSTEM_DATABASES } from './clients.ts';
 import { mongoScript } from './connect.ts';
 

@@ -95,6 +95,7 @@ export const mysql = {
   staging: MYSQL_STAGING,
   loading: {
     loadsTwice: true,
+    outline: 'mysql',
     optionFile: '.my.cnf',
     programOf: mysqlProgram,
     describeInput: (isAll) =>

@@ -134,7 +134,7 @@ function loadAllDatabases(target: LoadTarget): StepAction[] {
 function loadAndReplace(target: LoadTarget): StepAction[] {
   const { name: live, named, fact } = target;
   const { ask, copy, execute, load, count } = commandsOf(target);
-  const saved = savedDumpOf(target);
+  const saved = savedDumpOf(target, (argv) => readingDump(target, argv));
   const fresh = fact('new');
   const kept = fact('kept');
   const create = (database: string): string => `CREATE DATABASE ${name(database)} {{${named('options')}}}`;

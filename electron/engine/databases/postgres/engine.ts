@@ -84,6 +84,7 @@ export const postgres = {
   measuring: POSTGRES_MEASURING,
   staging: POSTGRES_STAGING,
   loading: {
+    outline: 'postgres',
     passwordFile: '.pgpass',
     describeInput: (isAll) => ({
       data: isAll ? 'the whole dump' : 'the dump',

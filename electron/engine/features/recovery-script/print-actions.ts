@@ -112,8 +112,8 @@ export class ActionPrinter {
   }
 
   #work(work: Omit<StepAction, 'title' | 'only_if' | 'on_failure'>): string[] {
-    // by_hand only describes a stage or a task, which a substitute performs.
-    const { stage, task, rds, by_hand: _byHand, ...others } = work;
+    // by_hand only describes a stage or a task, which a substitute performs. The script sends every dump itself.
+    const { stage, task, rds, by_hand: _byHand, run_with_feeder: _withFeeder, ...others } = work;
     if (rds !== undefined) throw unprintable('a restore on RDS');
     const { verify = [], capture = {}, wait_until: wait, hides_rows: hidesRows, ...program } = others;
     const { run, pipe, stdin, env, cwd, ok_exit_codes: statuses, ...rest } = program;

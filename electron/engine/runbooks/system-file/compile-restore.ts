@@ -43,7 +43,7 @@ export function compileRestore(
   const { owner } = place.behaviour.fields;
   const target = targetOf(place);
   const isNewHost = step.new_host === true && !place.isTemporary;
-  const host = isServer(place) ? sshHostOf(place) : null;
+  const host = database?.engine.loading.outline === undefined ? null : sshHostOf(place);
   const loadTarget: LoadTarget = {
     into,
     mode,

@@ -225,7 +225,11 @@ function hasOwnAddress(place: Target): boolean {
 }
 
 /** Wraps the command so that it runs on the target when started from this laptop, or from a target around it. */
-export function wrapForTarget(place: ResolvedTarget | null, command: PlacedCommand, from?: ResolvedTarget): PlacedCommand {
+export function wrapForTarget(
+  place: ResolvedTarget | null,
+  command: PlacedCommand,
+  from?: ResolvedTarget,
+): PlacedCommand {
   return place === null || place === from ? command : wrapForTarget(place.parent, place.behaviour.enter(command), from);
 }
 

@@ -5,13 +5,18 @@ import { MysqlSplitter } from './split-mysql.ts';
 import { findTableRanges, listSessionPieces, type SessionPiece } from './table-ranges.ts';
 
 const NAME = '`[^`\\n]+`';
-const HELD_INSERT = new RegExp(String.raw`^INSERT INTO ${NAME}(?: \((?:${NAME},? ?)+\))? VALUES\s\(${PLACEHOLDER}\)$`, 'u');
+const HELD_INSERT = new RegExp(
+  String.raw`^INSERT INTO ${NAME}(?: \((?:${NAME},? ?)+\))? VALUES\s\(${PLACEHOLDER}\)$`,
+  'u',
+);
 
 /** Returns null unless the server will parse all rows as the target has, which is as literal values. */
 export async function planMysqlSessions(outline: Buffer, mayRunInParallel: boolean): Promise<LoadPhases | null> {
   const splitter = new MysqlSplitter();
   const statements = [...splitter.push(outline), ...splitter.end()];
-  const inserts = statements.filter(({ sql, delimiter }) => delimiter === ';' && HELD_INSERT.test(sql.toString('latin1')));
+  const inserts = statements.filter(
+    ({ sql, delimiter }) => delimiter === ';' && HELD_INSERT.test(sql.toString('latin1')),
+  );
   if (inserts.length !== countPlaceholders(outline) || outline.includes('NO_BACKSLASH_ESCAPES')) return null;
   // A scheduled event could start before the rows are there.
   const isInOrder = !mayRunInParallel || /\sEVENT\s/u.test(outline.toString('latin1'));

@@ -33,7 +33,9 @@ export function archivePass(
   const held = entries.reduce((sum, { sql }) => sum + sql.length + ENTRY_BYTES, HELD_BYTES);
 
   // With --inserts the blocks contain statements, and their decompression reads ahead of the parser.
-  const hasStatementsInBlocks = entries.some(({ hasData, type, copy }) => hasData && type !== 'BLOBS' && copy.length === 0);
+  const hasStatementsInBlocks = entries.some(
+    ({ hasData, type, copy }) => hasData && type !== 'BLOBS' && copy.length === 0,
+  );
   // Only the server can count the rows of blocks that stay on the target.
   if (isOutline) survey.section(UNNAMED).counter.tables.isExact = false;
 

@@ -14,7 +14,10 @@ const KEY = new RegExp(
   String.raw`^ALTER TABLE ONLY ${NAME}\.${NAME}\s+ADD CONSTRAINT ${NAME} (PRIMARY KEY|UNIQUE|FOREIGN KEY) `,
   'u',
 );
-const INDEXED = new RegExp(String.raw`^(?:ALTER TABLE|CREATE (?:UNIQUE )?INDEX ${NAME} ON)(?: ONLY)? (${NAME}\.${NAME})\s`, 'u');
+const INDEXED = new RegExp(
+  String.raw`^(?:ALTER TABLE|CREATE (?:UNIQUE )?INDEX ${NAME} ON)(?: ONLY)? (${NAME}\.${NAME})\s`,
+  'u',
+);
 
 /** Statements of the same kind are independent of each other. Returns null for statements that must run in order. */
 export function parallelKind(sql: Buffer): 'index' | 'foreign-key' | null {

@@ -71,7 +71,7 @@ function divideTasks(tasks: readonly Task[], large: ReadonlySet<string>): Phase[
   const phases: Phase[] = [];
   const settings: Buffer[] = [];
   let phase: Phase = new Map();
-  let kindOfPhase: Task['kind'] = 'setting';
+  let kindOfPhase: string | null = null;
   for (const { kind, table, text } of tasks) {
     if (kind === 'setting') {
       for (const session of [settings, ...phase.values()]) session.push(text);
@@ -79,7 +79,7 @@ function divideTasks(tasks: readonly Task[], large: ReadonlySet<string>): Phase[
     }
     const owner = large.has(table) ? table : OTHERS;
     // A small table is not worth a phase of its own.
-    const needed: Task['kind'] = owner === OTHERS && kind !== kindOfPhase ? 'other' : kind;
+    const needed: string = owner === OTHERS && kind !== kindOfPhase ? 'other' : kind;
     if (needed !== kindOfPhase) {
       phase = new Map();
       phases.push(phase);

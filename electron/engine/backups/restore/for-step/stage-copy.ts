@@ -227,6 +227,7 @@ function describeInput(
       ...(staged.kind === 'files' || (staged.kind === 'database' && staged.owned === undefined)
         ? [staged.way.at(-1)?.evidence.note ?? []].flat()
         : [inner.server_image ?? []].flat().map(describeImageUse)),
+      ...(staged.kind === 'database' && staged.way.length > 1 ? [evidence.note ?? []].flat() : []),
       ...describePart(staged, dataAt),
       ...input.notes,
       ...(staged.kind === 'plain' ? [noteOnFolder].flat() : []),

@@ -4,6 +4,7 @@
  */
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { EngineError } from '../../../../contract/errors.ts';
+import { engineOf } from '../../../databases/registry.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { isUnusable } from '../../core/fault.ts';
 import { TargetDump } from '../../target-dumps/target-dump.ts';
@@ -23,8 +24,9 @@ export async function stageOnTargetFirst(step: DumpStep, stage: Stage, context: 
   const { asked, order } = step;
   const { targetPolicy: policy, receiver } = step.restore;
   const { delivery, only, database } = asked;
-  const server = order.into === 'postgres' || order.into === 'mysql' ? order.into : null;
-  if (policy === undefined || server === null || delivery === undefined || asked.step === undefined) return stage(asked);
+  const server = order.into === 'folder' ? undefined : engineOf(order.into).loading.outline;
+  if (policy === undefined || server === undefined || delivery === undefined || asked.step === undefined)
+    return stage(asked);
 
   const onTarget = new TargetDump({ policy, receiver, server, only, database, wanted: asked.step.wanted }, context);
   const staging = await stage({ ...asked, delivery: { ...delivery, onTarget } }).catch((thrown: unknown) => {

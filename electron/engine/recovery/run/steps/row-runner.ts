@@ -179,7 +179,8 @@ export class RowRunner {
     };
     const printed = await runPreparedProgram(context, execution, attempt, options);
     // Any other input of a script is a list of names, or the instructions for a target that fetches the data itself.
-    const isData = (action !== undefined && streams?.stdin?.feeder === undefined) || streams?.stdin?.isSelfChecking === true;
+    const isData =
+      (action !== undefined && streams?.stdin?.feeder === undefined) || streams?.stdin?.isSelfChecking === true;
     if (streams?.stdin !== undefined && isData && printed.ok) {
       this.sent.bytes += streams.stdin.stream.bytes;
       this.sent.ms += printed.durationMs;

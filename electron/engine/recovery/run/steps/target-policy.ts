@@ -1,6 +1,7 @@
 /** Decides whether the host of a restore step may run restic or Borg itself, and which secrets it may receive. */
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { SNAPSHOT_KEY, type Snapshot } from '../../../../contract/snapshot.ts';
+import { actionsOf } from '../../../../contract/step.ts';
 import type { Target } from '../../../../contract/system.ts';
 import type { TargetPolicy } from '../../../backups/core/repository-source.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
@@ -12,15 +13,17 @@ import type { StepState } from '../state/state.ts';
 import { listNeighbourRequests } from './joint-reads.ts';
 import type { RunContext } from './run-context.ts';
 
-/** Returns undefined if the step's folder is on this laptop, in a container or in a pod. */
+/** Returns undefined unless the step restores a folder of an SSH host, or a dump that can be loaded on one. */
 export function targetPolicyOf(context: RunContext, step: StepState, request: StageRequest): TargetPolicy | undefined {
   const { runState } = context;
   const { scope, block } = step.plan;
   const { front, system } = runbookOf(runState.plan, scope);
   const { shell = [], into, name } = request;
   const isInLocalSandbox = shell[1]?.endsWith('/enter') === true;
-  if (into !== 'folder' || !(isInLocalSandbox || hasSshTarget(shell))) return undefined;
-  if (!isOnHost(block.at?.name, system?.definition.places ?? {})) return undefined;
+  if (!isInLocalSandbox && !hasSshTarget(shell)) return undefined;
+  const isFolderOnHost = into === 'folder' && isOnHost(block.at?.name, system?.definition.places ?? {});
+  const loadsOnHost = actionsOf(block).some((action) => action.run_with_feeder !== undefined);
+  if (!isFolderOnHost && !loadsOnHost) return undefined;
   const isLive = runState.mode === 'live';
   // A sandbox on this laptop has no network, so nothing leaves the laptop.
   const isTrusted = isInLocalSandbox || runState.created.fetch_on_target === true;

@@ -41,8 +41,8 @@ function textsOf(draft: RunbookDraft): Text[] {
   const found: Text[] = [];
   const trail: (string | number)[] = [];
   const enter = (key: string | number, value: unknown, locate: FieldLocator, extra: readonly string[]): void => {
-    // A restore's generated shell has the same variables as its other commands, and a placeholder for the script.
-    if (key === 'shell' && trail.at(-1) === 'stage') return;
+    // A restore's shell and feeder have the same variables as its other commands, and a placeholder for the script.
+    if ((key === 'shell' && trail.at(-1) === 'stage') || key === 'run_with_feeder') return;
     trail.push(key);
     walk(value, locate, extra);
     trail.pop();
