@@ -8,6 +8,7 @@ import { isFolder } from '../../base/files/file-access.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../core/context.ts';
+import type { RestoreOnTarget } from '../core/repository-source.ts';
 import type { RestoredFiles, FileOwner } from '../core/restored-files.ts';
 import { FILES } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
@@ -167,9 +168,7 @@ async function stageLevel(
   const isTapped = format.content === FILES && (order.destination !== undefined || !('repository' in format));
   const tapped = delivery !== null && isTapped ? { tap: delivery.tap, accept: () => delivery.accept() } : {};
   level.isFolder ||= level.engine === 'folder';
-  // A repository inside another backup is only on this laptop.
-  const restoreOnTarget =
-    way.length === 1 ? (delivery?.restoreOnTarget ?? order.delivery?.onTarget?.restore) : undefined;
+  const restoreOnTarget = chooseTargetRestore(inWork);
   const opening = { ...request, ...tapped, replacesData, paths, only, enclosure, restoreOnTarget };
   const node = await openForRestore(opening, async (copy, origin) => {
     const { input, restored } = copy;
@@ -186,6 +185,11 @@ async function stageLevel(
   level.evidence = found.evidence;
   if (isUnusable(found) || context.signal.aborted) work.staged.length = before;
   return node;
+}
+
+/** A repository inside another backup is only on this laptop. */
+function chooseTargetRestore({ work, way, delivery }: LevelInWork): RestoreOnTarget | undefined {
+  return way.length === 1 ? (delivery?.restoreOnTarget ?? work.order.delivery?.onTarget?.restore) : undefined;
 }
 
 const ownerOf = ({ recorded, mode }: ListedPath): FileOwner =>

@@ -43,7 +43,7 @@ export function compileRestore(
   const { owner } = place.behaviour.fields;
   const target = targetOf(place);
   const isNewHost = step.new_host === true && !place.isTemporary;
-  const host = database?.engine.loading.outline === undefined ? null : sshHostOf(place);
+  const host = hostOfDump(place);
   const loadTarget: LoadTarget = {
     into,
     mode,
@@ -85,7 +85,7 @@ export function compileRestore(
     is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
     was_occupied: isNewHost ? '{{target_occupied}}' : undefined,
     new_ids: newIdsOf(loadTarget, placer.resolver),
-    shell: shellOf(host ?? place, placer),
+    shell: shellOf(place, placer),
     saves_dump: placeOfSavedDump(loadTarget),
     prefix,
   };
@@ -128,11 +128,16 @@ function placeOfSavedDump(target: LoadTarget): StageRequest['saves_dump'] {
 
 /** A server whose client runs on this laptop can be anywhere. */
 function shellOf(place: ResolvedTarget, placer: StepPlacer): StageRequest['shell'] {
+  const isServer = (databaseOf(place.definition)?.by ?? 'path') !== 'path';
   const isHere = (machineOf(place)?.definition ?? 'laptop') === 'laptop';
-  return isServer(place) && isHere ? undefined : placer.onMachineOf(place, ['sh', '-c', '{{row.script}}'], true);
+  return isServer && isHere
+    ? undefined
+    : placer.onMachineOf(hostOfDump(place) ?? place, ['sh', '-c', '{{row.script}}'], true);
 }
 
-const isServer = ({ definition }: ResolvedTarget): boolean => (databaseOf(definition)?.by ?? 'path') !== 'path';
+/** Returns the host that could restore a server's dump and load it, or null. */
+const hostOfDump = (place: ResolvedTarget): ResolvedTarget | null =>
+  databaseOf(place.definition)?.engine.loading.outline === undefined ? null : sshHostOf(place);
 
 const hasOwnHost = (place: ResolvedTarget): boolean =>
   ['ssh', 'pod', 'container'].includes(kindOf(machineOf(place)?.definition ?? 'laptop'));

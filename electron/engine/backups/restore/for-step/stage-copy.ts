@@ -224,10 +224,7 @@ function describeInput(
     notes: [
       ...(copy === backup.copies[0] ? notesOnLatest(backup) : []),
       ...findings.filter(({ outcome }) => outcome !== 'pass').map(describeCaveat),
-      ...(staged.kind === 'files' || (staged.kind === 'database' && staged.owned === undefined)
-        ? [staged.way.at(-1)?.evidence.note ?? []].flat()
-        : [inner.server_image ?? []].flat().map(describeImageUse)),
-      ...(staged.kind === 'database' && staged.way.length > 1 ? [evidence.note ?? []].flat() : []),
+      ...notesOnRead(staged),
       ...describePart(staged, dataAt),
       ...input.notes,
       ...(staged.kind === 'plain' ? [noteOnFolder].flat() : []),
@@ -236,6 +233,15 @@ function describeInput(
       describeStandardTools(at, way),
     ],
   };
+}
+
+/** The repository around a dump says whether the target has restored it. */
+function notesOnRead(staged: Staged): string[] {
+  const { evidence: inner = {} } = staged.way.at(-1) ?? {};
+  const outer = staged.kind === 'database' && staged.way.length > 1 ? staged.way[0]?.evidence.note : undefined;
+  const isCopied = staged.kind === 'files' || (staged.kind === 'database' && staged.owned === undefined);
+  const own = isCopied ? inner.note : inner.server_image && describeImageUse(inner.server_image);
+  return [outer, own].filter((note) => note !== undefined);
 }
 
 function describeStandardTools(at: string, commands: readonly string[]): string {

@@ -35,6 +35,10 @@ export const withOutcome = (data: ResultData, outcome: string | null): ResultDat
 const onlyVerifies = (action?: StepAction): boolean =>
   action !== undefined && (action.run ?? action.pipe ?? action.wait_until) === undefined;
 
+/** Any other input is a list of names, or the instructions for a target that has the data itself. */
+const isData = (stdin: NonNullable<RowStreams['stdin']>, action?: StepAction): boolean =>
+  action === undefined ? stdin.isSelfChecking === true : stdin.feeder === undefined;
+
 export class RowRunner {
   readonly context: RunContext;
   readonly execution: StepExecution;
@@ -178,10 +182,7 @@ export class RowRunner {
       takeStdout: streams?.takeStdout,
     };
     const printed = await runPreparedProgram(context, execution, attempt, options);
-    // Any other input of a script is a list of names, or the instructions for a target that fetches the data itself.
-    const isData =
-      (action !== undefined && streams?.stdin?.feeder === undefined) || streams?.stdin?.isSelfChecking === true;
-    if (streams?.stdin !== undefined && isData && printed.ok) {
+    if (streams?.stdin !== undefined && isData(streams.stdin, action) && printed.ok) {
       this.sent.bytes += streams.stdin.stream.bytes;
       this.sent.ms += printed.durationMs;
       this.sent.until = context.clock.now();
