@@ -1,4 +1,7 @@
-/** Runs the actions of a `restore` step, and decides what happens to the data on the target if they fail. */
+/**
+ * Runs a `restore` step: it opens the backup, restores it into a staging area, verifies it, and swaps it with the live
+ * data. The rest of the file decides what happens to the data on the target after a failure.
+ */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
@@ -11,11 +14,11 @@ import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { describeResumable, isTransferring, isUnopened, readsData } from '../rules/interrupted-transfer.ts';
 import { requireStep, type StepState } from '../state/state.ts';
 import { awaitsStore, WAITING_FOR_STORE } from './backup-read.ts';
-import { causeOf, readBackup } from './restore-step.ts';
+import { causeOf, openBackup, type Restored } from './restore-step.ts';
 import { type RowRunner, withOutcome } from './row-runner.ts';
 import type { RowStep } from './row-steps.ts';
 import { ConnectionLost } from './ssh-problems.ts';
-import { captureFacts, StepReceiver } from './step-receiver.ts';
+import { captureFacts, StepReceiver, type TargetFailure } from './step-receiver.ts';
 
 const UNCHANGED = 'The live data is unchanged.';
 const DISK_FULL = /No space left on device|quota exceeded|Wrote only \d+ of \d+ bytes/iu;
@@ -52,18 +55,45 @@ const stateOf = ({ runner }: Restore): StepState =>
 
 async function runActions(restore: Restore, first: RowStep): Promise<ResultData> {
   const { runner, receiver } = restore;
-  const read = await runner.perform(first, () => stage(restore));
-  const { failure } = receiver;
-  if (failure === null)
-    return read.ok ? runner.runAll(receiver.remainingRows, (row) => runWithProgress(restore, row)) : read;
-  if ('thrown' in failure) throw failure.thrown;
-  // GNU tar may only report a short write.
-  const explained = withOutcome(failure.data, isDiskFull(failure.data) ? 'The target’s disk is full.' : null);
-  return withOutcome(explained, await leaveTarget(restore, failure.row, isInterruption(failure.data)));
+  const staged = await runner.perform(first, () => stage(restore));
+  if (receiver.failure !== null) return explainTargetFailure(restore, receiver.failure);
+  return staged.ok ? swap(restore) : staged;
+}
+
+/** Opens, restores and verifies the backup. Meanwhile, the receiver runs the actions that take its data. */
+async function stage(restore: Restore): Promise<ResultData> {
+  const { runner, request, receiver, folder } = restore;
+  const { context, execution, attempt, print } = runner;
+  const signal = AbortSignal.any([execution.signal, receiver.signal]);
+  const staging = { attempt, folder, print, receiverFor: receiver.forReader.bind(receiver) };
+  let verified: Restored;
+  try {
+    const backup = await openBackup(context, { ...execution, signal }, request, staging);
+    const restored = await backup.restore();
+    verified = await backup.verify(restored);
+  } catch (thrown) {
+    if (receiver.failure !== null) return resultOf(restore, { ok: false });
+    await receiver.reset();
+    throw thrown;
+  }
+  if (receiver.failure !== null) return resultOf(restore, { ok: false });
+  if ('outcome' in verified) return explainBackupFailure(restore, verified, signal);
+  // The reader has fallen back to a backup that cannot be streamed.
+  if (existsSync(join(folder, STAGED.data))) await receiver.reset();
+  const facts = { ...receiver.opened?.facts, ...verified.facts };
+  return resultOf(restore, { captures: captureFacts(context, request, facts) });
+}
+
+/** Runs the remaining actions. The gate holds the first that changes live data until all backups are verified. */
+function swap(restore: Restore): Promise<ResultData> {
+  const { runner, receiver } = restore;
+  return runner.runAll(receiver.remainingRows, async (row) => {
+    await receiver.gate.admit(row);
+    return runWithProgress(restore, row);
+  });
 }
 
 async function runWithProgress({ runner, request, receiver, folder }: Restore, row: RowStep): Promise<ResultData> {
-  await receiver.gate.admit(row);
   const path = receiver.savedDump ?? join(folder, STAGED.data);
   if (!readsData(row.action, request) || !existsSync(path)) return runner.run(row);
   const meter = { clock: runner.context.clock, print: (line: string) => runner.print(`${line}\n`) };
@@ -71,30 +101,29 @@ async function runWithProgress({ runner, request, receiver, folder }: Restore, r
   return runner.run(row, { stdin: { stream } }).finally(() => stream.close());
 }
 
-async function stage(restore: Restore): Promise<ResultData> {
-  const { runner, request, receiver, folder } = restore;
-  const { context, execution, attempt, print } = runner;
-  const result: ResultData = { ...emptyResult(execution.step, attempt, 'work'), how: 'judged' };
-  const signal = AbortSignal.any([execution.signal, receiver.signal]);
-  const staging = { attempt, folder, print, receiverFor: receiver.forReader.bind(receiver) };
-  const read = await readBackup(context, { ...execution, signal }, request, staging).catch(async (thrown: unknown) => {
-    if (receiver.failure !== null) return null;
-    await receiver.reset();
-    throw thrown;
-  });
-  if (read === null || receiver.failure !== null) return { ...result, ok: false };
-  if ('outcome' in read) {
-    const found = { ...read, summary: context.redactor().text(read.summary).slice(0, 1500) };
-    const step = stateOf(restore);
-    if (!signal.aborted && (isTransferring(step) || isUnopened(step)) && awaitsStore(context, step, found))
-      throw new ConnectionLost(`${found.summary} ${WAITING_FOR_STORE}`);
-    const reason = `${found.summary} ${await abandon(restore, found)}`;
-    print(`${reason}\n`);
-    return { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...causeOf(found) };
-  }
-  // The reader has fallen back to a backup that cannot be streamed.
-  if (existsSync(join(folder, STAGED.data))) await receiver.reset();
-  return { ...result, captures: captureFacts(context, request, { ...receiver.opened?.facts, ...read.facts }) };
+const resultOf = ({ runner }: Restore, data: Partial<ResultData>): ResultData => ({
+  ...emptyResult(runner.execution.step, runner.attempt, 'work'),
+  how: 'judged',
+  ...data,
+});
+
+async function explainTargetFailure(restore: Restore, failure: TargetFailure): Promise<ResultData> {
+  if ('thrown' in failure) throw failure.thrown;
+  // GNU tar may only report a short write.
+  const explained = withOutcome(failure.data, isDiskFull(failure.data) ? 'The target’s disk is full.' : null);
+  return withOutcome(explained, await leaveTarget(restore, failure.row, isInterruption(failure.data)));
+}
+
+/** @throws ConnectionLost if the step waits for its store */
+async function explainBackupFailure(restore: Restore, verdict: CheckVerdict, signal: AbortSignal): Promise<ResultData> {
+  const { context, print } = restore.runner;
+  const found = { ...verdict, summary: context.redactor().text(verdict.summary).slice(0, 1500) };
+  const step = stateOf(restore);
+  if (!signal.aborted && (isTransferring(step) || isUnopened(step)) && awaitsStore(context, step, found))
+    throw new ConnectionLost(`${found.summary} ${WAITING_FOR_STORE}`);
+  const reason = `${found.summary} ${await abandon(restore, found)}`;
+  print(`${reason}\n`);
+  return resultOf(restore, { ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...causeOf(found) });
 }
 
 /** Describes the target after a backup could not be read to its end. */

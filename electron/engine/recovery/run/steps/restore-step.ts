@@ -76,13 +76,23 @@ interface Staging {
   receiverFor(ofStep: StageFacts): DataReceiver;
 }
 
-/** Returns the facts of the verified backup, or the reason why it cannot be restored. */
-export async function readBackup(
+/** The facts of a backup, or the reason why it cannot be restored. */
+export type Restored = PreparedInput | CheckVerdict;
+
+interface OpenedBackup {
+  /** Selects the restore point, and sends its data to the target's staging area. */
+  restore(): Promise<Restored>;
+  /** Also judges the data by what is known about production, and records the findings. */
+  verify(restored: Restored): Promise<Restored>;
+}
+
+/** Collects what the run knows about a step's backup and its target. It reads no data yet. */
+export async function openBackup(
   context: RunContext,
   { step, signal }: StepExecution,
   written: StageRequest,
   { attempt, folder, print, receiverFor }: Staging,
-): Promise<PreparedInput | CheckVerdict> {
+): Promise<OpenedBackup> {
   const order = fillOrder(context, step, written);
   const progress = printProgress(context.clock, print);
   const probing = { ...probeContextOf(context, step, attempt, signal), scratchDir: folder, progress };
@@ -115,19 +125,21 @@ export async function readBackup(
     targetPolicy: targetPolicyOf(context, step, written),
   };
   const reading = { ...probing, joint: jointReadOf(context, step, attempt), digestsFile: observer?.digestsFile };
-  const staged = await stagePinned(context, step, order, restore, reading);
-  if ('outcome' in staged && staged.evidence.reason !== 'mismatch') return read.conclude(staged);
-  if ('outcome' in staged || mismatches.length > 0) return fail(mismatches.join(' '));
-  observer?.save();
-  await recordCaveats(context, step, staged, read.hasCorruptFiles);
-  const facts = { ...staged.facts, ...ofStep };
-  const { source = '', copy = '', made_at: madeAt = '', bytes, sha256 = '', amount = '' } = facts;
-  const lines = [
-    `Backup ${copy}, created ${formatUtcDateTime(madeAt)}, ${formatBytes(Number(bytes))}: ${amount}.`,
-    `Read in full from ${source}.${sha256 === '' ? '' : ` SHA-256: ${sha256}.`}`,
-  ];
-  print(`${[...lines, ...staged.notes].join('\n')}\n`);
-  return { ...staged, facts };
+  const verify = async (staged: Restored): Promise<Restored> => {
+    if ('outcome' in staged && staged.evidence.reason !== 'mismatch') return read.conclude(staged);
+    if ('outcome' in staged || mismatches.length > 0) return fail(mismatches.join(' '));
+    observer?.save();
+    await recordCaveats(context, step, staged, read.hasCorruptFiles);
+    const facts = { ...staged.facts, ...ofStep };
+    const { source = '', copy = '', made_at: madeAt = '', bytes, sha256 = '', amount = '' } = facts;
+    const lines = [
+      `Backup ${copy}, created ${formatUtcDateTime(madeAt)}, ${formatBytes(Number(bytes))}: ${amount}.`,
+      `Read in full from ${source}.${sha256 === '' ? '' : ` SHA-256: ${sha256}.`}`,
+    ];
+    print(`${[...lines, ...staged.notes].join('\n')}\n`);
+    return { ...staged, facts };
+  };
+  return { restore: () => stagePinned(context, step, order, restore, reading), verify };
 }
 
 /** Reads a step's backup as the step would, but sends nothing. Returns why it cannot be restored, or null. */
@@ -164,7 +176,7 @@ async function stagePinned(
   order: StageRequest,
   restore: StepRestore,
   reading: BackupContext,
-): Promise<PreparedInput | CheckVerdict> {
+): Promise<Restored> {
   const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
   const guarding = selectsRoot(order.backup.only) ? await import('./restore-reference.ts') : null;
   const pinned = new PinnedBackup(context, step);

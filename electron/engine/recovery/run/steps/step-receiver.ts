@@ -25,7 +25,7 @@ import { commandRow, type RowStep } from './row-steps.ts';
 import type { RunContext } from './run-context.ts';
 import { SwapGate } from './swap-gate.ts';
 
-type Failure = { row: RowStep; data: ResultData } | { thrown: unknown };
+export type TargetFailure = { row: RowStep; data: ResultData } | { thrown: unknown };
 
 /** A fact that is not known is empty, so none remains from another backup. */
 export function captureFacts(context: RunContext, { prefix }: StageRequest, facts: StageFacts): Record<string, string> {
@@ -35,7 +35,7 @@ export function captureFacts(context: RunContext, { prefix }: StageRequest, fact
 
 export class StepReceiver {
   /** The backup reader turns exceptions into verdicts, so the target's failure is kept here. */
-  failure: Failure | null = null;
+  failure: TargetFailure | null = null;
   /** Set once the target is ready for the data. `row` is the action that reads it. */
   opened: { row: RowStep; facts: StageFacts } | null = null;
   /** The file with the bytes that were sent, if a later action reads them from this laptop again. */
