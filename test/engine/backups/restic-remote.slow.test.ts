@@ -162,32 +162,36 @@ it.for(['local', 'remote'])(
   },
 );
 
-it('reports a server that hangs, and stops the read', async ({ onTestFinished }) => {
-  sh('head -c 60000000 /dev/urandom > media/film');
-  backUp();
-  onData(`echo $server > ${inLab('stopped')}; kill -STOP $server`);
-  const laptop = makeBench({ key: KEY });
-  onTestFinished(() => {
-    execFileSync('kill', ['-KILL', readFileSync(inLab('stopped'), 'utf8').trim()]);
-    laptop.remove();
-  });
-  const real = systemClock();
-  const sleep: typeof real.sleep = async (ms, signal) => {
-    while (!existsSync(inLab('stopped')) && signal?.aborted !== true) await real.sleep(100);
-    await real.sleep(ms / 100, signal);
-  };
-  const reports = new Set<string>();
-  const env = { ...laptop.context().env, HOME: lab.home };
-  const context = laptop.context({ env, clock: { ...real, sleep }, progress: (doing) => reports.add(doing) });
-  const reading = withRestic(specOf(address()), context, async (repository) => {
-    const [snapshot] = parseSnapshots((await repository.call(context, 'snapshots', '--json')).stdout.text);
-    assert(snapshot !== undefined);
-    const { pass } = openSelectable(repository, snapshot, await listNodes(repository, snapshot.id));
-    await pass(() => true, false)(() => null, { ...context, progress: () => {} }, false);
-  });
-  await expect(reading).rejects.toMatchObject({
-    reason: 'unreachable',
-    message: expect.stringMatching(/no data for 5 min/u),
-  });
-  expect([...reports]).toContain('waiting for the store, which has stopped sending data');
-});
+it.for(['restore', 'check'])(
+  'reports a server that hangs, and stops restic %s',
+  async (command, { onTestFinished }) => {
+    sh('head -c 60000000 /dev/urandom > media/film');
+    backUp();
+    onData(`echo $server > ${inLab('stopped')}; kill -STOP $server`);
+    const laptop = makeBench({ key: KEY });
+    onTestFinished(() => {
+      execFileSync('kill', ['-KILL', readFileSync(inLab('stopped'), 'utf8').trim()]);
+      laptop.remove();
+    });
+    const real = systemClock();
+    const sleep: typeof real.sleep = async (ms, signal) => {
+      while (!existsSync(inLab('stopped')) && signal?.aborted !== true) await real.sleep(100);
+      await real.sleep(ms / 100, signal);
+    };
+    const reports = new Set<string>();
+    const env = { ...laptop.context().env, HOME: lab.home };
+    const context = laptop.context({ env, clock: { ...real, sleep }, progress: (doing) => reports.add(doing) });
+    const reading = withRestic(specOf(address()), context, async (repository) => {
+      if (command === 'check') return void (await repository.call(context, 'check', '--read-data'));
+      const [snapshot] = parseSnapshots((await repository.call(context, 'snapshots', '--json')).stdout.text);
+      assert(snapshot !== undefined);
+      const { pass } = openSelectable(repository, snapshot, await listNodes(repository, snapshot.id));
+      await pass(() => true, false)(() => null, { ...context, progress: () => {} }, false);
+    });
+    await expect(reading).rejects.toMatchObject({
+      reason: 'unreachable',
+      message: expect.stringMatching(/no data for 5 min/u),
+    });
+    expect([...reports]).toContain('waiting for the store, which has stopped sending data');
+  },
+);

@@ -30,7 +30,7 @@ import { type Backend, withBackend } from '../../sources/repository/with-backend
 import { hasRepository, keyVariablesOf, locateRemote, type ResticLocation, resticOptions } from './remote-location.ts';
 import { listFiles } from '../../../base/files/file-access.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { readUnlessStalled, unlessStalled } from '../../core/stall-watch.ts';
+import { readUnlessStalled, unlessStalled, type WatchedStore } from '../../core/stall-watch.ts';
 import { hasRoom } from '../../core/with-free-space.ts';
 import { digestSecret } from '../../core/shared-reads.ts';
 
@@ -43,8 +43,9 @@ export interface Repository {
   context: BackupContext;
   /** Facts about the repository location. */
   facts: BackupFacts;
+  /** On Linux, the command is stopped if the store hangs. */
   call(host: BackupContext, ...args: string[]): Promise<ToolOutcome>;
-  /** Like `call`, for a command that keeps writing to `scratch`. It is stopped if the store hangs. */
+  /** Like `call`, for a command that keeps writing to `scratch`, which shows its progress on any system. */
   callWatched(host: BackupContext, ...args: string[]): Promise<ToolOutcome>;
   /** Like `call`, with another working folder. */
   callIn(cwd: string, ...args: string[]): Promise<ToolOutcome>;
@@ -229,13 +230,14 @@ function connect(
   const env = { ...location.env, TMPDIR: scratch, LC_ALL: 'C' };
   const requestOf = (args: readonly string[], cwd = scratch) => ({ argv: [program, ...always, ...args], cwd, env });
   const watch = new PruneWatch(spec.at, location.repository, (host, ...args) => runProgram(host, requestOf(args)));
-  const remote = { at: spec.at, progress: context.progress, measure: () => measureFolder(scratch) };
-  const store = isAbsolute(location.repository) ? null : remote;
+  const remote = isAbsolute(location.repository) ? null : { at: spec.at, progress: context.progress };
+  const store = remote && { ...remote, measure: () => measureFolder(scratch) };
 
-  const call: Repository['call'] = async (caller, ...args) => {
+  const run = async (watched: WatchedStore | null, caller: BackupContext, args: string[]): Promise<ToolOutcome> => {
     const { host, end } = watch.follow(caller);
-    return runProgram(host, requestOf(args)).finally(end);
+    return unlessStalled(watched, host, (guarded) => runProgram(guarded, requestOf(args))).finally(end);
   };
+  const call: Repository['call'] = (caller, ...args) => run(remote, caller, args);
   const print: Repository['print'] = async function* (caller, ...args) {
     const { host, onErrorOutput, end } = watch.follow(caller);
     const classify = async (output: string): Promise<Error> => {
@@ -255,7 +257,7 @@ function connect(
     facts: { path: spec.at, ...location.facts, ...(spec.cipher === undefined && { no_password: true }) },
     watch,
     call,
-    callWatched: (caller, ...args) => unlessStalled(store, caller, (watched) => call(watched, ...args)),
+    callWatched: (caller, ...args) => run(store, caller, args),
     callIn: (cwd, ...args) => runProgram(context, requestOf(args, cwd)),
     async callOnce(state, ...args) {
       const key = JSON.stringify([identity, state, args]);
