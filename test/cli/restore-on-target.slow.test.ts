@@ -14,6 +14,7 @@ import {
   shareWithSamba,
 } from '../support/file-attributes.ts';
 import { type FaultyProxy, type ObjectStore, openObjectStore, startFaultyProxy } from '../support/object-store.ts';
+import { serveRest } from '../support/rest-server.ts';
 import { resticInitStandIn } from '../support/restic.ts';
 import { RestoreBench } from '../support/restore-step.ts';
 import { shellIn } from '../support/restore.ts';
@@ -86,11 +87,11 @@ function addSnapshot(): void {
 }
 
 /** Returns the fields of a backup in the system file. */
-function inStore(path: string): object {
+function inStore(path: string): { at: string; endpoint: string; ca: string } {
   return { at: `s3://${Bucket}/${path}`, endpoint: gateway.endpoint.replace('http', 'https'), ca: store.authority };
 }
 
-async function upload(path: string): Promise<object> {
+async function upload(path: string): Promise<ReturnType<typeof inStore>> {
   const prefix = randomBytes(4).toString('hex');
   for (const file of sh(`find '${path}' -type f`).split('\n')) {
     const Body = readFileSync(bench.at(file));
@@ -190,37 +191,68 @@ it('gives the password to this target only with consent, and applies the rules f
   expect(sh('cd live/media; stat -c %n:%u *')).toBe('one:4321\ntwo:4321');
 });
 
-it('relays a bucket that the target cannot reach', async () => {
+/** Each returns the fields of the backup in the system file. */
+const STORES = {
+  s3: () => upload('repo'),
+  async swift() {
+    const { at } = await upload('repo');
+    return { at: at.replace(`s3://${Bucket}`, `swift:${Bucket}:`), credentials: saveLogin(store.addSwiftLogin()) };
+  },
+  async rest() {
+    const at = `${await serveRest(lab, bench.cli.folder, store.keys.secret)}/repo/`;
+    return { at, credentials: saveLogin({ RESTIC_REST_USERNAME: 'backup', RESTIC_REST_PASSWORD: store.keys.secret }) };
+  },
+};
+
+function saveLogin(variables: Record<string, string>): string {
+  const lines = Object.entries(variables).map(([name, value]) => `${name}=${value}\n`);
+  writeFileSync(bench.at('login'), lines.join(''), { mode: 0o600 });
+  return bench.at('login');
+}
+
+it.each([
+  ['s3', 'old'],
+  ['swift', 'old'],
+  ['rest', 'old'],
+  ['rest', 'current'],
+] as const)('relays a store of the kind %s that the target cannot reach, to the %s restic', async (kind, version) => {
   fillMedia(8);
   backUpWithRestic();
-  write({ ...(await upload('repo')), key: 'key', only: 'media' });
+  write({ ...(await STORES[kind]()), key: 'key', only: 'media' });
   mkdirSync(bench.at('bin'));
-  const offlineStandIn =
-    '#!/bin/sh\ncase $* in *s3:*) echo no route to host >&2; exit 1 ;; esac\nexec /usr/bin/restic "$@"';
+  const offlineStandIn = `#!/bin/sh
+    case $* in *:laptop:* | *--help*) ;; *) echo no route to host >&2; exit 1 ;; esac
+    exec ${version === 'old' ? '/usr/bin' : newResticPath.split(':')[0]}/restic "$@"`;
   writeFileSync(bench.at('bin/restic'), offlineStandIn, { mode: 0o755 });
   setOnTarget(`PATH=${bench.at('bin')}:$PATH`);
   expect(await recover()).toContain("with restic, through this laptop's read-only relay");
   expectMedia();
 });
 
-it('relays a Borg repository, which the target can neither change nor leave', async () => {
-  fillMedia(8);
-  sh(`export BORG_BASE_DIR=$PWD/borg BORG_PASSPHRASE='${KEY}'; borg init -e repokey repo; borg create repo::one old`);
-  sh('cp -a repo other; cp -a repo before; mkdir bin');
-  // Each connection serves one command, so this stand-in for a hostile Borg is run once for each.
-  const hostileStandIn = (command: string): string =>
-    `#!/bin/sh\n[ -n "$BORG_RSH" ] || exit 2\n/usr/bin/borg ${command} > ${bench.at('printed')}; exit 2`;
-  write({ at: bench.at('repo'), key: 'key', only: 'media' });
-  setOnTarget(`PATH=${bench.at('bin')}:$PATH`);
-  for (const command of ['delete ::one', `list --short ssh://laptop${bench.at('other')}`]) {
-    writeFileSync(bench.at('bin/borg'), hostileStandIn(command), { mode: 0o755 });
-    expect(await recover()).not.toContain(FETCHED);
-    expect(sh('diff -r repo before; cat printed; rm -r live/media.blackstart-before_*')).toBe('');
-  }
-  writeFileSync(bench.at('bin/borg'), '#!/bin/sh\n[ -n "$BORG_RSH" ] || exit 2\nexec /usr/bin/borg "$@"');
-  expect(await recover()).toContain("with borg, through this laptop's read-only relay");
-  expectMedia();
-});
+it.each(['local', 'remote'])(
+  'relays a %s Borg repository, which the target can neither change nor leave',
+  async (kind) => {
+    fillMedia(8);
+    sh(`export BORG_BASE_DIR=$PWD/borg BORG_PASSPHRASE='${KEY}'; borg init -e repokey repo; borg create repo::one old`);
+    sh('cp -a repo other; cp -a repo before; mkdir bin');
+    // The same host is also the store, which the target's Borg only reaches through the relay.
+    const standIn = (command: string): string =>
+      `#!/bin/sh\n[ "$1" != serve ] || exec /usr/bin/borg "$@"\n[ -n "$BORG_RSH" ] || exit 2\n/usr/bin/borg ${command}`;
+    const server = kind === 'local' ? '' : `ssh://root@127.0.0.1:${new URL(link.endpoint).port}`;
+    write({ at: `${server}${bench.at('repo')}`, key: 'key', only: 'media' });
+    setOnTarget(`PATH=${bench.at('bin')}:$PATH`);
+    // Each connection serves one command.
+    for (const command of ['delete ::one', `list --short ssh://laptop${bench.at('other')}`]) {
+      writeFileSync(bench.at('bin/borg'), standIn(`${command} > ${bench.at('printed')}; exit 2`), { mode: 0o755 });
+      expect(await recover()).not.toContain(FETCHED);
+      expect(sh('diff -r repo before; cat printed; rm -r live/media.blackstart-before_*')).toBe('');
+    }
+    expect(output().match(/asked for more than reading/gu)?.length).toBeGreaterThanOrEqual(2);
+    writeFileSync(bench.at('bin/borg'), standIn('"$@"'));
+    expect(await recover()).toContain("with borg, through this laptop's read-only relay");
+    expectMedia();
+  },
+);
 
 it.each(['restic', 'borg'])('runs %s once for all folders, so their hard links come back', async (program) => {
   sh('mkdir old/films live/films; head -c 100000 /dev/urandom > old/films/a.bin; ln old/films/a.bin old/media/a.bin');

@@ -64,6 +64,11 @@ export function addCephUser(folder: string, { uid, key, secret }: CephUser): voi
   runCeph(folder, 'radosgw-admin', ['user', 'create', ...account]);
 }
 
+export function addSwiftUser(folder: string, uid: string, secret: string): void {
+  const account = ['--uid', uid, '--subuser', `${uid}:swift`, '--access', 'full', '--key-type', 'swift'];
+  runCeph(folder, 'radosgw-admin', ['subuser', 'create', ...account, '--secret-key', secret]);
+}
+
 function runCeph(folder: string, program: string, args: readonly string[]): void {
   execFileSync(program, args, {
     cwd: folder,

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { S3Client } from '@aws-sdk/client-s3';
 import { z } from 'zod';
-import { addCephUser, cephEnvironment, startCeph } from './ceph-store.ts';
+import { addCephUser, addSwiftUser, cephEnvironment, startCeph } from './ceph-store.ts';
 import { sharedServer } from './shared-servers.ts';
 
 export interface ObjectStore {
@@ -22,6 +22,8 @@ export interface ObjectStore {
   env: Record<string, string>;
   /** Client for tests to upload objects with. The engine uses its own client. */
   client: S3Client;
+  /** Opens the same buckets to the Swift API, and returns its variables. */
+  addSwiftLogin(): Record<string, string>;
 }
 
 const Gateway = z.object({ folder: z.string(), port: z.number(), tlsPort: z.number() });
@@ -57,6 +59,10 @@ export async function openObjectStore(): Promise<ObjectStore> {
       HOME: home,
       AWS_ACCESS_KEY_ID: keys.id,
       AWS_SECRET_ACCESS_KEY: keys.secret,
+    },
+    addSwiftLogin() {
+      addSwiftUser(folder, account, keys.secret);
+      return { ST_AUTH: `${endpoint}/auth/1.0`, ST_USER: `${account}:swift`, ST_KEY: keys.secret };
     },
     client: new S3Client({
       endpoint,

@@ -21,7 +21,7 @@ export interface RepositoryAccess {
 }
 
 /** A program on this laptop that serves the repository on its stdin and stdout. */
-export interface RelayServer {
+export interface ServingProgram {
   /** An absolute path, and the arguments. */
   argv: readonly [string, ...string[]];
   env: Readonly<Record<string, string>>;
@@ -30,6 +30,16 @@ export interface RelayServer {
   /** That is a path on this laptop. */
   isLocal?: true;
 }
+
+/** A restic repository on a REST server. */
+export interface RestServer {
+  /** It has the login. */
+  url: string;
+  /** The file with the store's private CA. */
+  ca: string | undefined;
+}
+
+export type RelayServer = ServingProgram | RestServer;
 
 export interface RepositorySource {
   program: 'restic' | 'borg';

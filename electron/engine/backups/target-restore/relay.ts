@@ -4,7 +4,12 @@ import { pipeThroughProgram } from '../../base/tool/pipe-through.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { RelayServer, RepositoryAccess, RepositorySource } from '../core/repository-source.ts';
 import { ByteSource } from '../layers/byte-source.ts';
-import { filterSftpRequests, RefusedRequest } from './sftp-filter.ts';
+import { BORG_PATH, filterBorgRequests } from './borg-filter.ts';
+import { RefusedRequest } from './refused-request.ts';
+import { serveRestReads } from './rest-filter.ts';
+import { filterSftpRequests } from './sftp-filter.ts';
+
+type Program = RepositorySource['program'];
 
 export interface Relay {
   access: RepositoryAccess;
@@ -17,26 +22,21 @@ export interface Relay {
   close(): void;
 }
 
-export function openRelay(program: RepositorySource['program'], served: RelayServer, context: BackupContext): Relay {
-  const { argv, env, path } = served;
-  const [server, ...args] = argv;
+export function openRelay(program: Program, served: RelayServer, context: BackupContext): Relay {
   const requests = new PassThrough();
   const closed = new AbortController();
   const host = { ...context, signal: AbortSignal.any([context.signal, closed.signal]) };
   let refusal: string | null = null;
   async function* serve(): AsyncGenerator<Uint8Array> {
-    // Borg's own server is restricted to a shadow of the repository.
-    const allowed = program === 'restic' ? filterSftpRequests(requests, served) : requests;
     try {
-      yield* pipeThroughProgram(new ByteSource(allowed), server, args, { cwd: context.scratchDir, env, host });
+      yield* answer(requests, program, served, host);
     } catch (thrown) {
       if (thrown instanceof RefusedRequest) refusal = thrown.message;
       else if (!closed.signal.aborted) throw thrown;
     }
   }
-  const repository = program === 'restic' ? `sftp:laptop:${path}` : `ssh://laptop${path}`;
   return {
-    access: { repository, options: [], env: {} },
+    access: { repository: addressOf(program, served), options: [], env: {} },
     answers: serve(),
     request: (bytes) => void (closed.signal.aborted || requests.write(Buffer.from(bytes))),
     refusal: () => refusal,
@@ -45,4 +45,22 @@ export function openRelay(program: RepositorySource['program'], served: RelaySer
       requests.end();
     },
   };
+}
+
+function addressOf(program: Program, served: RelayServer): string {
+  if ('url' in served) return 'rclone:laptop:';
+  return program === 'restic' ? `sftp:laptop:${served.path}` : `ssh://laptop${BORG_PATH}`;
+}
+
+function answer(
+  requests: AsyncIterable<Buffer>,
+  program: Program,
+  served: RelayServer,
+  host: BackupContext,
+): AsyncIterable<Buffer> {
+  if ('url' in served) return serveRestReads(requests, served, host);
+  const [server, ...args] = served.argv;
+  const filter = program === 'restic' ? filterSftpRequests : filterBorgRequests;
+  const allowed = new ByteSource(filter(requests, served));
+  return pipeThroughProgram(allowed, server, args, { cwd: host.scratchDir, env: served.env, host });
 }

@@ -48,7 +48,7 @@ done > wanted
 # The program talks to its `ssh` on two pipes, which lead to the laptop.
 if [ "$route" = relay ]; then
   mkfifo "$hidden/answers" "$hidden/requests" || exit
-  echo "cat $hidden/answers & exec cat > $hidden/requests" > "$hidden/ssh"
+  echo "cat $hidden/answers 2> /dev/null & exec cat > $hidden/requests" > "$hidden/ssh"
   exec 3<&0
   # Without the laptop, restic would retry for a quarter of an hour.
   # shellcheck disable=SC2016 # The inner shell expands them.
@@ -58,7 +58,7 @@ if [ "$route" = relay ]; then
   helpers="$helpers $!"
   exec 3<&-
   export BORG_RSH="sh $hidden/ssh"
-  [ "$program" = borg ] || set -- "$@" -o "sftp.command=sh $hidden/ssh"
+  [ "$program" = borg ] || set -- "$@" -o "sftp.command=sh $hidden/ssh" -o "rclone.program=sh $hidden/ssh"
 fi
 
 if [ "$program" = restic ]; then

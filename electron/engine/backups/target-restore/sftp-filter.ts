@@ -2,8 +2,10 @@
 import { realpathSync } from 'node:fs';
 import { posix } from 'node:path';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { RelayServer } from '../core/repository-source.ts';
+import { pathBelow } from '../../base/platform/paths.ts';
+import type { ServingProgram } from '../core/repository-source.ts';
 import { ByteSource } from '../layers/byte-source.ts';
+import { RefusedRequest } from './refused-request.ts';
 
 /** The requests of SFTP version 3 that only read. */
 const INIT = 1;
@@ -18,26 +20,23 @@ const PATH_AT = 13;
 /** restic also looks for `key`, which an older layout had. */
 const OF_RESTIC = /^(?:|config|(?:data|index|keys?|locks|snapshots)(?:\/[\da-f]+){0,2}\/?)$/u;
 
-type Served = Pick<RelayServer, 'path' | 'isLocal'>;
-
-export class RefusedRequest extends Error {
-  override readonly name = 'RefusedRequest';
-}
+type Served = Pick<ServingProgram, 'path' | 'isLocal'>;
 
 /** @throws RefusedRequest before the server sees such a request */
 export async function* filterSftpRequests(requests: AsyncIterable<Buffer>, server: Served): AsyncGenerator<Buffer> {
   const source = new ByteSource(requests);
+  const realRepository = server.isLocal === true ? realpathSync(server.path) : null;
   for (let head = await source.peek(4); head.length === 4; head = await source.peek(4)) {
     const length = 4 + head.readUInt32BE();
     const request = length > MAX_REQUEST_BYTES ? Buffer.alloc(0) : await source.peek(length);
-    if (request.length !== length || !isAllowed(request, server))
-      throw new RefusedRequest('its program asked for more than reading the repository');
+    if (request.length !== length || !isAllowed(request, server.path, realRepository)) throw new RefusedRequest();
     yield Buffer.from(request);
     await source.skip(length);
   }
 }
 
-function isAllowed(request: Buffer, { path: repository, isLocal }: Served): boolean {
+/** @param realRepository Null unless the repository is on this laptop. */
+function isAllowed(request: Buffer, repository: string, realRepository: string | null): boolean {
   const type = request[TYPE_AT] ?? 0;
   if (type === INIT || WITH_HANDLE.has(type)) return true;
   if (!WITH_PATH.has(type) || request.length < PATH_AT) return false;
@@ -47,11 +46,11 @@ function isAllowed(request: Buffer, { path: repository, isLocal }: Served): bool
   const path = request.toString('utf8', PATH_AT, end);
   const inner = path.slice(posix.join(repository, '/').replace(/^\.\/$/u, '').length);
   if (!OF_RESTIC.test(inner) || path !== posix.join(repository, inner)) return false;
-  return isLocal !== true || !leadsOut(path, repository);
+  return realRepository === null || !leadsOut(path, realRepository);
 }
 
 /** A symlink in the store could point to any file on this laptop. */
-function leadsOut(path: string, repository: string): boolean {
+function leadsOut(path: string, realRepository: string): boolean {
   const real = attempt(() => realpathSync(path));
-  return real !== null && !`${real}/`.startsWith(posix.join(realpathSync(repository), '/'));
+  return real !== null && real !== realRepository && pathBelow(realRepository, real) === null;
 }

@@ -9,20 +9,18 @@ import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
 import { type BackupContext, findMissingKeyPart } from '../../core/context.ts';
 import { runProgram } from '../../core/run-program.ts';
-import { readUnlessStalled } from '../../core/stall-watch.ts';
+import { readUnlessStalled, unlessStalled } from '../../core/stall-watch.ts';
 import { FaultError } from '../../core/fault.ts';
 import { BACKUP_SECRET } from '../../core/spec.ts';
 import type { FilePass } from '../../core/file-pass.ts';
-import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
-import { makeShadowRepository } from './shadow-repository.ts';
-import type { RelayServer, RepositorySource } from '../../core/repository-source.ts';
+import type { RepositorySource, ServingProgram } from '../../core/repository-source.ts';
 import { printedBy, streamTarOutput } from '../tar/printed-tar.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { isBorgPaperKey, openBorgKey } from '../../../keys/key/borg-key.ts';
 import { InconclusiveError, repositoryUnavailable } from '../../core/outcome.ts';
 import type { Backend } from '../../sources/repository/with-backend.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
-import type { SshCommand } from '../../sources/repository/ssh-command.ts';
+import { destinationArgs, type SshCommand } from '../../sources/repository/ssh-command.ts';
 import { passphraseSecretOf } from '../../../base/secrets/key-passphrase.ts';
 
 /** Large enough for a listing of a million archives. */
@@ -145,14 +143,17 @@ export function borgRunner(
     if (original !== undefined && !isExistingFile(join(original, 'config'))) return repositoryUnavailable(original);
     return (ssh && classifyRemoteError(text, repository, ssh)) ?? classifyBorgError(text, known, command);
   };
+  const store = ssh ? { at: repository, progress: context.progress } : null;
   const start = (args: readonly string[], host: BackupContext, cwd: string) =>
-    runProgram(host, {
-      argv: [program, ...options, ...args],
-      cwd,
-      env,
-      stdin: { file: join(hidden, 'passphrase') },
-      keepBytes: MAX_LISTED_BYTES,
-    });
+    unlessStalled(store, host, (watched) =>
+      runProgram(watched, {
+        argv: [program, ...options, ...args],
+        cwd,
+        env,
+        stdin: { file: join(hidden, 'passphrase') },
+        keepBytes: MAX_LISTED_BYTES,
+      }),
+    );
   const run = async (args: readonly string[], host = context, cwd = home): Promise<string> => {
     const { ok, stdout, stderr } = await start(args, host, cwd);
     if (stdout.truncated)
@@ -170,7 +171,6 @@ export function borgRunner(
     stdin: passphrase,
     classify: (text: string) => classify(text, words[0]),
   });
-  const store = ssh ? { at: repository, progress: context.progress } : null;
   const printFor = (host: BackupContext, args: readonly string[]): AsyncIterable<Buffer> =>
     readUnlessStalled(store, host, (watched) => printedBy(printer(...args), watched));
   const print: BorgRunner['print'] = (args) => printFor(context, args);
@@ -204,19 +204,21 @@ export function borgRunner(
       password: passphrase ?? null,
       key: isKey ? readFileSync(join(hidden, 'key')) : null,
       direct: { repository: withoutPlaceholders(at), options: [ssh ? LOCK_WAIT : BYPASS_LOCK], env: variables },
-      prepareRelay: async () => (ssh ? null : serveShadow(program, at, home)),
+      prepareRelay: async () => (ssh ? serveRemote(backend, ssh) : serveShadow(program, repository, home)),
     };
   };
   return Object.assign(run, { print, passOver, tryExport, importPaperKey, forTarget });
 }
 
-/** Whatever the client writes ends up in a shadow that nothing else reads. */
-async function serveShadow(program: string, at: string, home: string): Promise<RelayServer> {
-  const base = createTemporaryFolder(home);
-  const shadow = join(base, 'repository');
-  await makeShadowRepository(at, shadow);
-  const argv = [program, 'serve', '--append-only', `--restrict-to-repository=${withoutPlaceholders(shadow)}`] as const;
-  return { argv, env: { BORG_BASE_DIR: base }, path: withoutPlaceholders(shadow) };
+function serveShadow(program: string, shadow: string, home: string): ServingProgram {
+  return { argv: [program, 'serve'], env: { BORG_BASE_DIR: home }, path: shadow, isLocal: true };
+}
+
+/** Starts the store's `borg serve` as Borg itself would. */
+function serveRemote({ address, env }: Backend, ssh: SshCommand): ServingProgram {
+  const [shell = '', ...script] = ssh.line.split(' ');
+  const command = [env['BORG_REMOTE_PATH'] ?? 'borg', 'serve'];
+  return { argv: [shell, ...script, ...destinationArgs(address), ...command], env, path: address.path };
 }
 
 /**

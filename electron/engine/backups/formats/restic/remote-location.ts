@@ -9,6 +9,7 @@ import { readRemoteAddress } from '../../sources/remote/remote-address.ts';
 import { fileLocationOf } from '../../sources/repository/file-location.ts';
 import { hasSecret, userInfoOf, withUserInfo } from '../../sources/repository/login-text.ts';
 import { entryOfRepository } from '../../sources/repository/repository-login.ts';
+import { destinationArgs } from '../../sources/repository/ssh-command.ts';
 import type { Backend } from '../../sources/repository/with-backend.ts';
 import { readS3Address } from '../../sources/s3/s3-address.ts';
 import { openS3, type S3Store } from '../../sources/s3/s3-store.ts';
@@ -46,11 +47,8 @@ export function keyVariablesOf({ access: { credentials: keys } }: S3Store): Reco
 export async function locateRemote(spec: BackupSpec, backend: Backend): Promise<ResticLocation> {
   const { address, ssh, context } = backend;
   const options = spec.ca ? ['--cacert', context.resolve(spec.ca)] : [];
-  if (ssh !== null) {
-    const { user, host, port } = address;
-    const login = [user === undefined ? [] : ['-l', user], port === undefined ? [] : ['-p', port]].flat();
-    options.push('-o', `sftp.command=${[ssh.line, ...login, host.replace(/[[\]]/gu, ''), '-s', 'sftp'].join(' ')}`);
-  }
+  if (ssh !== null)
+    options.push('-o', `sftp.command=${[ssh.line, ...destinationArgs(address), '-s', 'sftp'].join(' ')}`);
   return { repository: spec.at, options, env: { ...(await environmentOf(spec, backend)), ...backend.route } };
 }
 

@@ -6,13 +6,13 @@ import { findProgramPath } from '../../../base/tool/find-program.ts';
 import type { RelayServer, RepositoryAccess, RepositorySource } from '../../core/repository-source.ts';
 import { findCertificates } from '../../core/trusted-authorities.ts';
 import { isRemoteAddress } from '../../sources/remote/remote-address.ts';
+import { rcloneRemoteOf } from './rclone-remote.ts';
 import { readPassword, type Repository } from './repository.ts';
 
 const SFTP_COMMAND = 'sftp.command=';
 const SFTP_SERVER_FOLDERS = ['/usr/lib/openssh', '/usr/libexec/openssh', '/usr/lib/ssh', '/usr/libexec'];
 /** The others name files, proxies or agents of this laptop. */
 const OF_STORE = /^(?:AWS|AZURE|B2|OS|ST|RESTIC)_/u;
-const IN_S3 = /^s3:(?<scheme>https?:\/\/)?(?<server>[^/]+)\/(?<path>.*)$/su;
 
 export function sourceForTarget(
   repository: Repository,
@@ -49,6 +49,8 @@ function directAccessOf(repository: Repository): RepositoryAccess {
 function relayOf(repository: Repository): RelayServer | null {
   const { location, context } = repository;
   const { repository: at, env } = location;
+  const ca = caFileOf(repository);
+  if (at.startsWith('rest:')) return { url: (env['RESTIC_REPOSITORY'] ?? at).slice('rest:'.length), ca };
   const login = location.options.find((option) => option.startsWith(SFTP_COMMAND))?.slice(SFTP_COMMAND.length);
   if (login !== undefined) {
     const [program = '', ...args] = login.split(' ');
@@ -57,26 +59,8 @@ function relayOf(repository: Repository): RelayServer | null {
   const server = findProgramPath('sftp-server', { PATH: SFTP_SERVER_FOLDERS.join(delimiter) });
   if (isAbsolute(at) && server !== null) return { argv: [server, '-R'], env: {}, path: at, isLocal: true };
   const rclone = findProgramPath('rclone', context.env);
-  const remote = rcloneRemoteOf(repository);
+  const remote = rcloneRemoteOf(location);
   if (rclone === null || remote === null) return null;
-  const ca = caFileOf(repository);
   const options = ['--stdio', '--read-only', '--no-modtime', ...(ca === undefined ? [] : [`--ca-cert=${ca}`])];
   return { argv: [rclone, 'serve', 'sftp', ...options, remote.path], env: { ...env, ...remote.env }, path: '/' };
-}
-
-function rcloneRemoteOf({ location }: Repository): { path: string; env: Record<string, string> } | null {
-  const { repository: at, env } = location;
-  if (isAbsolute(at)) return { path: at, env: {} };
-  if (at.startsWith('rclone:')) return { path: at.slice('rclone:'.length), env: {} };
-  const { scheme = 'https://', server, path } = IN_S3.exec(at)?.groups ?? {};
-  if (server === undefined) return null;
-  const settings = {
-    RCLONE_S3_PROVIDER: server.endsWith('.amazonaws.com') ? 'AWS' : 'Other',
-    RCLONE_S3_ENDPOINT: server === 's3.amazonaws.com' ? '' : `${scheme}${server}`,
-    RCLONE_S3_REGION: env['AWS_DEFAULT_REGION'] ?? '',
-    RCLONE_S3_ACCESS_KEY_ID: env['AWS_ACCESS_KEY_ID'] ?? '',
-    RCLONE_S3_SECRET_ACCESS_KEY: env['AWS_SECRET_ACCESS_KEY'] ?? '',
-    RCLONE_S3_SESSION_TOKEN: env['AWS_SESSION_TOKEN'] ?? '',
-  };
-  return { path: `:s3:${path}`, env: settings };
 }

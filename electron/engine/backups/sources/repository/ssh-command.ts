@@ -4,6 +4,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { describeHostKey, HostKey } from '../../../../contract/host-key.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
+import type { RepositoryAddress } from '../../../../contract/repository-address.ts';
 import { tryReadText } from '../../../base/files/file-access.ts';
 import { removeTree } from '../../../base/files/remove-tree.ts';
 import type { Keychain } from '../../../base/secrets/keychain.ts';
@@ -31,6 +32,12 @@ done
 cat "$0.$$" >&3
 exit $status
 `;
+
+/** Returns the arguments with which `ssh` reaches a repository's server. */
+export function destinationArgs({ user, host, port }: RepositoryAddress): string[] {
+  const login = [user === undefined ? [] : ['-l', user], port === undefined ? [] : ['-p', port]].flat();
+  return [...login, host.replace(/[[\]]/gu, '')];
+}
 
 export class SshCommand {
   /** Takes the arguments of `ssh`. It needs no quoting. */

@@ -1,8 +1,9 @@
-/** Network settings for the S3 client: proxy, trusted certificate authorities and timeouts. */
+/** Network settings for the S3 client and the REST relay: proxy, trusted certificate authorities and timeouts. */
 import { lookup } from 'node:dns';
+import type { Agent } from 'node:http';
+import type { Agent as HttpsAgent } from 'node:https';
 import type { LookupFunction } from 'node:net';
 import type { SecureContext } from 'node:tls';
-import type { S3ClientConfig } from '@aws-sdk/client-s3';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { networkVariablesOf } from '../../../base/platform/network-environment.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
@@ -16,12 +17,19 @@ const CONNECT_MS = 10_000;
 /** This is an idle timeout. A timeout for the whole request would also abort long transfers. */
 const SILENT_MS = 30_000;
 
+interface RequestHandler {
+  connectionTimeout: number;
+  socketTimeout: number;
+  httpAgent: Agent;
+  httpsAgent: HttpsAgent;
+}
+
 /** @param ca Path of a private CA to trust in addition to the others. */
 export async function makeRequestHandler(
   context: Pick<BackupContext, 'env' | 'credentialsEnv'> & { dataDir?: string },
   needsTls: boolean,
   ca: string | undefined,
-): Promise<NonNullable<S3ClientConfig['requestHandler']>> {
+): Promise<RequestHandler> {
   const env = context.credentialsEnv ?? context.env;
   const [http, https] = await Promise.all([import('node:http'), import('node:https')]);
   const options = { keepAlive: true, proxyEnv: networkVariablesOf(env) };
