@@ -45,6 +45,10 @@ it('says what access the target gets, and starts with that choice', { timeout: 2
   await page.getByRole('button', { name: HOME.recover([]) }).click();
   await page.getByRole('button', { name: OUTAGE.ago(1800) }).click();
   await page.getByText(FETCH.effect).waitFor();
+  const start = await page.getByLabel(OUTAGE.label(null)).inputValue();
+  await page.getByText(`restores no backup from after ${start}`).waitFor();
+  await page.getByText('pre-flight checks passed').waitFor();
+  expect(await page.getByText('The secret key is not available').count()).toBe(1);
   expect(await page.getByLabel(FETCH.label).isChecked()).toBe(false);
   await page.getByLabel(FETCH.label).check();
   await page.getByLabel(TEXTS.passphrase).fill(KIM.passphrase);

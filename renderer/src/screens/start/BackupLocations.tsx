@@ -47,15 +47,16 @@ export function BackupLocations({ plan, isAlwaysShown, onSelect }: BackupLocatio
   };
   const backups = runsOf(plan).flatMap(({ system, run }) =>
     run.copies.flatMap((slot) => {
-      const { title, location = '', copies } = slot;
+      const { title, location = '', copies, problem } = slot;
       const found = stateOf(slot);
       const hasFailed = copies.some(({ standing, is_tampered }) => standing === 'failed' && is_tampered !== true);
-      return found === undefined ? [] : [{ system, title, found, location, hasFailed }];
+      return found === undefined ? [] : [{ system, title, found, location, hasFailed, problem }];
     }),
   );
   const isUsual = backups.every(({ found, hasFailed }) => found === 'usual' && !hasFailed);
   if (backups.length === 0 || (isUsual && !isAlwaysShown && result === '')) return null;
-  const groups = Map.groupBy(backups, ({ found, location }) => LOCATE.states[found](location));
+  const groups = Map.groupBy(backups, ({ found, location, problem }) =>
+ LOCATE.states[found](found === 'unknown' ? (problem ?? '') : location));
   return (
     <section className="card start-section" aria-label={LOCATE.title}>
       <h2>{LOCATE.title}</h2>

@@ -113,7 +113,6 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
     plan.check.again();
   };
   const fetching = useFetchedKit(server === undefined ? null : { before }, planAgain);
-  const isUnlisted = plan.timeline?.systems.some(({ tracks }) => tracks.some(({ problem }) => problem !== null));
   const readAgain = (): void => {
     planAgain();
     fetching.again();
@@ -129,7 +128,7 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
       </PageHead>
       <WrongClock warning={home?.wrong_clock} />
       {preset?.lead}
-      {(server !== undefined || isUnlisted === true) && <LockedCredentials onUnlocked={readAgain} />}
+      {(server !== undefined || plan.isUnlisted) && <LockedCredentials onUnlocked={readAgain} />}
       <IncidentFields {...form} />
       {mode === 'live' && <Standbys {...form} />}
       <BackupLocations

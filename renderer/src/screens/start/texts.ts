@@ -379,7 +379,7 @@ export const LOCATE = {
     several: () => 'found at the usual location, with copies in the kit or another location',
     failed: (location: string) => `the selected backup at ${location} failed its test`,
     missing: () => 'not found',
-    unknown: () => 'could not be listed',
+    unknown: (problem: string) => `could not be listed. ${problem}`.trimEnd(),
   },
   line: (backups: readonly { system: string; title: string }[], state: string) =>
     `${backups.map(({ system, title }) => `${systemName(system)} (${title})`).join(', ')}: ${state}`,

@@ -125,11 +125,11 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const isSettled = useIsSettled(draft.point);
 
   const scope = { mode, locations, restore_point: point ?? undefined, is_attack: draft.isAttack ?? undefined };
+  const start = { outage_at: incident === undefined ? filled(outage) : undefined, incident: incident?.id };
   const requestWith = (paramsOf: (id: string) => ParamValues): IncidentRequest => ({
     ...scope,
     ...describeTargets(systems, draft, paramsOf),
-    outage_at: incident === undefined ? filled(outage) : undefined,
-    incident: incident?.id,
+    ...start,
     fetch_on_target: draft.fetchOnTarget || undefined,
   });
   const preview = useQuery('incident.prepare', isListed && isSettled ? requestWith(values.judgedOf) : null);
@@ -139,7 +139,9 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const checked = mode === 'live' ? systems.filter((one) => canCheck(one, draft, outlook)) : [];
   const isChecked = checked.length > 0 && isListed && isSettled;
   const targets = describeTargets(checked, draft, values.judgedOf);
-  const check = usePreflight(isChecked ? { ...scope, ...targets } : null);
+  const isUnlisted = timeline?.systems.some(({ tracks }) => tracks.some(({ problem }) => problem !== null)) === true;
+  // The incident start limits a backup that is not listed. Otherwise, a new start need not repeat the logins.
+  const check = usePreflight(isChecked ? { ...scope, ...targets, ...(isUnlisted && start) } : null);
   const targetsKey = JSON.stringify(targets);
   const restore = useMemo(
     () => (timeline === null ? null : selectRestorePoint(timeline, point ?? since, since, outlook?.is_attack)),
@@ -167,6 +169,7 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
     since,
     isOutageKept,
     isListed,
+    isUnlisted,
     reload,
     requestWith,
     check: { ...check, isComplete: checked.length === systems.length, targets: targetsKey },

@@ -109,7 +109,8 @@ function listProblems({ systems, conflicts, host_keys, backups = [], refused_log
   });
   return worstFirst([
     ...ofSystems,
-    ...backups.map((one) => ({ ...one, fix: null })),
+    // The card for the backups says why one could not be listed.
+    ...backups.flatMap((one) => (one.outcome === 'unknown' ? [] : { ...one, fix: null })),
     ...conflicts.flatMap((one) => one.systems.map((system) => ({ system, ...one }))),
   ]);
 }

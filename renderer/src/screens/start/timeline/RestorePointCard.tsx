@@ -5,6 +5,7 @@ import {
   PointStatus,
   type RestorePoint,
   type RestoreTimeline,
+  type RestoreWarning,
   snapToRestorePoint,
   findCompletePoint,
 } from '../../../../../electron/contract/restore-timeline.ts';
@@ -76,6 +77,13 @@ function useFollowPoint(listed: readonly RestorePoint[], point: string | null, o
   useEffect(() => follow(listed), [listed]);
 }
 
+/** The card for the backups says why one could not be listed. */
+function isShownWithBackups({ code, system }: RestoreWarning, { outlook }: PreparedPlan): boolean {
+  const slots = outlook.systems.find((one) => one.system === system)?.run?.copies ?? [];
+  const empty = slots.filter(({ copies }) => copies.length === 0);
+  return code === 'unlisted' && empty.length > 0 && empty.every(({ found }) => found === 'unknown');
+}
+
 export function RestorePointCard({ plan, lost, by, onSelect, onInvalid }: RestorePointCardProps) {
   const { timeline, restore, point, proposed, outlook } = plan;
   const listed = useMemo(() => (timeline === null ? [] : listRestorePoints(timeline)), [timeline]);
@@ -86,6 +94,8 @@ export function RestorePointCard({ plan, lost, by, onSelect, onInvalid }: Restor
   );
   const [isTyping, setTyping] = useState(false);
   if (timeline === null || restore === null || timeline.systems.every(({ tracks }) => tracks.length === 0)) return null;
+  const warnings = restore.warnings.filter((warning) => !isShownWithBackups(warning, plan));
+  if (point === null && warnings.length + timeline.signs.length === 0) return null;
   const points = withSelection(listed, restore);
   const statuses = new Set(points.flatMap(({ systems }) => systems.map(({ status }) => status)));
   const systems = timeline.systems.map(
@@ -134,7 +144,7 @@ export function RestorePointCard({ plan, lost, by, onSelect, onInvalid }: Restor
       )}
       <Signs signs={timeline.signs} />
       <FailedTests timeline={timeline} at={restore.at} />
-      <PointWarnings plan={plan} selection={restore} by={by} />
+      <PointWarnings plan={plan} warnings={warnings} by={by} />
     </section>
   );
 }

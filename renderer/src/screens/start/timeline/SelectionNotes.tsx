@@ -2,7 +2,6 @@
 import { useState } from 'react';
 import {
   PointStatus,
-  type RestoreSelection,
   type RestoreTimeline,
   type RestoreWarning,
 } from '../../../../../electron/contract/restore-timeline.ts';
@@ -79,12 +78,12 @@ export function FailedTests({ timeline, at }: { timeline: RestoreTimeline; at: s
 
 interface WarningsProps {
   plan: PreparedPlan;
-  selection: RestoreSelection;
+  warnings: readonly RestoreWarning[];
   by: string;
 }
 
-export function PointWarnings({ plan, selection, by }: WarningsProps) {
-  const { shown, more } = useFew(selection.warnings);
+export function PointWarnings({ plan, warnings, by }: WarningsProps) {
+  const { shown, more } = useFew(warnings);
   const test = usePointTests(plan, by);
   if (shown.length === 0 && !test.isOffered && test.error === null) return null;
   return (
