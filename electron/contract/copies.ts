@@ -130,7 +130,7 @@ export const RestoredCopy = z.object({
   sha256: z.string().nullable(),
   amount: z.string(),
   kept: z.string().nullable(),
-  /** The bytes that this laptop sent to the target, and how long that took. A resumed transfer only counts the rest. */
+  /** What this laptop sent to the target, after compression, and how long that took. A resumed transfer counts the rest. */
   sent_bytes: z.int().exactOptional(),
   sent_ms: z.int().exactOptional(),
   sent_until: z.string().exactOptional(),

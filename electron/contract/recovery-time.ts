@@ -43,6 +43,10 @@ export const RunCoverage = z.object({
   /** Set if a live recovery must send data that the measured time may not cover. */
   transfer: Transfer.exactOptional(),
   sent: z.array(SentData).exactOptional(),
+  /** The bytes that a rehearsal has sent for each byte of `transfer.unpacked`. */
+  packing: z.object({ software: z.number(), data: z.number() }).exactOptional(),
+  /** The number of commands of a rehearsal on this laptop. Over a link, each waits for its round trips. */
+  commands: z.int().exactOptional(),
 });
 export type RunCoverage = z.infer<typeof RunCoverage>;
 

@@ -7,7 +7,12 @@ export const LinkSpeed = z.object({ bits_per_s: z.int(), source: z.enum(['entere
 export type LinkSpeed = z.infer<typeof LinkSpeed>;
 
 export const Transfer = z.object({
+  /** What crosses the laptop's link, after compression. */
   bytes: z.int(),
+  /** The same before compression. A rehearsal compares it with what it has sent. */
+  unpacked: z.object({ software: z.int(), data: z.int() }).exactOptional(),
+  /** What the targets are expected to read from the store themselves. It is not part of `bytes`. */
+  direct_bytes: z.int().exactOptional(),
   /** No restore test has measured one of the backups. */
   is_lower_bound: z.boolean(),
   speed: LinkSpeed.nullable(),
@@ -19,10 +24,12 @@ export type Transfer = z.infer<typeof Transfer>;
 export const TransferForecast = Transfer.extend({
   /** The speed that the RTO requires. Null without an RTO, or if the rest of the recovery already exceeds it. */
   required_bits_per_s: z.number().nullable(),
+  /** The measured round-trip time to the target, and the seconds that it adds. */
+  latency: z.object({ ms: z.int(), seconds: z.int() }).exactOptional(),
 });
 export type TransferForecast = z.infer<typeof TransferForecast>;
 
-/** The data that one step has sent. `until` is Unix time in milliseconds. */
+/** The data that one step has sent. `bytes` is its size after compression. `until` is Unix time in milliseconds. */
 export const SentData = z.object({ bytes: z.int(), ms: z.int(), until: z.int() });
 export type SentData = z.infer<typeof SentData>;
 
@@ -66,5 +73,15 @@ export function describeTransfer(forecast: TransferForecast): string {
   const amount = `${formatBytes(bytes)}${forecast.is_lower_bound ? ' (not all backups are measured)' : ''}`;
   const time = speed === null ? '' : `, about ${formatDuration(seconds ?? 0)} at ${describeSpeed(speed)}`;
   const need = isDemanding(required) ? ` Meeting the RTO requires at least ${formatLinkSpeed(required)}.` : '';
-  return `${amount}${time}.${need}${isLinkTooSlow(forecast) ? ` ${SLOW_LINK_REMEDY}` : ''}`;
+  const remedy = isLinkTooSlow(forecast) ? ` ${SLOW_LINK_REMEDY}` : '';
+  return `${amount}${time}.${describeLatency(forecast)}${describeDirect(forecast)}${need}${remedy}`;
+}
+
+const describeLatency = ({ latency }: TransferForecast): string =>
+  latency === undefined ? '' : ` A latency of ${latency.ms} ms adds ${formatDuration(latency.seconds)}.`;
+
+function describeDirect({ direct_bytes: bytes, speed }: TransferForecast): string {
+  if (bytes === undefined) return '';
+  const relayed = speed === null ? '' : ` If it cannot, that adds ${formatDuration(secondsToSend(bytes, speed))}.`;
+  return ` The target reads another ${formatBytes(bytes)} directly from the store.${relayed}`;
 }

@@ -52,6 +52,7 @@ it('counts the upload of the selected files against the RTO', async () => {
   }));
   expect((await status()).transfer).toEqual({
     bytes: 8_000_512,
+    unpacked: { software: 0, data: 8_000_512 },
     is_lower_bound: false,
     speed: null,
     seconds: null,

@@ -2,10 +2,11 @@
 /** Runs restic and Borg on the target, with a real store and SSH host, each behind a proxy that counts the bytes. */
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CreateBucketCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { type Clock, systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { DOWNLOAD_MS, installPrograms } from '../support/conda-programs.ts';
 import {
   createAttributedFolder,
@@ -14,6 +15,7 @@ import {
   shareWithSamba,
 } from '../support/file-attributes.ts';
 import { type FaultyProxy, type ObjectStore, openObjectStore, startFaultyProxy } from '../support/object-store.ts';
+import { makeBench } from '../support/probe.ts';
 import { serveRest } from '../support/rest-server.ts';
 import { resticInitStandIn } from '../support/restic.ts';
 import { RestoreBench } from '../support/restore-step.ts';
@@ -227,6 +229,36 @@ it.each([
   setOnTarget(`PATH=${bench.at('bin')}:$PATH`);
   expect(await recover()).toContain("with restic, through this laptop's read-only relay");
   expectMedia();
+});
+
+it('waits for a store whose line drops while the folders are read', async () => {
+  fillMedia(8);
+  backUpWithRestic();
+  const line = await startFaultyProxy(host.port);
+  onTestFinished(() => line.stop());
+  const server = `127.0.0.1:${new URL(line.endpoint).port}`;
+  appendFileSync(lab.knownHosts, `[127.0.0.1]:${new URL(line.endpoint).port} ${host.publicKey()}\n`);
+  write({ at: `sftp://root@${server}/${bench.at('repo')}`, key: 'key', only: 'media' });
+  void line.passed(4 * MB).then(() => line.breakAfter(0));
+  const running = bench.run('live', '--fetch-on-target');
+  const isWaiting = (): boolean => sh("grep -ral 'Waiting for the store' data || :") !== '';
+  await expect.poll(isWaiting, { timeout: DOWNLOAD_MS, interval: 500 }).toBe(true);
+  line.breakAfter(Infinity);
+  const run = await running;
+  expect(run.status, run.why).toBe(0);
+  expect(output()).toContain("with restic, through this laptop's read-only relay");
+  expectMedia();
+});
+
+it('stops a Borg command whose store never answers', async () => {
+  const laptop = makeBench();
+  onTestFinished(laptop.remove);
+  const real = systemClock();
+  const env = { ...laptop.context().env, HOME: lab.home, BORG_REMOTE_PATH: 'cat > /dev/null; :' };
+  const at = `ssh://root@127.0.0.1:${new URL(link.endpoint).port}/repo`;
+  const clock: Clock = { ...real, sleep: (ms, signal) => real.sleep(ms / 100, signal) };
+  const found = await laptop.probe({ kind: 'backup', engine: 'borg', level: 'listed', at }, { env, clock });
+  expect(found).toMatchObject({ outcome: 'unknown', summary: expect.stringContaining('no data for 5 min') });
 });
 
 it.each(['local', 'remote'])(

@@ -62,7 +62,7 @@ export async function openObjectStore(): Promise<ObjectStore> {
     },
     addSwiftLogin() {
       addSwiftUser(folder, account, keys.secret);
-      return { ST_AUTH: `${endpoint}/auth/1.0`, ST_USER: `${account}:swift`, ST_KEY: keys.secret };
+      return { ST_AUTH: `${endpoint}/auth/v1.0`, ST_USER: `${account}:swift`, ST_KEY: keys.secret };
     },
     client: new S3Client({
       endpoint,

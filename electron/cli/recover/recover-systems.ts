@@ -148,8 +148,9 @@ async function previewUnattended(draft: StartDraft): Promise<void> {
   if (!draft.isSeveral) return;
   const unsigned = listUnsigned(draft);
   if (unsigned.length > 0) throw new EngineError('waiting', unsigned.join(' '), { hint: START_UNSIGNED });
-  for (const line of describeOrder(await draft.outlook())) draft.questions.say(line);
+  // The check measures the latency for the estimate.
   const check = await draft.check();
+  for (const line of describeOrder(await draft.outlook())) draft.questions.say(line);
   printCheck(draft, check);
   if (blocksStart(check) && draft.request.proceed_not_ready === undefined)
     throw new EngineError('waiting', 'Nothing was started, because not all targets passed the pre-flight check.', {

@@ -6,13 +6,15 @@ import { type BackupFacts, factsOf } from '../../contract/backup-facts.ts';
 import type { CopySlot } from '../../contract/copies.ts';
 import { describeLaptopShortage, RESERVE } from '../../contract/disk-space.ts';
 import type { CheckResult } from '../../contract/readiness.ts';
+import { isRemoteLocation } from '../../contract/repository-address.ts';
 import type { Runbook, Step } from '../../contract/runbook.ts';
 import type { DataItem, Snapshot } from '../../contract/snapshot.ts';
 import type { StageRequest } from '../../contract/stage-request.ts';
-import { stageRequestOf } from '../../contract/step.ts';
+import { actionsOf, stageRequestOf } from '../../contract/step.ts';
 import { checkIdOfBackup, type SystemFile } from '../../contract/system.ts';
 import { defaultsOf, fillValues } from '../runbooks/system-file/health-check-address.ts';
 import { dataItemOfTarget } from '../runbooks/system-file/rebuild/data-of-target.ts';
+import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 import { parentNameOf } from '../runbooks/system-file/targets/parent-name.ts';
 import { ancestorsOf } from '../runbooks/format/rules/order-rules.ts';
 import { sum } from '../../contract/sum.ts';
@@ -40,6 +42,7 @@ export interface StepSize {
   staged: number;
   isMeasured: boolean;
   isFetchable: boolean;
+  isInRemoteStore: boolean;
   isDumpSize?: boolean;
 }
 
@@ -52,10 +55,15 @@ export interface RecoverySizes {
   /** The restored data alone, and with the software and configuration. */
   data: number;
   target: number;
-  /** What crosses the link to remote targets. */
+  /** What remote targets receive, before compression. */
   sent: number;
-  /** The part of it that the targets could fetch themselves. It is only known with `slots`. */
+  /** The part of it that is not a backup. */
+  software: number;
+  /** The part that the targets could restore themselves, and the part of that in a store other than this laptop. */
   fetchable: number;
+  reachable: number;
+  /** The target replaces a server, which as a rule had the password of its own backups. */
+  isReplacement: boolean;
   isLowerBound: boolean;
   /** Also true if only the dump of a database has been measured. */
   isSpaceLowerBound: boolean;
@@ -72,6 +80,8 @@ export function estimateSizes(facts: SizeFacts, images: ImageBytes): RecoverySiz
   const { runbook, snapshot } = facts;
   const steps = listStepSizes(facts);
   const remote = steps.filter(({ place }) => snapshot !== null || isRemote(runbook.system?.definition, place));
+  const isReplacement = snapshot !== null && modelOf(snapshot).site === 'server';
+  const fetchable = remote.filter(({ isFetchable }) => isFetchable && (snapshot === null || isReplacement));
   const config = sum(snapshot?.files.map(({ size }) => size) ?? []);
   const data = sum(steps.map(({ restored }) => restored));
   const target = data + config + (snapshot === null ? 0 : spaceForImages(snapshot, images));
@@ -83,7 +93,10 @@ export function estimateSizes(facts: SizeFacts, images: ImageBytes): RecoverySiz
     data,
     target,
     sent: images.sent + config + sum(remote.map(({ sent }) => sent)),
-    fetchable: sum(remote.map(({ sent, isFetchable }) => (isFetchable ? sent : 0))),
+    software: images.sent + config,
+    fetchable: sum(fetchable.map(({ sent }) => sent)),
+    reachable: sum(fetchable.map(({ sent, isInRemoteStore }) => (isInRemoteStore ? sent : 0))),
+    isReplacement,
     isSpaceLowerBound: steps.some(({ isMeasured, isDumpSize }) => !isMeasured || isDumpSize === true),
     isLowerBound: steps.some(({ isMeasured }) => !isMeasured),
   };
@@ -127,11 +140,16 @@ function listStepSizes(facts: SizeFacts): StepSize[] {
     const place = block.at?.name ?? '';
     const item = snapshot && dataItemOfTarget(runbook.system?.definition ?? {}, place, snapshot);
     const key = JSON.stringify([place, request.name, request.backup.only]);
-    const isFetchable = request.into === 'folder' && slotOf(facts, request)?.fetch_access !== undefined;
+    const slot = slotOf(facts, request);
+    const isRepository =
+      (slot?.fetch_access ?? latestFactsOf(facts, request.name).snapshot) !== undefined;
+    const loadsOnHost = actionsOf(block).some((action) => action.run_with_feeder !== undefined);
+    const isFetchable = isRepository && (request.into === 'folder' || loadsOnHost);
+    const isInRemoteStore = isRemoteLocation(slot?.chosen?.source ?? request.backup.at);
     const size = sizeOfStep(facts, request, item?.size ?? 0);
     if (request.saves_dump === 'laptop') size.staged += size.sent;
     if (request.saves_dump === 'target') size.restored += size.sent;
-    return [[key, { step, place, item, isFetchable, ...size }] as const];
+    return [[key, { step, place, item, isFetchable, isInRemoteStore, ...size }] as const];
   });
   // The same restore may be written in several branches of a decision.
   return [...new Map(steps).values()];
@@ -159,7 +177,7 @@ function sizeOfStep(
   facts: SizeFacts,
   request: StageRequest,
   inProduction: number,
-): Omit<StepSize, 'step' | 'place' | 'item' | 'isFetchable'> {
+): Omit<StepSize, 'step' | 'place' | 'item' | 'isFetchable' | 'isInRemoteStore'> {
   const { name, into, backup } = request;
   const latest = latestFactsOf(facts, name);
   const chosen = slotOf(facts, request)?.chosen;

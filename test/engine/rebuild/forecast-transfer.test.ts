@@ -1,12 +1,23 @@
-import { expect, it } from 'vitest';
+import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { expect, it, onTestFinished } from 'vitest';
 import { describeFreeSpace } from '../../../electron/contract/disk-space.ts';
 import { parseLinkSpeed } from '../../../electron/contract/link-speed.ts';
 import { expectedSeconds, isWithinRto, type RunCoverage } from '../../../electron/contract/recovery-time.ts';
-import type { SentData } from '../../../electron/contract/transfer-forecast.ts';
+import { describeTransfer, type SentData } from '../../../electron/contract/transfer-forecast.ts';
 import { afterSandboxRestores } from '../../../electron/engine/checks/readiness/sandbox-restores.ts';
-import { shareLink } from '../../../electron/engine/features/start-incident/share-link.ts';
-import { measureSpeed } from '../../../electron/engine/rebuild/forecast-transfer.ts';
+import {
+  forecastLatency,
+  shareLink,
+  throughRelay,
+} from '../../../electron/engine/features/start-incident/share-link.ts';
+import { forecastTransfer, measureSpeed } from '../../../electron/engine/rebuild/forecast-transfer.ts';
 import { describeEstimate } from '../../../electron/contract/recovery-estimate.ts';
+import { PackedSize } from '../../../electron/engine/base/tool/packed-size.ts';
+import { makeBench } from '../../support/probe.ts';
+import { loadRunbook } from '../../support/load-runbook.ts';
+import { runbookText, writeSystem } from '../../support/system-folder.ts';
 
 it.each(
   Object.entries({
@@ -68,6 +79,48 @@ it('divides the link among the systems of an incident', () => {
   expect(Object.fromEntries(delays)).toEqual({ login: 20, shop: 130, wiki: 50 });
   expect(total).toMatchObject({ seconds: 130, required_bits_per_s: 17e6 });
   expect(shareLink([{ ...upload('shop', 100), rehearsed_s: 70 }]).delays.get('shop')).toBe(30);
+});
+
+it('counts what each route sends, at the compression of the last rehearsal', () => {
+  const bench = makeBench();
+  onTestFinished(bench.remove);
+  const text = runbookText('whole', [{ id: 'look', kind: 'manual', confirm: 'Done.' }]);
+  const runbook = loadRunbook(join(writeSystem(join(bench.folder, 'shop'), {}, { whole: text }), 'whole.runbook.md'));
+  const sizes = {
+    sent: 1400,
+    software: 400,
+    fetchable: 1000,
+    reachable: 1000,
+    isReplacement: true,
+    isLowerBound: false,
+  };
+  const rehearsed = (scope: RunCoverage['scope']) => [
+    { system: 'shop', coverage: { ...ran('shop', scope).coverage, packing: { software: 0.25, data: 0.5 } } },
+  ];
+  const runs = rehearsed('full');
+  expect(forecastTransfer(runbook, sizes, runs, {})).toMatchObject({ bytes: 100, direct_bytes: 500 });
+  expect(forecastTransfer(runbook, sizes, runs, { is_attack: true })?.bytes).toBe(600);
+  expect(forecastTransfer(runbook, sizes, runs)?.bytes).toBe(600);
+  expect(forecastTransfer(runbook, { ...sizes, reachable: 0 }, runs, {})?.bytes).toBe(600);
+  expect(forecastTransfer(runbook, { ...sizes, isReplacement: false }, runs, {})?.bytes).toBe(1100);
+  expect(forecastTransfer(runbook, sizes, rehearsed('partial'))?.bytes).toBe(1400);
+});
+
+it('adds the round trips, and says what the relay would add', () => {
+  const speed = { bits_per_s: 8.4e6, source: 'entered' } as const;
+  const transfer = { bytes: 10e6, direct_bytes: 50e6, is_lower_bound: false, speed, seconds: 10 };
+  const upload = { system: 'shop', after: [], transfer, spare_s: null, latency: forecastLatency(80, 100) };
+  const { total, delays } = shareLink([upload]);
+  expect([delays.get('shop'), shareLink([throughRelay(upload)]).delays.get('shop')]).toEqual([34, 84]);
+  expect(total && describeTransfer(total)).toMatch(/80 ms adds 24 s.*50(?:\.0)? MB directly.*adds 50 s/u);
+});
+
+it('estimates the compressed size of mixed data from samples', () => {
+  const rows = Buffer.from(Array.from({ length: 600_000 }, (_, row) => `${row},lantern,${row % 97}\n`).join(''));
+  const data = Buffer.concat([rows, randomBytes(5e6)]);
+  const packed = new PackedSize();
+  for (let at = 0; at < data.length; at += 65_536) packed.add(data.subarray(at, at + 65_536));
+  expect(Math.abs(packed.bytes / gzipSync(data, { level: 4 }).length - 1)).toBeLessThan(0.1);
 });
 
 it('states the basis of an estimate', () => {

@@ -1,4 +1,5 @@
 /** Lends a stream to a tool, and keeps track of how far it got. */
+import { PackedSize } from './packed-size.ts';
 
 /**
  * A tool may exit before the end of its input, as tar does at the end-of-archive marker. The checks of a backup only
@@ -6,6 +7,7 @@
  */
 export class SentStream implements AsyncIterable<Uint8Array> {
   bytes = 0;
+  readonly packed = new PackedSize();
   /** The stream's own error. */
   failure: { thrown: unknown } | null = null;
   readonly #source: AsyncIterator<Uint8Array>;
@@ -36,7 +38,9 @@ export class SentStream implements AsyncIterable<Uint8Array> {
   async #read(): Promise<IteratorResult<Uint8Array>> {
     try {
       const next = await this.#source.next();
-      if (next.done !== true && this.#isLent) this.bytes += next.value.length;
+      if (next.done === true || !this.#isLent) return next;
+      this.bytes += next.value.length;
+      this.packed.add(next.value);
       return next;
     } catch (thrown) {
       this.failure = { thrown };

@@ -83,6 +83,8 @@ export interface DataFolder {
   readonly imported: WritableImportedRuns;
   /** Runs a program outside a run, on this laptop or over SSH. */
   readonly runTool: RunTool;
+  /** Returns the round-trip time that the last SSH commands on this host have shown, or null. */
+  latencyMs(host: string): number | null;
   suspicions(): Suspicions;
   /** Renders a page and signs it with the device key, or marks it as unsigned if that is not possible. */
   readonly exportPaper: (paper: Paper) => string;
@@ -202,6 +204,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     kits: openKits(options, journal, library),
     options,
     runTool,
+    latencyMs: (host) => ssh.latencyMs(host),
     runs,
     incidents,
     reports: Object.assign(new ReportManager(source, people), reportReader),

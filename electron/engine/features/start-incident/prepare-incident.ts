@@ -1,6 +1,7 @@
 /** Previews the start of an incident. It lists the backups, but connects to no target. */
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import type { IncidentOutlook, IncidentRequest, SiteOutlook, SystemOutlook } from '../../../contract/incident-start.ts';
+import { parseHostAddress } from '../../../contract/host-address.ts';
 import { durationSeconds, optionalSeconds } from '../../../contract/scalars.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { findSuspicion } from '../../../contract/suspicion.ts';
@@ -13,7 +14,7 @@ import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { listChoices, siteKeyOf } from './select-systems.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
-import { shareLink, type Upload } from './share-link.ts';
+import { forecastLatency, shareLink, throughRelay, type Upload } from './share-link.ts';
 import type { CopySlot } from '../../../contract/copies.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
@@ -46,16 +47,23 @@ async function preview(
   );
   const uploads = (request.mode === 'live' ? prepared : []).map(({ one, run }) => {
     const end = ends.get(one.system)?.to ?? now;
-    const upload = uploadOf(folder, request, { ...one, slots: run?.copies ?? [] }, end - Date.parse(plan.outage_at));
-    return { ...upload, rehearsed_s: (rehearsed.get(one.system)?.sending_ms ?? 0) / 1000 };
+    const chosen = { ...request, is_attack: plan.is_attack };
+    const upload = uploadOf(folder, chosen, { ...one, slots: run?.copies ?? [] }, end - Date.parse(plan.outage_at));
+    const { sending_ms = 0, commands = 0 } = rehearsed.get(one.system) ?? {};
+    const latencyMs = folder.latencyMs(parseHostAddress(one.target ?? '')?.host ?? '');
+    return { ...upload, rehearsed_s: sending_ms / 1000, latency: forecastLatency(latencyMs, commands) };
   });
   const link = shareLink(uploads);
+  const relayed = shareLink(uploads.map(throughRelay));
   const systems = prepared.map(({ one, ...preparation }): SystemOutlook => {
     const { system, runbook, site, target, after, assumed_up, params } = one;
     const { id, title, targets } = runbook.front;
     const withoutUpload = ends.get(system)?.to ?? null;
     const end = withoutUpload && withoutUpload + (link.delays.get(system) ?? 0) * 1000;
+    const relayedEnd = withoutUpload && withoutUpload + (relayed.delays.get(system) ?? 0) * 1000;
     const rto_s = targets?.rto === undefined ? null : durationSeconds(targets.rto);
+    const isInTime = (at: number | null): boolean | null =>
+      at === null || rto_s === null ? null : at - Date.parse(plan.outage_at) <= rto_s * 1000;
     return {
       system,
       runbook: id,
@@ -70,7 +78,8 @@ async function preview(
       rto_s,
       is_rehearsed: rehearsed.get(system) != null,
       forecast_at: iso(end),
-      is_within_rto: end === null || rto_s === null ? null : end - Date.parse(plan.outage_at) <= rto_s * 1000,
+      // Only the run shows whether the target reaches the store.
+      is_within_rto: isInTime(end) === isInTime(relayedEnd) ? isInTime(end) : null,
     };
   });
   const choices = listChoices(folder);

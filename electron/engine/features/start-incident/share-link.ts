@@ -12,28 +12,48 @@ export interface Upload {
   spare_s: number | null;
   /** The sending time that its estimate already includes. */
   rehearsed_s?: number;
+  latency?: TransferForecast['latency'] | undefined;
 }
 
 const bytesOf = ({ transfer }: Upload): number => transfer?.bytes ?? 0;
 
+/** A command over SSH takes three. A listing of the store and the relay's requests are not counted. */
+const ROUND_TRIPS_PER_COMMAND = 3;
+
+/** Returns undefined if the latency is unknown, or adds less than a second. */
+export function forecastLatency(ms: number | null, commands: number): TransferForecast['latency'] {
+  const seconds = Math.floor((commands * ROUND_TRIPS_PER_COMMAND * (ms ?? 0)) / 1000);
+  return ms === null || seconds === 0 ? undefined : { ms: Math.round(ms), seconds };
+}
+
+/** Returns the upload for the case that the target cannot reach the store. */
+export const throughRelay = ({ transfer, ...upload }: Upload): Upload => ({
+  ...upload,
+  transfer: transfer && { ...transfer, bytes: transfer.bytes + (transfer.direct_bytes ?? 0) },
+});
+
 /** Returns the total, and for each system the seconds by which uploads delay its end. */
 export function shareLink(uploads: readonly Upload[]): { total?: TransferForecast; delays: Map<string, number> } {
   const bytes = sum(uploads.map(bytesOf));
-  if (bytes === 0) return { delays: new Map() };
+  if (uploads.every(({ transfer }) => transfer === undefined)) return { delays: new Map() };
   const [slowest = null] = uploads
     .flatMap(({ transfer }) => transfer?.speed ?? [])
     .toSorted((a, b) => a.bits_per_s - b.bits_per_s);
   const delays = new Map<string, number>();
   const required: (number | null)[] = [];
   for (const one of uploads) {
-    const { sent, rehearsed_s } = sumUntilDone(one, uploads);
+    const { sent, rehearsed_s, waiting_s } = sumUntilDone(one, uploads);
     const speed = one.transfer?.speed ?? slowest;
-    delays.set(one.system, speed === null ? 0 : Math.max(0, secondsToSend(sent, speed) - rehearsed_s));
-    if (one.spare_s !== null) required.push(speedToSend(sent, one.spare_s));
+    delays.set(one.system, waiting_s + (speed === null ? 0 : Math.max(0, secondsToSend(sent, speed) - rehearsed_s)));
+    if (one.spare_s !== null) required.push(speedToSend(sent, one.spare_s - waiting_s));
   }
   const possible = required.filter((speed) => speed !== null);
+  const direct = sum(uploads.map(({ transfer }) => transfer?.direct_bytes ?? 0));
+  const [latency] = uploads.flatMap((one) => one.latency ?? []).toSorted((a, b) => b.seconds - a.seconds);
   const total = {
     bytes,
+    ...(direct > 0 && { direct_bytes: direct }),
+    ...(latency && { latency }),
     is_lower_bound: uploads.some(({ transfer }) => transfer?.is_lower_bound),
     speed: slowest,
     seconds: slowest && secondsToSend(bytes, slowest),
@@ -43,12 +63,13 @@ export function shareLink(uploads: readonly Upload[]): { total?: TransferForecas
 }
 
 /** A system waits for its dependencies. Meanwhile, each unrelated system takes an equal share of the link. */
-function sumUntilDone(own: Upload, all: readonly Upload[]): { sent: number; rehearsed_s: number } {
+function sumUntilDone(own: Upload, all: readonly Upload[]): Record<'sent' | 'rehearsed_s' | 'waiting_s', number> {
   const graph = new Map(all.map(({ system, after }) => [system, after]));
   const needed = dependsOnAll(graph, own.system);
   const chain = all.filter((one) => one === own || needed.has(one.system));
   const bytes = sum(chain.map(bytesOf));
   const unrelated = all.filter((one) => !chain.includes(one) && !dependsOnAll(graph, one.system).has(own.system));
   const sent = bytes + sum(unrelated.map((one) => Math.min(bytes, bytesOf(one))));
-  return { sent, rehearsed_s: sum(chain.map((one) => one.rehearsed_s ?? 0)) };
+  const waiting_s = sum(chain.map(({ latency }) => latency?.seconds ?? 0));
+  return { sent, rehearsed_s: sum(chain.map((one) => one.rehearsed_s ?? 0)), waiting_s };
 }

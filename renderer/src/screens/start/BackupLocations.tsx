@@ -56,7 +56,8 @@ export function BackupLocations({ plan, isAlwaysShown, onSelect }: BackupLocatio
   const isUsual = backups.every(({ found, hasFailed }) => found === 'usual' && !hasFailed);
   if (backups.length === 0 || (isUsual && !isAlwaysShown && result === '')) return null;
   const groups = Map.groupBy(backups, ({ found, location, problem }) =>
- LOCATE.states[found](found === 'unknown' ? (problem ?? '') : location));
+    LOCATE.states[found](found === 'unknown' ? (problem ?? '') : location),
+  );
   return (
     <section className="card start-section" aria-label={LOCATE.title}>
       <h2>{LOCATE.title}</h2>

@@ -1,5 +1,5 @@
 /** Derives the request from the form, and asks the engine for its timeline, its preview and its pre-flight check. */
-import { useEffect, useMemo, useState } from 'react';
+import { useEffect, useEffectEvent, useMemo, useState } from 'react';
 import type { HomeView } from '../../../../electron/contract/home.ts';
 import type { IncidentOutlook, IncidentRequest } from '../../../../electron/contract/incident-start.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
@@ -142,6 +142,11 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const isUnlisted = timeline?.systems.some(({ tracks }) => tracks.some(({ problem }) => problem !== null)) === true;
   // The incident start limits a backup that is not listed. Otherwise, a new start need not repeat the logins.
   const check = usePreflight(isChecked ? { ...scope, ...targets, ...(isUnlisted && start) } : null);
+  // The check measures the latency for the estimate.
+  const onChecked = useEffectEvent(() => preview.reload());
+  useEffect(() => {
+    if (check.result !== null) onChecked();
+  }, [check.result]);
   const targetsKey = JSON.stringify(targets);
   const restore = useMemo(
     () => (timeline === null ? null : selectRestorePoint(timeline, point ?? since, since, outlook?.is_attack)),

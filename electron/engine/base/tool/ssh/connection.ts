@@ -135,6 +135,7 @@ export class Connection {
     const [, secretsIn, stateIn, gzip] = /\bfolders (\/[a-z/]+) (\/[a-z/]+) (gzip)?/u.exec(answer) ?? [];
     this.#folders = secretsIn === undefined || stateIn === undefined ? null : { secretsIn, stateIn };
     this.#hasGzip = gzip !== undefined;
+    void this.#measureLine();
     return true;
   }
 
@@ -146,10 +147,19 @@ export class Connection {
     return true;
   }
 
+  /** The round-trip time of the line. It is null until the host has answered a ping. */
+  get latencyMs(): number | null {
+    return this.#latencies.length === 0 ? null : Math.min(...this.#latencies);
+  }
+
+  get destination(): string {
+    return this.#setting.target.destination;
+  }
+
   /** A transfer asks this repeatedly, which keeps the line measured while it is loaded. */
   shouldCompress(): boolean {
     if (performance.now() >= this.#nextPingAt) void this.#measureLine();
-    return this.#hasGzip && this.#latencies.length > 0 && Math.min(...this.#latencies) >= SLOW_LINE_MS;
+    return this.#hasGzip && (this.latencyMs ?? 0) >= SLOW_LINE_MS;
   }
 
   async #measureLine(): Promise<void> {

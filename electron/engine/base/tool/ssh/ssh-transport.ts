@@ -75,6 +75,11 @@ class Connections {
     return wasUp && !signal.aborted ? this.reach(setting, upload, signal) : connection.failure();
   }
 
+  latencyMs(host: string): number | null {
+    const own = [...this.#open.values()].filter(({ destination }) => destination.split('@').at(-1) === host);
+    return own.findLast(({ latencyMs }) => latencyMs !== null)?.latencyMs ?? null;
+  }
+
   close(): void {
     for (const connection of this.#open.values()) connection.retire();
     this.#open.clear();
@@ -95,6 +100,10 @@ export class SshTransport {
 
   readonly runTool: RunTool = (request) =>
     request.stages.some(hasSshTarget) ? this.#run(request) : this.#deps.runTool(request);
+
+  latencyMs(host: string): number | null {
+    return this.#connections.latencyMs(host);
+  }
 
   close(): void {
     this.#connections.close();

@@ -3,7 +3,7 @@ import type { Mode } from '../../../../contract/vocabulary.ts';
 import { listUnsafeRehearsals } from '../../../runbooks/format/drafts/unsafe-rehearsals.ts';
 import { unreviewedSteps } from '../../../runbooks/format/unreviewed.ts';
 import type { Transfer } from '../../../../contract/transfer-forecast.ts';
-import { forecastTransfer } from '../../../rebuild/forecast-transfer.ts';
+import { forecastTransfer, type RouteChoice } from '../../../rebuild/forecast-transfer.ts';
 import { kitRoot } from '../../../base/files/kit-place.ts';
 import { readKitContents } from '../../../runbooks/kit/kit-contents.ts';
 import { readNightlyRehearsals } from '../../../rebuild/nightly-rehearsals.ts';
@@ -20,9 +20,8 @@ import type { RunIndex } from './run-index.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import { sizesOfRun } from './run-sizes.ts';
 
-interface EstimateRequest {
+interface EstimateRequest extends RouteChoice {
   mode: Mode;
-  fetch_on_target?: boolean | undefined;
   /** For a caller that divides the link among several systems. */
   withoutUpload?: boolean;
 }
@@ -47,12 +46,12 @@ export class RunEstimates {
     this.#sources = sources;
   }
 
-  transferOf(runbook: Runbook, sizes: RecoverySizes): Transfer | undefined {
+  transferOf(runbook: Runbook, sizes: RecoverySizes, choice?: RouteChoice): Transfer | undefined {
     if (sizes.sent === 0) return undefined;
     const ofKit = (this.#kitTimings()?.recoveries ?? []).map(({ system, time }) => ({ system, coverage: time }));
     const own = [...this.#runs.summaries(), ...readNightlyRehearsals(this.#deps.journal)];
-    const transfer = forecastTransfer(runbook, sizes, own);
-    return transfer?.speed === null ? forecastTransfer(runbook, sizes, ofKit) : transfer;
+    const transfer = forecastTransfer(runbook, sizes, own, choice);
+    return transfer?.speed === null ? forecastTransfer(runbook, sizes, [...own, ...ofKit], choice) : transfer;
   }
 
   /** A step that has not run here has the duration that the imported kit states. */
@@ -76,9 +75,7 @@ export class RunEstimates {
 
   /** Returns what crosses the laptop's link in a live recovery. */
   uploadOf(runbook: Runbook, request: EstimateRequest, slots?: readonly CopySlot[]): Transfer | undefined {
-    const sizes = sizesOfRun(this.#deps, runbook, slots);
-    const sent = request.fetch_on_target === true ? sizes.sent - sizes.fetchable : sizes.sent;
-    return this.transferOf(runbook, { ...sizes, sent });
+    return this.transferOf(runbook, sizesOfRun(this.#deps, runbook, slots), request);
   }
 
   /** A missing estimate must not prevent a recovery. */

@@ -1,6 +1,12 @@
 /** Derives the expected duration of each step of a rebuild from its last rehearsal. Has no side effects. */
 import { ONLY_IF_NEEDED } from '../../../../contract/rebuild.ts';
-import { hasProcedure, isComplete, type RunCoverage, sendingMs } from '../../../../contract/recovery-time.ts';
+import {
+  hasProcedure,
+  hasUsedLink,
+  isComplete,
+  type RunCoverage,
+  sendingMs,
+} from '../../../../contract/recovery-time.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
 import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import { isRebuild } from '../../../../contract/step.ts';
@@ -14,6 +20,8 @@ export interface RehearsedTimes {
   step_ms: Record<string, number>;
   /** The part of those times in which data was sent. */
   sending_ms: number;
+  /** The commands whose round trips those times lack. */
+  commands: number;
 }
 
 interface History {
@@ -61,7 +69,10 @@ export function findRehearsedTimes(runbook: Runbook, history: History): Rehearse
     .map(({ time, rebuild_ms }) => ({ coverage: time, read: () => rebuild_ms ?? asOneStep(runbook, time.seconds) }));
   const own = [...ofRuns, ...ofNights].toSorted((a, b) => Date.parse(b.at) - Date.parse(a.at));
   const latest = [...own, ...ofKit].find(({ coverage }) => counts(coverage));
-  return latest === undefined ? null : { step_ms: latest.read(), sending_ms: sendingMs(latest.coverage) };
+  if (latest === undefined) return null;
+  const { coverage } = latest;
+  const commands = hasUsedLink(coverage) ? 0 : (coverage.commands ?? 0);
+  return { step_ms: latest.read(), sending_ms: sendingMs(coverage), commands };
 }
 
 /** Earlier releases only recorded the total. On a late step, it keeps the remaining time from being understated. */

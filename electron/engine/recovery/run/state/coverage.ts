@@ -2,6 +2,8 @@
 import { exampleOfDemo } from '../../../../contract/demo.ts';
 import { IS_ISOLATED } from '../../../../contract/rebuild.ts';
 import type { RunCoverage } from '../../../../contract/recovery-time.ts';
+import { sum } from '../../../../contract/sum.ts';
+import type { SentData } from '../../../../contract/transfer-forecast.ts';
 import { runbookOf } from './plan.ts';
 import { comparisonOf, type RunState, stepAndCallers, type StepState } from './state.ts';
 import { actionsOf, isRebuild as rebuilds } from '../../../../contract/step.ts';
@@ -96,18 +98,28 @@ export function measureCoverage(run: RunState): RunCoverage {
 }
 
 /** The time of a live run includes its upload, so it needs no forecast. */
-function transfersOf({
-  mode,
-  created: { transfer },
-  restoredCopies,
-  sentImages,
-}: RunState): Pick<RunCoverage, 'transfer' | 'sent'> {
+function transfersOf(run: RunState): Pick<RunCoverage, 'transfer' | 'sent' | 'packing' | 'commands'> {
+  const { mode, created, restoredCopies, sentImages, stepCommands } = run;
+  const { transfer } = created;
   if (transfer === undefined) return {};
-  const sent = [...restoredCopies.values()].flatMap(({ sent_bytes: bytes, sent_ms: ms, sent_until: until }) =>
+  const data = [...restoredCopies.values()].flatMap(({ sent_bytes: bytes, sent_ms: ms, sent_until: until }) =>
     bytes === undefined || ms === undefined || until === undefined ? [] : { bytes, ms, until: Date.parse(until) },
   );
-  sent.push(...sentImages);
-  return mode === 'live' ? { sent } : { sent, transfer };
+  const sent = [...data, ...sentImages];
+  if (mode === 'live') return { sent };
+  const { unpacked } = transfer;
+  // A repeated step only counts what was left to send.
+  if (unpacked === undefined || run.order.some(({ attempts }) => attempts > 1)) return { sent, transfer };
+  const packing = {
+    software: ratioOf(sentImages, unpacked.software),
+    data: transfer.is_lower_bound ? 1 : ratioOf(data, unpacked.data),
+  };
+  return { sent, transfer, packing, commands: stepCommands };
+}
+
+function ratioOf(sent: readonly SentData[], expected: number): number {
+  const bytes = sum(sent.map((one) => one.bytes));
+  return bytes === 0 || expected === 0 ? 1 : Number((bytes / expected).toPrecision(3));
 }
 
 function scopeOfRehearsal(

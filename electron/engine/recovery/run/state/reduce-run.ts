@@ -82,6 +82,7 @@ export function createRunState(
     clockSetBack: { inAll: 0, untilRestored: 0 },
     rpos: new Map(),
     restoredCopies: new Map(),
+    stepCommands: 0,
     sentImages: [],
     keptData: [],
     chosenCopies: new Map(),

@@ -51,6 +51,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.captures = { ...step.captures, ...event.data.captures };
       return noteCreatedRoles(run, step, event.data.captures);
     case 'step.process':
+      if (event.data.stage === 0) run.stepCommands += 1;
       step.effect?.processes.push({ stage: event.data.stage, pid: event.data.pid, startTime: event.data.start_time });
       return;
     case 'step.quiet':

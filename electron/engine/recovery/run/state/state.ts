@@ -176,6 +176,8 @@ export interface RunState {
   rpos: Map<string, { newestAt: string; achievedMs: number }>;
   /** Keyed by step path. */
   restoredCopies: Map<string, RunEventOf<'backup.restored'>['data']>;
+  /** The number of commands that the steps have started. */
+  stepCommands: number;
   sentImages: RunEventOf<'run.sent'>['data'][];
   /** The last comparison with production. */
   compared?: RunEventOf<'run.compared'>['data'];

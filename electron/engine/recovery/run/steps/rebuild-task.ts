@@ -20,6 +20,8 @@ import { type AwaitedSystems, NONE_AWAITED } from '../state/awaited-systems.ts';
 import { requireStep } from '../state/state.ts';
 import { systemName, joinWithAnd } from '../../../../contract/wording.ts';
 import { type Attempt, judgeProgram, runPreparedProgram } from './program-step.ts';
+import { PackedSize } from '../../../base/tool/packed-size.ts';
+import { reachesHost } from './reaches-host.ts';
 import { findRestorePointOfRun } from './restore-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput } from './run-helper.ts';
@@ -51,16 +53,19 @@ const SMALLEST_BYTES = 1e6;
  */
 async function recordSent(
   context: RunContext,
+  { prepared }: Attempt,
   stdin: ToolRequest['stdin'],
   run: (stdin: ToolRequest['stdin']) => Promise<ToolOutcome>,
 ): Promise<ToolOutcome> {
   if (stdin === undefined || !('stream' in stdin)) return run(stdin);
   const { clock } = context;
   const data = { bytes: 0, ms: 0, until: 0 };
+  const packed = stdin.isSelfChecking !== true && reachesHost(prepared.stages[0]) ? new PackedSize() : null;
   async function* measure(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     const begun = clock.uptime();
     for await (const chunk of stream) {
-      data.bytes += chunk.length;
+      packed?.add(chunk);
+      data.bytes = packed?.bytes ?? data.bytes + chunk.length;
       yield chunk;
     }
     data.ms = Math.ceil(clock.uptime() - begun);
@@ -91,7 +96,7 @@ function commandOf(
     };
     const takeStdout = isUnmasked ? collect : undefined;
     const hidden = { sink: discardOutput(), isUnpublished: true, print, takeStdout, ...options, ...limit };
-    const outcome = await recordSent(context, stdin, (measured) => {
+    const outcome = await recordSent(context, attempt, stdin, (measured) => {
       const withInput = { ...attempt, prepared: { ...attempt.prepared, stdin: measured } };
       return runPreparedProgram(context, execution, withInput, hidden);
     });

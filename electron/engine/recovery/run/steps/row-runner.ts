@@ -11,6 +11,7 @@ import { type Attempt, judgeProgram, prepareProgram, type ProgramOptions, runPre
 import { executeTaskAction, judgeHealthCommand } from './rebuild-task.ts';
 import { withoutRows } from './restore-step.ts';
 import { commandRow, isLeftOut, type RowStep, underRowName } from './row-steps.ts';
+import { reachesHost } from './reaches-host.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput, storeOutput } from './run-helper.ts';
 import { describeFailures } from './step-result.ts';
@@ -183,7 +184,9 @@ export class RowRunner {
     };
     const printed = await runPreparedProgram(context, execution, attempt, options);
     if (streams?.stdin !== undefined && isData(streams.stdin, action) && printed.ok) {
-      this.sent.bytes += streams.stdin.stream.bytes;
+      const { stream, isSelfChecking } = streams.stdin;
+      const isPacked = isSelfChecking !== true && reachesHost(attempt.prepared.stages[0]);
+      this.sent.bytes += isPacked ? stream.packed.bytes : stream.bytes;
       this.sent.ms += printed.durationMs;
       this.sent.until = context.clock.now();
     }

@@ -5,12 +5,12 @@ import { actionsOf } from '../../../../contract/step.ts';
 import type { Target } from '../../../../contract/system.ts';
 import type { TargetPolicy } from '../../../backups/core/repository-source.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { hasSshTarget } from '../../../base/tool/ssh/ssh-stage.ts';
 import { holdsSecret } from '../../../snapshots/store/holds-secret.ts';
 import { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
 import { listNeighbourRequests } from './joint-reads.ts';
+import { entersLocalSandbox, reachesHost } from './reaches-host.ts';
 import type { RunContext } from './run-context.ts';
 
 /** Returns undefined unless the step restores a folder of an SSH host, or a dump that can be loaded on one. */
@@ -19,14 +19,13 @@ export function targetPolicyOf(context: RunContext, step: StepState, request: St
   const { scope, block } = step.plan;
   const { front, system } = runbookOf(runState.plan, scope);
   const { shell = [], into, name } = request;
-  const isInLocalSandbox = shell[1]?.endsWith('/enter') === true;
-  if (!isInLocalSandbox && !hasSshTarget(shell)) return undefined;
+  if (!reachesHost(shell)) return undefined;
   const isFolderOnHost = into === 'folder' && isOnHost(block.at?.name, system?.definition.places ?? {});
   const loadsOnHost = actionsOf(block).some((action) => action.run_with_feeder !== undefined);
   if (!isFolderOnHost && !loadsOnHost) return undefined;
   const isLive = runState.mode === 'live';
   // A sandbox on this laptop has no network, so nothing leaves the laptop.
-  const isTrusted = isInLocalSandbox || runState.created.fetch_on_target === true;
+  const isTrusted = entersLocalSandbox(shell) || runState.created.fetch_on_target === true;
   return {
     name: JSON.stringify([context.id, scope, name, shell]),
     run: context,
