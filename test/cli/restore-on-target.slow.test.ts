@@ -242,7 +242,7 @@ it('waits for a store whose line drops while the folders are read', async () => 
   void line.passed(4 * MB).then(() => line.breakAfter(0));
   const running = bench.run('live', '--fetch-on-target');
   const isWaiting = (): boolean => sh("grep -ral 'Waiting for the store' data || :") !== '';
-  await expect.poll(isWaiting, { timeout: DOWNLOAD_MS, interval: 500 }).toBe(true);
+  await expect.poll(isWaiting, { timeout: 120_000, interval: 500 }).toBe(true);
   line.breakAfter(Infinity);
   const run = await running;
   expect(run.status, run.why).toBe(0);

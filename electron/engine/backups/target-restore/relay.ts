@@ -38,7 +38,7 @@ export function openRelay(program: Program, served: RelayServer, context: Backup
   return {
     access: { repository: addressOf(program, served), options: [], env: {} },
     answers: serve(),
-    request: (bytes) => void (closed.signal.aborted || requests.write(Buffer.from(bytes))),
+    request: (bytes) => void (requests.writableEnded || requests.write(Buffer.from(bytes))),
     refusal: () => refusal,
     close() {
       closed.abort();
@@ -53,7 +53,7 @@ function addressOf(program: Program, served: RelayServer): string {
 }
 
 function answer(
-  requests: AsyncIterable<Buffer>,
+  requests: PassThrough,
   program: Program,
   served: RelayServer,
   host: BackupContext,
@@ -62,5 +62,10 @@ function answer(
   const [server, ...args] = served.argv;
   const filter = program === 'restic' ? filterSftpRequests : filterBorgRequests;
   const allowed = new ByteSource(filter(requests, served));
-  return pipeThroughProgram(allowed, server, args, { cwd: host.scratchDir, env: served.env, host });
+  return pipeThroughProgram(allowed, server, args, {
+    cwd: host.scratchDir,
+    env: served.env,
+    host,
+    onExit: () => requests.end(),
+  });
 }
