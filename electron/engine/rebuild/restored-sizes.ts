@@ -62,7 +62,7 @@ export interface RecoverySizes {
   /** The part that the targets could restore themselves, and the part of that in a store other than this laptop. */
   fetchable: number;
   reachable: number;
-  /** The target replaces a server, which as a rule had the password of its own backups. */
+  /** The target replaces a server that made its own backups, and so had their password. */
   isReplacement: boolean;
   isLowerBound: boolean;
   /** Also true if only the dump of a database has been measured. */
@@ -80,8 +80,8 @@ export function estimateSizes(facts: SizeFacts, images: ImageBytes): RecoverySiz
   const { runbook, snapshot } = facts;
   const steps = listStepSizes(facts);
   const remote = steps.filter(({ place }) => snapshot !== null || isRemote(runbook.system?.definition, place));
-  const isReplacement = snapshot !== null && modelOf(snapshot).site === 'server';
-  const fetchable = remote.filter(({ isFetchable }) => isFetchable && (snapshot === null || isReplacement));
+  const isOnHost = snapshot === null || modelOf(snapshot).site === 'server';
+  const fetchable = remote.filter(({ isFetchable }) => isFetchable && isOnHost);
   const config = sum(snapshot?.files.map(({ size }) => size) ?? []);
   const data = sum(steps.map(({ restored }) => restored));
   const target = data + config + (snapshot === null ? 0 : spaceForImages(snapshot, images));
@@ -96,11 +96,15 @@ export function estimateSizes(facts: SizeFacts, images: ImageBytes): RecoverySiz
     software: images.sent + config,
     fetchable: sum(fetchable.map(({ sent }) => sent)),
     reachable: sum(fetchable.map(({ sent, isInRemoteStore }) => (isInRemoteStore ? sent : 0))),
-    isReplacement,
+    isReplacement: snapshot !== null && isOnHost && mayHaveBackupJob(snapshot),
     isSpaceLowerBound: steps.some(({ isMeasured, isDumpSize }) => !isMeasured || isDumpSize === true),
     isLowerBound: steps.some(({ isMeasured }) => !isMeasured),
   };
 }
+
+/** Only the snapshot of a whole server lists all of its jobs. */
+const mayHaveBackupJob = ({ runtime }: Snapshot): boolean =>
+  runtime.kind !== 'server' || runtime.jobs.some(({ backup }) => backup !== null);
 
 /** A step removes its staged data when it ends, so only the data of parallel steps adds up. */
 function mostStaged({ steps }: Runbook, sizes: readonly StepSize[]): number {
@@ -141,8 +145,7 @@ function listStepSizes(facts: SizeFacts): StepSize[] {
     const item = snapshot && dataItemOfTarget(runbook.system?.definition ?? {}, place, snapshot);
     const key = JSON.stringify([place, request.name, request.backup.only]);
     const slot = slotOf(facts, request);
-    const isRepository =
-      (slot?.fetch_access ?? latestFactsOf(facts, request.name).snapshot) !== undefined;
+    const isRepository = (slot?.fetch_access ?? latestFactsOf(facts, request.name).snapshot) !== undefined;
     const loadsOnHost = actionsOf(block).some((action) => action.run_with_feeder !== undefined);
     const isFetchable = isRepository && (request.into === 'folder' || loadsOnHost);
     const isInRemoteStore = isRemoteLocation(slot?.chosen?.source ?? request.backup.at);
