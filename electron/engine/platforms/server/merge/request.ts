@@ -78,15 +78,17 @@ function toListFile([name, entries]: [string, readonly string[]]): ConfigFile {
   return fileOfRoot(`/request/${name}`, entries.join('\0'));
 }
 
-/** The input of `upload`. It stays on the target, so it has no secret. */
-export function programArchive(request: MergeRequest): Promise<Buffer> {
-  return archiveOf([
+/** The files for `upload`. They stay on the target, so they have no secret. */
+export function listProgramFiles(request: MergeRequest): ConfigFile[] {
+  return [
     ...Object.entries(PROGRAM).map(([path, code]) => fileOfRoot(`/${path}`, `${code}\n`)),
     ...Object.entries(listsOf(request)).map(toListFile),
     fileOfRoot('/request/status', request.setup.status),
     fileOfRoot('/request/diversions', request.setup.diversions),
-  ]);
+  ];
 }
+
+export const programArchive = (request: MergeRequest): Promise<Buffer> => archiveOf(listProgramFiles(request));
 
 /** The input of `apply-accounts`. */
 export function accountsArchive({ stored }: MergeRequest): Promise<Buffer> {

@@ -1,12 +1,13 @@
 /**
  * Takes the target through the verbs of the merge program, in the order of this file. `../script/merge-functions.sh`
- * does the same from a kit. Each step uploads the program first, because a run can resume on another version.
+ * does the same from a kit. Each process uploads the program once, because a run can resume on another version.
  */
+import { hash } from 'node:crypto';
 import { formatIdMap, parseIdMap } from '../../../backups/restore/id-map.ts';
 import { type RebuildTask, type TaskContext, type TaskResult, waitUntil } from '../../../rebuild/task.ts';
 import { listStoredLayers, type StoredLayer } from '../../../snapshots/store/layer-images.ts';
 import { GROUP_MAP, USER_MAP } from '../../systemd/steps/systemd-target.ts';
-import { accountsArchive, type MergeRequest, programArchive, settingsArchive } from '../merge/request.ts';
+import { accountsArchive, listProgramFiles, type MergeRequest, programArchive, settingsArchive } from '../merge/request.ts';
 import { callMerge, listMissing, type MergeAnswer, parseAnswer, runMerge } from './call-merge.ts';
 import { dataFolders } from '../../../rebuild/host-facts.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
@@ -47,12 +48,22 @@ async function openAdaptedRequest(context: TaskContext): Promise<MergeRequest & 
   return { ...request, settings, actionItems };
 }
 
-export async function uploadProgram(context: TaskContext): Promise<void> {
-  const archive = await programArchive(await openRequest(context));
-  await callMerge(context, ['upload'], { archive });
+/** The digest of what this process has last uploaded, by the folder of the run and the system. */
+const uploads = new Map<string, string>();
+const keyOfUpload = ({ runDir, system }: TaskContext): string => `${runDir} ${system.system}`;
+
+/** @param hardLinks Only one verb needs them, and the listing of a large disk is slow to unpack. */
+export async function uploadProgram(context: TaskContext, hardLinks: MergeRequest['hardLinks'] = []): Promise<void> {
+  const request = { ...(await openRequest(context)), hardLinks };
+  const digests = listProgramFiles(request).map(({ content }) => hash('sha256', content));
+  const digest = hash('sha256', digests.join());
+  const key = keyOfUpload(context);
+  if (uploads.get(key) === digest) return;
+  uploads.delete(key);
+  await callMerge(context, ['upload'], { archive: await programArchive(request) });
+  uploads.set(key, digest);
 }
 
-/** The other steps leave them out, because the listing of a large disk is slow to unpack. */
 export async function programWithHardLinks(context: TaskContext): Promise<Buffer> {
   return programArchive({ ...(await openRequest(context)), hardLinks: listHardLinks(context) });
 }
@@ -63,6 +74,8 @@ const layersOf = ({ store, snapshot }: TaskContext, wanted: StoredLayer['kind'])
 const attackFlags = ({ records }: TaskContext): string[] => (records?.isAttack() === true ? ['--attack'] : []);
 
 export const removeConflicts: RebuildTask = async (context) => {
+  // A rebuild that starts over may be on a new machine.
+  uploads.delete(keyOfUpload(context));
   await uploadProgram(context);
   await callMerge(context, ['remove-conflicts']);
   return {};
@@ -145,7 +158,7 @@ export const completeData: RebuildTask = async (context) => {
   if (isJobsOnly(context)) return {};
   const snapshot = context.snapshot();
   const layers = selectLayersInData(listStoredLayers(context.store.images, snapshot), snapshot);
-  await callMerge(context, ['upload'], { archive: await programWithHardLinks(context) });
+  await uploadProgram(context, listHardLinks(context));
   await callMerge(context, ['complete-data'], { layers });
   return {};
 };
