@@ -17,13 +17,13 @@ useCheapScryptStandIn();
 const PASSWORD = 'made-up-password-of-the-repository';
 const BARE = { systemd: 'bare' } as const;
 const PATIENCE = { timeout: FIRST_START_MS, interval: 300 };
-/** Adds a line to `/run/transfers` for each session that has sent 3 MB, and then waits while `/run/hold` exists. */
+/** Writes the client to `/run/transfers` for each session that has sent 3 MB, and then waits while `/run/hold` exists. */
 const SERVE = String.raw`#!/bin/sh
 /usr/lib/openssh/sftp-server | perl -e '$| = 1;
   while ($count = sysread STDIN, $bytes, 65536) {
     print $bytes;
     next if $sent > 3e6 || ($sent += $count) <= 3e6;
-    system "echo >>/run/transfers; while [ -e /run/hold ]; do sleep 0.1; done";
+    system q(echo "$SSH_CLIENT" >>/run/transfers; while [ -e /run/hold ]; do sleep 0.1; done);
   }'
 `;
 const CHECKSUMS = 'cd /srv; find . -type f -exec sha256sum {} + | sort';
@@ -78,6 +78,8 @@ it('finishes the transfer without a killed laptop, and resumes', { timeout: 2 * 
   const resumed = await cli.run('resume', 'last', ...common);
   expect(resumed.status, resumed.stdout + resumed.stderr).toBe(0);
   expect(await target.run(CHECKSUMS)).toBe(checksums);
-  expect(await store.run('wc -l </run/transfers')).toBe('1\n');
+  const routes = execFileSync('sh', ['-c', 'grep -rahE "target (restored|cannot)|relaying" data || :'], { cwd: cli.folder });
+  const clients = await store.run("cut -d ' ' -f 1 /run/transfers");
+  expect(clients, `${routes.toString()}${resumed.stderr}`).toBe(`${target.address}\n`);
   expect(await target.run('ls -A / | grep -c blackstart || :')).toBe('0\n');
 });

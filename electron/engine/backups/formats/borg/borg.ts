@@ -9,7 +9,7 @@ import {
   removeAfter,
 } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
-import type { JointRead } from '../../core/joint-read.ts';
+import type { JointAnswers } from '../../core/joint-read.ts';
 import { FILES } from '../../contents/content.ts';
 import { isDated, seriesPattern } from '../../names/series.ts';
 import { backupFailed, FaultError } from '../../core/fault.ts';
@@ -59,7 +59,7 @@ interface ArchiveList {
 const listings = new RecentResult<BorgListing>();
 /** A listing is only kept for a short time, and most callers need nothing else of it. */
 const sizes = new Map<string, number>();
-const ARCHIVE_LISTS = new WeakMap<JointRead, Map<string, Promise<ArchiveList>>>();
+const ARCHIVE_LISTS: JointAnswers<ArchiveList> = new WeakMap();
 
 export const borg: RepositoryFormat = {
   title: () => 'Borg archive',
@@ -148,12 +148,7 @@ function archiveReader(
     hosts,
     list: async () => {
       await run.importPaperKey();
-      const lists = joint?.shelf(ARCHIVE_LISTS);
-      const key = `${passwordSecret} ${at}`;
-      // The step that began the listing may have been cancelled.
-      const listing = lists?.get(key)?.catch(list) ?? list();
-      lists?.set(key, listing);
-      listed = await listing;
+      listed = await (joint?.once(ARCHIVE_LISTS, `${passwordSecret} ${at}`, list) ?? list());
       return listed.archives;
     },
     knownSize: (point) => sizes.get(keyOf(point)),

@@ -8,6 +8,7 @@ import { isFile, namesInFolder } from '../../../base/files/file-access.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import type { BackupContext } from '../../core/context.ts';
+import type { JointAnswers } from '../../core/joint-read.ts';
 import { InconclusiveError, repositoryUnavailable } from '../../core/outcome.ts';
 import { isStoreAway } from './restic-errors.ts';
 
@@ -15,6 +16,7 @@ const ExclusiveLock = z.object({ exclusive: z.literal(true), time: z.string(), h
 /** restic renews its locks, and treats an older one as stale. */
 const STALE_MS = 30 * 60_000;
 const ID = /^[\da-f]{64}$/gmu;
+const INDEXES: JointAnswers<string[] | null> = new WeakMap();
 const RETRY = 'retrying after';
 const LOOK_AGAIN_MS = 5_000;
 
@@ -45,7 +47,10 @@ export class PruneWatch {
 
   /** Call this before restic loads the index. */
   async noteIndex(context: BackupContext): Promise<void> {
-    this.#before.set('index', (await this.#list('index', context)) ?? []);
+    const list = (): Promise<string[] | null> => this.#list('index', context);
+    // An earlier step's list reveals the same prunes, and any since then.
+    const joint = isAbsolute(this.#repository) ? undefined : context.joint;
+    this.#before.set('index', (await (joint?.once(INDEXES, this.#at, list, (ids) => ids !== null) ?? list())) ?? []);
   }
 
   noteSnapshots(ids: readonly string[]): void {

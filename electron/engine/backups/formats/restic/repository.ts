@@ -20,6 +20,7 @@ import { backupFailed, FaultError } from '../../core/fault.ts';
 import { InconclusiveError, type CheckVerdict } from '../../core/outcome.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
+import type { JointAnswers } from '../../core/joint-read.ts';
 import type { ReadTask } from '../../core/reading.ts';
 import type { FailedLevel } from '../../core/ladder.ts';
 import { PruneWatch } from './prune-watch.ts';
@@ -66,6 +67,8 @@ export interface Repository {
   /** Set if the repository is read by pack. restic keeps its index and trees here, encrypted, until the work ends. */
   cache: string | null;
 }
+
+const PRESENCE: JointAnswers<boolean> = new WeakMap();
 
 export type RepositoryTask = Repository & ReadTask;
 type Work<T> = (repository: Repository) => Promise<T>;
@@ -120,7 +123,8 @@ async function withRemoteRestic<T>(
 ): Promise<T | CheckVerdict> {
   const place = await locateRemote(spec, backend);
   const ask = (): Promise<boolean> => hasRepository(place, backend);
-  if (!(await ask()) && !mayBeMissing)
+  const isPresent = await (backend.context.joint?.once(PRESENCE, spec.at, ask, Boolean) ?? ask());
+  if (!isPresent && !mayBeMissing)
     return backupFailed('missing', `No restic repository was found at ${spec.at}.`, emptyBackupFacts(spec));
   // ssh notices a lost connection itself.
   if (backend.ssh !== null) return unlock(spec, backend.context, place);

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { isDated, seriesPattern } from '../../names/series.ts';
 import { timeFacts } from '../../core/age.ts';
+import type { JointAnswers } from '../../core/joint-read.ts';
 import type { LevelResult, FailedLevel } from '../../core/ladder.ts';
 import type { RepositoryRestorePoint } from '../format.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
@@ -30,6 +31,8 @@ const Snapshots = z
   .nullable();
 export type Snapshot = NonNullable<z.infer<typeof Snapshots>>[number];
 const Stats = z.object({ total_size: z.int(), total_file_count: z.int().default(0) });
+
+const LISTINGS: JointAnswers<ToolOutcome> = new WeakMap();
 
 /** With `--forget`, restic does not add the tag. */
 export const isTaggedAsRepaired = ({ original, tags }: Snapshot): boolean =>
@@ -86,11 +89,14 @@ export function factsOfSnapshot(
 
 /**
  * Each start of restic derives the key again. It names its files after their content, so the listing of a local
- * repository is current until a name changes. A remote one also has to accept each test's own login.
+ * repository is current until a name changes. A remote one also has to accept each test's own login, but the steps of a
+ * run have the same.
  */
-function listSnapshots({ callWatched, callOnce, location, context }: Repository): Promise<ToolOutcome> {
+function listSnapshots({ callWatched, callOnce, location, context, spec }: Repository): Promise<ToolOutcome> {
   const args = ['snapshots', '--json'];
-  if (!isAbsolute(location.repository)) return callWatched(context, ...args);
+  const list = (): Promise<ToolOutcome> => callWatched(context, ...args);
+  if (!isAbsolute(location.repository))
+    return context.joint?.once(LISTINGS, `${spec.cipher?.secret} ${spec.at}`, list, ({ ok }) => ok) ?? list();
   const names = ['keys', 'snapshots'].map((folder) => namesInFolder(join(location.repository, folder)));
   return callOnce(JSON.stringify(names), ...args);
 }

@@ -9,6 +9,7 @@ import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { verdictFromError } from '../../core/finding-of.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { backupFailed } from '../../core/fault.ts';
+import { recogniseJointly } from '../../recognise/recognise-jointly.ts';
 import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed, sourcesOf } from '../../recognise/recognise-named.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import { stageCopy } from './stage-copy.ts';
@@ -149,7 +150,7 @@ async function select(
   ofStep: TimeLimit | null,
   context: BackupContext,
 ): Promise<Selection | CheckVerdict> {
-  const backup = await recogniseNamed(request.backup, context);
+  const backup = await recogniseJointly(request.backup, context);
   if ('outcome' in backup) return backup;
   const named = backup.copies.filter((copy) => isMeant(copy, request));
   if (named[0] === undefined)

@@ -7,7 +7,13 @@ import { formatIdMap, parseIdMap } from '../../../backups/restore/id-map.ts';
 import { type RebuildTask, type TaskContext, type TaskResult, waitUntil } from '../../../rebuild/task.ts';
 import { listStoredLayers, type StoredLayer } from '../../../snapshots/store/layer-images.ts';
 import { GROUP_MAP, USER_MAP } from '../../systemd/steps/systemd-target.ts';
-import { accountsArchive, listProgramFiles, type MergeRequest, programArchive, settingsArchive } from '../merge/request.ts';
+import {
+  accountsArchive,
+  listProgramFiles,
+  type MergeRequest,
+  programArchive,
+  settingsArchive,
+} from '../merge/request.ts';
 import { callMerge, listMissing, type MergeAnswer, parseAnswer, runMerge } from './call-merge.ts';
 import { dataFolders } from '../../../rebuild/host-facts.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';

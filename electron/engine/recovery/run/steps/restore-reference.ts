@@ -87,9 +87,19 @@ export function guardOfStep(context: RunContext, { plan }: StepState, { backup }
   return guardRoot(context.dataDir, system.system, listTargets(context, plan.scope).get(plan.path) ?? null, backup);
 }
 
+/** A baseline can have megabytes, and a server a hundred restore steps. */
+const references = new WeakMap<RunContext, { key: string; reference: Reference }>();
+
 function loadBaseline(context: RunContext, step: StepState): Reference | null {
+  const { scope } = step.plan;
+  const { values } = context.templateVariables(scope);
+  const key = JSON.stringify([scope, readValue(values, 'snapshot_id'), readValue(values, 'restore_point_at')]);
+  const known = references.get(context);
+  if (known?.key === key) return known.reference;
   const selected = comparisonOfRun(context, step)?.baseline() ?? null;
   if (selected === null) return null;
   const { system, snapshot } = selected.baseline;
-  return { selected, deployment: new SnapshotCatalog(context.dataDir).get(system, snapshot) };
+  const reference = { selected, deployment: new SnapshotCatalog(context.dataDir).get(system, snapshot) };
+  references.set(context, { key, reference });
+  return reference;
 }

@@ -5,6 +5,7 @@
 import { stageRequestOf, startsOver } from '../../../../contract/step.ts';
 import { findSurvivors, killSurvivors } from '../../../base/tool/find-survivors.ts';
 import { tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
+import { listDuringSoftware } from './list-during-software.ts';
 import { findRunningAttempt, prepareProgram, recordIntent } from './program-step.ts';
 import { selectPrograms, showStages } from './programs.ts';
 import { executeRestoreRows } from './restore-rows.ts';
@@ -67,7 +68,10 @@ async function executeRows(context: RunContext, execution: StepExecution, folder
   for (const { name } of rows.filter(({ isDone }) => isDone))
     runner.results.push({ ok: true, title: name, expected: 'done', actual: 'done in an earlier attempt' });
   const request = stageRequestOf(step.plan.block);
-  const work = request === undefined ? runner.runAll(open) : executeRestoreRows(runner, request, open, folder);
+  const work =
+    request === undefined
+      ? listDuringSoftware(runner, runner.runAll(open))
+      : executeRestoreRows(runner, request, open, folder);
   const data = await work.catch(async (thrown: unknown) => {
     if (thrown instanceof RestoreHeld) return thrown;
     const stored = await runner.output.finish();
