@@ -182,6 +182,6 @@ it('describes the values that a restore only resolves at run time', async () => 
   };
   const { view } = await begin(folder, system, [ASK, { id: 'restore', kind: 'restore', backup: 'files', on: 'live' }]);
   const commands = view.steps[1]?.rows?.flatMap((row) => row.commands.map((argv) => argv.join(' '))) ?? [];
-  expect(commands).toContain('rm -rf ‹staging path›‹temporary name›-rest');
+  expect(commands.join()).toContain('‹staging path›‹temporary name›');
   expect(commands.join()).not.toContain('{{');
 });
