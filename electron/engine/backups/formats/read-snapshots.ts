@@ -45,6 +45,8 @@ export interface SnapshotReader {
   list(): Promise<RepositoryRestorePoint[]>;
   /** Returns the size of a snapshot that this process has opened before. */
   knownSize?(snapshot: RepositoryRestorePoint): number | undefined;
+  /** Returns about that size if the snapshot records it and would take long to open, or else null. */
+  recordedSize?(snapshot: RepositoryRestorePoint): Promise<number | null>;
   open(snapshot: RepositoryRestorePoint): Promise<OpenedSnapshot>;
   check?(): Promise<void>;
   /** Returns the size of the whole repository. */
@@ -103,8 +105,8 @@ export async function listSnapshots(
     const { copies, hostNote } = await chooseSnapshots(spec, reader);
     const [newest, ...older] = copies;
     if (newest === undefined) return { copies, hostNote };
-    const size = reader.knownSize?.(newest);
-    if (size !== undefined) return { copies: [{ ...newest, size }, ...older], hostNote };
+    const size = reader.knownSize?.(newest) ?? (await reader.recordedSize?.(newest));
+    if (size != null) return { copies: [{ ...newest, size }, ...older], hostNote };
     const opened = await reader.open(newest).catch((thrown: unknown) => {
       // A broken snapshot is still listed. Its restore test reports the fault.
       if (thrown instanceof FaultError && thrown.fault !== 'wrong-key') return newest;

@@ -32,6 +32,7 @@ import { withBackend } from '../../sources/repository/with-backend.ts';
 import { type RotatedSnapshot, sizeOfFolder } from '../read-in-rotation.ts';
 import { checkSegments } from './check-segments.ts';
 import { type BorgListing, listArchive } from './list-archive.ts';
+import { readRecordedSize } from './recorded-size.ts';
 import { type BorgRunner, borgRunner, withoutPlaceholders, type BorgFolders } from './run-borg.ts';
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
 import { openSelectable } from './selected-pass.ts';
@@ -178,6 +179,8 @@ async function localReader(at: string, folders: BorgFolders, context: BackupCont
   const checkParts = (parts: readonly number[]) => checkSegments(shadow, parts, folders, context);
   return {
     ...archiveReader(run, at, folders.home, context, listIfComplete, checkParts),
+    // This stops Borg halfway, which could leave a lock in a remote repository.
+    recordedSize: (point) => readRecordedSize(run.print, shadow, locate(point)),
     measure: () => sizeOfFolder(at),
     intact: 'borg check read all segments and found no missing chunks in any archive',
     check: async () => void (await run(['check'])),
