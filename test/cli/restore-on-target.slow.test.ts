@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { CreateBucketCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { type Clock, systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { DOWNLOAD_MS, installPrograms } from '../support/conda-programs.ts';
 import {
   createAttributedFolder,
@@ -314,4 +315,32 @@ it('names the work folder that an aborted run leaves', async () => {
   onTestFinished(() => rmSync(work, { recursive: true }));
   const aborted = await bench.cli.run('abort', 'last', '--reason', 'A test', '--by', 'Kim');
   expect(aborted.stdout, aborted.stderr).toContain(`may still have restored data in ${work},`);
+});
+
+it('does not call the live folder unchanged if the link is lost during the swap', async () => {
+  backUpWithRestic();
+  writeFolders(['media']);
+  const begun = bench.at('begun');
+  const hangingStandIn = `#!/bin/sh
+    case $* in *.blackstart-before*) touch ${begun}; while [ -e ${begun} ]; do sleep 0.1; done ;; esac
+    exec /usr/bin/mv "$@"`;
+  mkdirSync(bench.at('bin'));
+  writeFileSync(bench.at('bin/mv'), hangingStandIn, { mode: 0o755 });
+  setOnTarget(`PATH=${bench.at('bin')}:$PATH`);
+  const interrupted = bench.run('live', '--fetch-on-target');
+  await expect.poll(() => existsSync(begun), { timeout: DOWNLOAD_MS }).toBe(true);
+  host.dropConnections();
+  rmSync(begun);
+  expect((await interrupted).steps).toMatchObject([{ state: 'unknown' }]);
+
+  const place = {
+    cwd: bench.cli.folder,
+    env: { PATH: process.env['PATH'] ?? '', HOME: lab.home, KEY },
+    patienceMs: 90_000,
+  };
+  const options = ['--runbooks', bench.runbooks, '--operator', 'Kim', '--data-dir', bench.cli.data];
+  const terminal = spawnInTerminal(['resume', 'last', ...options], place);
+  await terminal.at('Passphrase for Kim', 'a long passphrase of kim');
+  await terminal.at('The step was interrupted at');
+  expect(await terminal.atAny(['Live data was not modified', 'may be incomplete'])).toBe('may be incomplete');
 });

@@ -63,12 +63,19 @@ async function look(context: RunContext, { step, signal }: StepExecution): Promi
   };
 }
 
-/** The action that receives a streamed backup is never marked as done, so the last completed one shows the progress. */
+/** The action that receives a backup during its read is never marked as done, and may have no successor before the swap. */
 function listRemainingRows(step: StepState, names: TemplateVariables): RowStep[] {
   const rows = rowStepsOf(step, names);
   const hasReadBackup = rows.some(({ action, isDone }) => action?.stage !== undefined && isDone);
   if (!hasReadBackup) return rows.filter(({ isDone }) => !isDone);
-  return rows.slice(rows.findLastIndex(({ isDone }) => isDone) + 1);
+  const request = stageRequestOf(step.plan.block);
+  const hasReceived = (row: RowStep): boolean =>
+    request !== undefined &&
+    step.rowsDone.includes(OPENED_ROW) &&
+    readsData(row.action, request) &&
+    !isLeftOut(row, names);
+  const lastDone = rows.findLastIndex(({ isDone }) => isDone);
+  return rows.slice(Math.max(lastDone, rows.findIndex(hasReceived)) + 1);
 }
 
 /** Live data is only known to be unchanged while the step stages its backup. */
