@@ -25,8 +25,6 @@ import { POSTGRES_CATALOG } from './catalog.ts';
 import { ENCODING_OPTIONS, PROVIDER_OPTIONS, WANTED_LOCALE } from './create-databases.ts';
 import { timescaleActions } from './timescale.ts';
 
-const IN_PARALLEL = ['--jobs=4', '/dev/stdin'];
-
 const inOneLine = (sql: string): string => sql.replace(/\n\s*/gu, ' ');
 const text = (template: string): string => `'${quoteTemplate(template, '|sql')}'`;
 
@@ -90,10 +88,11 @@ function commandsOf(target: LoadTarget) {
     stdin: stagedFile(target, file),
   });
   const restoreArchive = (database: string) => {
-    const common = [...PG_RESTORE, '--no-tablespaces', `--dbname=${database}`];
-    const inOrder = [...common, '--single-transaction'];
+    const restore = (option: string): string[] => [...PG_RESTORE, '--no-tablespaces', option, `--dbname=${database}`];
+    const inOrder = restore('--single-transaction');
     // Several jobs need a file that they can seek in.
-    return readingDump(target, inOrder, target.isInContainer === true ? inOrder : [...common, ...IN_PARALLEL]);
+    const inParallel = [...restore('--jobs=4'), '/dev/stdin'];
+    return readingDump(target, inOrder, target.isInContainer === true ? inOrder : inParallel);
   };
   // A user who only adds tables may not have access to other databases.
   const server = mode === 'add' ? name : name === 'postgres' && mode !== 'all-databases' ? 'template1' : 'postgres';
