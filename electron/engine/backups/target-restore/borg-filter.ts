@@ -2,7 +2,7 @@
  * Keeps a Borg client from changing a repository, and from opening another. `borg serve` has no read-only mode, and a
  * store's forced command would ignore its options.
  */
-import { ByteSource } from '../layers/byte-source.ts';
+import { filterRequests } from './filter-requests.ts';
 import { RefusedRequest } from './refused-request.ts';
 
 /** The client knows the repository only by this path. */
@@ -21,16 +21,17 @@ interface Served {
 }
 
 /** @throws RefusedRequest before the server sees such a call */
-export async function* filterBorgRequests(requests: AsyncIterable<Buffer>, server: Served): AsyncGenerator<Buffer> {
-  const source = new ByteSource(requests);
-  while ((await source.peek(1)).length > 0) {
-    const reader = new MessageReader(source);
-    const { id, method, args } = callOf(await reader.value());
+export function filterBorgRequests(requests: AsyncIterable<Buffer>, server: Served): AsyncGenerator<Buffer> {
+  return filterRequests(requests, (input) => {
+    const request = readMessage(input);
+    if (request === null) return null;
+    const { message, length } = request;
+    const { id, method, args } = callOf(message);
     if (typeof id !== 'number' || id < 0 || typeof method !== 'string') throw new RefusedRequest();
-    if (READING.has(method)) yield Buffer.concat(reader.taken);
-    else if (method === 'open' && isForReading(args)) yield encodeOpen(id, server);
-    else throw new RefusedRequest();
-  }
+    if (READING.has(method)) return { length, allowed: input.subarray(0, length) };
+    if (method === 'open' && isForReading(args)) return { length, allowed: encodeOpen(id, server) };
+    throw new RefusedRequest();
+  });
 }
 
 /** A client sends its first call as an array, and the others as maps. */
@@ -66,17 +67,32 @@ function encodeNumber(type: number, value: number): Buffer {
 const NUMBER_BYTES: Partial<Record<number, number>> = { 0xcc: 1, 0xcd: 2, 0xce: 4 };
 const LENGTH_BYTES: Partial<Record<number, number>> = { 0xc4: 1, 0xd9: 1, 0xda: 2 };
 
-class MessageReader {
-  readonly taken: Buffer[] = [];
-  readonly #source: ByteSource;
-  #size = 0;
+const INCOMPLETE = new Error('the message is incomplete');
 
-  constructor(source: ByteSource) {
-    this.#source = source;
+/** Returns null if the input ends inside the message. */
+function readMessage(input: Buffer): { message: Value; length: number } | null {
+  if (input.length === 0) return null;
+  const reader = new MessageReader(input);
+  try {
+    const message = reader.value();
+    return { message, length: reader.length };
+  } catch (thrown) {
+    if (thrown === INCOMPLETE) return null;
+    throw thrown;
+  }
+}
+
+class MessageReader {
+  /** The bytes read so far. */
+  length = 0;
+  readonly #input: Buffer;
+
+  constructor(input: Buffer) {
+    this.#input = input;
   }
 
-  async value(): Promise<Value> {
-    const type = await this.#number(1);
+  value(): Value {
+    const type = this.#number(1);
     if (type < 0x80) return type;
     if (type < 0x90) return this.#map(type - 0x80);
     if (type < 0xa0) return this.#array(type - 0x90);
@@ -88,40 +104,40 @@ class MessageReader {
     if (numberBytes !== undefined) return this.#number(numberBytes);
     const lengthBytes = LENGTH_BYTES[type];
     if (lengthBytes === undefined) throw new RefusedRequest();
-    return this.#text(await this.#number(lengthBytes));
+    return this.#text(this.#number(lengthBytes));
   }
 
-  async #array(count: number): Promise<Value[]> {
+  #array(count: number): Value[] {
     const values: Value[] = [];
-    while (values.length < count) values.push(await this.value());
+    while (values.length < count) values.push(this.value());
     return values;
   }
 
   /** With a repeated key, the server might run another method than the one that was checked. */
-  async #map(count: number): Promise<Map<string, Value>> {
+  #map(count: number): Map<string, Value> {
     const fields = new Map<string, Value>();
     while (fields.size < count) {
-      const key = await this.value();
+      const key = this.value();
       if (typeof key !== 'string' || fields.has(key)) throw new RefusedRequest();
-      fields.set(key, await this.value());
+      fields.set(key, this.value());
     }
     return fields;
   }
 
-  async #number(size: number): Promise<number> {
-    return (await this.#take(size)).readUIntBE(0, size);
+  #number(size: number): number {
+    return this.#input.readUIntBE(this.#advance(size), size);
   }
 
-  async #text(length: number): Promise<string> {
-    return (await this.#take(length)).toString('latin1');
+  #text(length: number): string {
+    const start = this.#advance(length);
+    return this.#input.toString('latin1', start, start + length);
   }
 
-  async #take(count: number): Promise<Buffer> {
-    this.#size += count;
-    if (this.#size > MAX_REQUEST_BYTES) throw new RefusedRequest();
-    const bytes = Buffer.from(await this.#source.peek(count));
-    if (!(await this.#source.skip(count))) throw new RefusedRequest();
-    this.taken.push(bytes);
-    return bytes;
+  /** Returns where the next bytes start. */
+  #advance(count: number): number {
+    this.length += count;
+    if (this.length > MAX_REQUEST_BYTES) throw new RefusedRequest();
+    if (this.length > this.#input.length) throw INCOMPLETE;
+    return this.length - count;
   }
 }

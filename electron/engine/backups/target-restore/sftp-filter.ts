@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { attempt } from '../../base/platform/attempt.ts';
 import { pathBelow } from '../../base/platform/paths.ts';
 import type { ServingProgram } from '../core/repository-source.ts';
-import { ByteSource } from '../layers/byte-source.ts';
+import { filterRequests } from './filter-requests.ts';
 import { RefusedRequest } from './refused-request.ts';
 
 /** The requests of SFTP version 3 that only read. */
@@ -23,16 +23,17 @@ const OF_RESTIC = /^(?:|config|(?:data|index|keys?|locks|snapshots)(?:\/[\da-f]+
 type Served = Pick<ServingProgram, 'path' | 'isLocal'>;
 
 /** @throws RefusedRequest before the server sees such a request */
-export async function* filterSftpRequests(requests: AsyncIterable<Buffer>, server: Served): AsyncGenerator<Buffer> {
-  const source = new ByteSource(requests);
+export function filterSftpRequests(requests: AsyncIterable<Buffer>, server: Served): AsyncGenerator<Buffer> {
   const realRepository = server.isLocal === true ? realpathSync(server.path) : null;
-  for (let head = await source.peek(4); head.length === 4; head = await source.peek(4)) {
-    const length = 4 + head.readUInt32BE();
-    const request = length > MAX_REQUEST_BYTES ? Buffer.alloc(0) : await source.peek(length);
-    if (request.length !== length || !isAllowed(request, server.path, realRepository)) throw new RefusedRequest();
-    yield Buffer.from(request);
-    await source.skip(length);
-  }
+  return filterRequests(requests, (input) => {
+    if (input.length < TYPE_AT) return null;
+    const length = TYPE_AT + input.readUInt32BE();
+    if (length > MAX_REQUEST_BYTES) throw new RefusedRequest();
+    if (input.length < length) return null;
+    const request = input.subarray(0, length);
+    if (!isAllowed(request, server.path, realRepository)) throw new RefusedRequest();
+    return { length, allowed: request };
+  });
 }
 
 /** @param realRepository Null unless the repository is on this laptop. */
