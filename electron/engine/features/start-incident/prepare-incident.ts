@@ -2,6 +2,7 @@
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import type { IncidentOutlook, IncidentRequest, SiteOutlook, SystemOutlook } from '../../../contract/incident-start.ts';
 import { parseHostAddress } from '../../../contract/host-address.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
 import { durationSeconds, optionalSeconds } from '../../../contract/scalars.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { findSuspicion } from '../../../contract/suspicion.ts';
@@ -51,7 +52,9 @@ async function preview(
     const upload = uploadOf(folder, chosen, { ...one, slots: run?.copies ?? [] }, end - Date.parse(plan.outage_at));
     const { sending_ms = 0, commands = 0 } = rehearsed.get(one.system) ?? {};
     const latencyMs = folder.latencyMs(parseHostAddress(one.target ?? '')?.host ?? '');
-    return { ...upload, rehearsed_s: sending_ms / 1000, latency: forecastLatency(latencyMs, commands) };
+    const stores = (run?.copies ?? []).filter(({ chosen: copy }) => isRemoteLocation(copy?.source ?? '')).length;
+    const latency = commands === 0 ? undefined : forecastLatency(latencyMs, commands, stores);
+    return { ...upload, rehearsed_s: sending_ms / 1000, latency };
   });
   const link = shareLink(uploads);
   const relayed = shareLink(uploads.map(throughRelay));

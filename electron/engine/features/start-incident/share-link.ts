@@ -17,12 +17,17 @@ export interface Upload {
 
 const bytesOf = ({ transfer }: Upload): number => transfer?.bytes ?? 0;
 
-/** A command over SSH takes three. A listing of the store and the relay's requests are not counted. */
 const ROUND_TRIPS_PER_COMMAND = 3;
+/** This laptop lists a restore point on every route. The figure is that of restic over SFTP. */
+const ROUND_TRIPS_PER_STORE = 300;
 
-/** Returns undefined if the latency is unknown, or adds less than a second. */
-export function forecastLatency(ms: number | null, commands: number): TransferForecast['latency'] {
-  const seconds = Math.floor((commands * ROUND_TRIPS_PER_COMMAND * (ms ?? 0)) / 1000);
+/**
+ * Returns undefined if the latency is unknown, or adds less than a second.
+ * @param stores The number of remote backups. They are taken to be as far away as the target.
+ */
+export function forecastLatency(ms: number | null, commands: number, stores: number): TransferForecast['latency'] {
+  const roundTrips = commands * ROUND_TRIPS_PER_COMMAND + stores * ROUND_TRIPS_PER_STORE;
+  const seconds = Math.floor((roundTrips * (ms ?? 0)) / 1000);
   return ms === null || seconds === 0 ? undefined : { ms: Math.round(ms), seconds };
 }
 
