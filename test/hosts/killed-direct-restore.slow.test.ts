@@ -78,10 +78,6 @@ it('finishes the transfer without a killed laptop, and resumes', { timeout: 2 * 
   const resumed = await cli.run('resume', 'last', ...common);
   expect(resumed.status, resumed.stdout + resumed.stderr).toBe(0);
   expect(await target.run(CHECKSUMS)).toBe(checksums);
-  const routes = execFileSync('sh', ['-c', 'grep -rahE "target (restored|cannot)|relaying" data || :'], {
-    cwd: cli.folder,
-  });
-  const clients = await store.run("cut -d ' ' -f 1 /run/transfers");
-  expect(clients, `${routes.toString()}${resumed.stderr}`).toBe(`${target.address}\n`);
+  expect(await store.run("cut -d ' ' -f 1 /run/transfers")).toBe(`${target.address}\n`);
   expect(await target.run('ls -A / | grep -c blackstart || :')).toBe('0\n');
 });

@@ -44,6 +44,7 @@ import { exclusiveName, hostWaitOf, requireKeysOfChecks, throwSshProblem } from 
 import { inspectInterruptedStep } from './inspect-interrupted.ts';
 import { recordKnownFindings } from './record-findings.ts';
 import { findTargetCheck } from '../rules/target-premises.ts';
+import { listPolicySecrets } from './target-policy.ts';
 import { findProbeSecrets } from './step-probe.ts';
 
 export async function executeStep(
@@ -78,6 +79,7 @@ async function executeByKind(context: RunContext, execution: StepExecution): Pro
     case 'run': {
       if (await isSecretMissing(context, execution.step)) return;
       if (await isSecretMissing(context, execution.step, findProbeSecrets(context.runState, execution.step))) return;
+      if (await isSecretMissing(context, execution.step, listPolicySecrets(context, execution.step))) return;
       if (rowsOf(block).length > 0) return executeTableStep(context, execution);
       return block.background === undefined
         ? executeProgramStep(context, execution)

@@ -1,7 +1,7 @@
 /** Decides whether the host of a restore step may run restic or Borg itself, and which secrets it may receive. */
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { SNAPSHOT_KEY, type Snapshot } from '../../../../contract/snapshot.ts';
-import { actionsOf } from '../../../../contract/step.ts';
+import { actionsOf, stageRequestOf } from '../../../../contract/step.ts';
 import type { Target } from '../../../../contract/system.ts';
 import type { TargetPolicy } from '../../../backups/core/repository-source.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
@@ -36,6 +36,12 @@ export function targetPolicyOf(context: RunContext, step: StepState, request: St
     mayRead: isTrusted || (isLive && request.was_occupied !== undefined),
     mayReceive: async (secret) => isTrusted || (isLive && (await isInstalledThere(context, step, secret))),
   };
+}
+
+/** The snapshot shows which secrets a server had. A resumed run has not yet obtained its key. */
+export function listPolicySecrets({ runState }: RunContext, { plan }: StepState): string[] {
+  const { was_occupied: wasOccupied, shell = [] } = stageRequestOf(plan.block) ?? {};
+  return runState.mode === 'live' && wasOccupied !== undefined && reachesHost(shell) ? [SNAPSHOT_KEY] : [];
 }
 
 function isOnHost(name: string | undefined, places: Readonly<Record<string, Target>>): boolean {
