@@ -1,7 +1,8 @@
 /** Shares the listing of a snapshot between the steps that each restore one folder from it. */
 
-/** A listing can be large, so only a few are kept, and not for long. Several servers are rebuilt side by side. */
-const KEPT_MS = 120_000;
+/** An addition needs its listing again for the rehearsal, and a recovery after the software has been installed. */
+const KEPT_MS = 30 * 60_000;
+/** A listing can be large, so only a few are kept. Several servers are rebuilt side by side. */
 const MAX_KEPT = 4;
 
 export class RecentResult<T> {

@@ -6,12 +6,14 @@ export interface VersionedEntry extends Pick<PassedEntry, 'name' | 'type' | 'siz
   /** The earlier entry that has the content of a hard link. */
   linkedTo?: string | undefined;
   /** Changes whenever the backup program stores other content under this name. */
-  identity: string;
+  identity: number;
 }
 
-/** A double holds 13 hexadecimal digits exactly. */
+/** A double holds 13 hexadecimal digits exactly, and takes a fraction of the text's memory. */
+export const shortDigestOf = (text: string): number => Number.parseInt(hash('sha256', text).slice(0, 13), 16);
+
 const digestOf = ({ name, type, size, identity }: VersionedEntry): number =>
-  Number.parseInt(hash('sha256', `${type} ${size} ${identity} ${name}`).slice(0, 13), 16);
+  shortDigestOf(`${type} ${size} ${identity} ${name}`);
 
 function includes(sorted: Float64Array, wanted: number): boolean {
   let low = 0;

@@ -1,7 +1,7 @@
 /** Lists a Borg archive, which reads no file contents. */
 import { FaultError } from '../../core/fault.ts';
 import { plainPath } from '../../streamed/entry-tree.ts';
-import type { VersionedEntry } from '../../streamed/file-versions.ts';
+import { shortDigestOf, type VersionedEntry } from '../../streamed/file-versions.ts';
 import { pathsTo } from '../plan-extraction.ts';
 import { splitOutput } from '../split-output.ts';
 import type { BorgRunner } from './run-borg.ts';
@@ -15,16 +15,17 @@ export interface BorgListing {
 }
 
 /** With `--noctime`, only the compressed size shows that a file has other content under the same mtime. */
-const FORMAT = '{source}{NUL}{type} {size} {health} {csize} {isoctime} {isomtime} {path}{NUL}';
-const ITEM = /^(\S) (\d+) (\w*) (\d+ \S+ (\S+)) (.*)$/su;
+const FORMAT = '{source}{NUL}{type} {size} {health} {csize} {isoctime} {isomtime}{NUL}{path}{NUL}';
+const PIECES_PER_ITEM = 3;
+const DETAILS = /^(\S) (\d+) (\w*) (\d+ \S+ (\S+))$/u;
 const TYPES: Record<string, VersionedEntry['type']> = { '-': 'file', h: 'file', d: 'folder', l: 'symlink' };
 
 /** @throws FaultError if the archive cannot be restored safely */
 export async function listArchive(print: BorgRunner['print'], archive: string): Promise<BorgListing> {
   const listing: BorgListing = { entries: [], specials: [], size: 0 };
   const links = new Set<string>();
-  const add = (item: string, source: string): void => {
-    const [, letter, bytes, health, identity = '', mtime = '', path = ''] = ITEM.exec(item) ?? [];
+  const add = ([source = '', details = '', path = '']: readonly string[]): void => {
+    const [, letter, bytes, health, identity = '', mtime = ''] = DETAILS.exec(details) ?? [];
     if (letter === undefined) return;
     if (health === 'broken') listing.loss = 'a repair replaced lost data in its files with zeros';
     if (pathsTo(path).some((above) => links.has(above)))
@@ -39,15 +40,14 @@ export async function listArchive(print: BorgRunner['print'], archive: string): 
       type,
       size: type === 'file' ? Number(bytes) : 0,
       mtimeMs: Date.parse(/[+-]\d\d:\d\d$/u.test(mtime) ? mtime : `${mtime}Z`) || 0,
-      identity,
+      identity: shortDigestOf(identity),
       linkedTo: type === 'file' && source !== '' ? (plainPath(source) ?? source) : undefined,
     });
     listing.size += Number(bytes);
   };
-  let source: string | null = null;
+  const pieces: string[] = [];
   await splitOutput(print(['list', '--format', FORMAT, archive]), '\0', (piece) => {
-    if (source !== null) add(piece, source);
-    source = source === null ? piece : null;
+    if (pieces.push(piece) === PIECES_PER_ITEM) add(pieces.splice(0));
   });
   return listing;
 }

@@ -4,6 +4,7 @@ import { parseJson } from '../../../base/platform/attempt.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import type { FileOwner } from '../../core/restored-files.ts';
 import { NotStreamable } from '../../streamed/entry-tree.ts';
+import { shortDigestOf } from '../../streamed/file-versions.ts';
 import type { ListedEntry } from '../plan-extraction.ts';
 import { splitOutput } from '../split-output.ts';
 import type { Repository } from './repository.ts';
@@ -31,7 +32,7 @@ export interface ResticNode extends ListedEntry {
   owner: FileOwner;
   mtimeMs: number;
   /** All names of one file have the same value. Different files may have it too. */
-  identity: string;
+  identity: number;
 }
 
 /** Go keeps setuid, setgid and the sticky bit in bits 23, 22 and 20. */
@@ -48,15 +49,25 @@ export const notAsListed = (): Error => new NotStreamable('restic did not output
 /** Returns the nodes in storage order, each folder before its content. */
 export async function listNodes({ print, context }: Repository, snapshot: string): Promise<ResticNode[]> {
   const nodes: ResticNode[] = [];
+  const owners = new Map<string, FileOwner>();
   let otherLines = 0;
   await splitOutput(print(context, 'ls', '--json', snapshot), '\n', (line) => {
     const node = parseNode(line);
     if (node === null) otherLines += 1;
-    else nodes.push(node);
+    else nodes.push(shareOwner(node, owners));
   });
   // The first line describes the snapshot.
   if (otherLines !== 1) throw notUnderstood();
   return nodes;
+}
+
+/** A million files have only a few different owners and modes. */
+function shareOwner(node: ResticNode, owners: Map<string, FileOwner>): ResticNode {
+  const { uid, gid, mode } = node.owner;
+  const key = `${uid} ${gid} ${mode}`;
+  node.owner = owners.get(key) ?? node.owner;
+  owners.set(key, node.owner);
+  return node;
 }
 
 export function parseNode(line: string): ResticNode | null {
@@ -71,6 +82,6 @@ function describe({ path, type, size, uid, gid, mode, mtime, ctime, inode }: z.i
     size: type === 'file' ? size : 0,
     owner: { uid, gid, mode: posixMode(mode) },
     mtimeMs: Date.parse(mtime) || 0,
-    identity: [inode, size, uid, gid, mode, mtime, ctime].join(),
+    identity: shortDigestOf([inode, size, uid, gid, mode, mtime, ctime].join()),
   };
 }
