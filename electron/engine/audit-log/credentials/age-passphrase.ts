@@ -6,6 +6,7 @@
 import { chacha20poly1305 } from '@noble/ciphers/chacha.js';
 import { Stanza, type Identity, type Recipient } from 'age-encryption';
 import { randomBytes } from 'node:crypto';
+import { shrinkLargeHeap } from '../../base/platform/free-buffers.ts';
 import { scryptKey } from '../../base/secrets/seal.ts';
 
 const LABEL = Buffer.from('age-encryption.org/v1/scrypt');
@@ -66,6 +67,7 @@ export function passphraseIdentity(passphrase: Uint8Array): Identity {
 
 async function derive(passphrase: Uint8Array, salt: Uint8Array, factor: number): Promise<Buffer> {
   const cost = { N: 2 ** factor, r: 8, p: 1, maxmem: 2 ** factor * 1024 + 64 * 1024 * 1024 };
+  shrinkLargeHeap();
   return scryptKey(passphrase, Buffer.concat([LABEL, salt]), cost);
 }
 

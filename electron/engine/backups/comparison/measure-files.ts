@@ -6,6 +6,7 @@ import { type RestoredFile, type RestoredFiles, commonFolder, isAvailable } from
 import { findSettingsFiles } from '../core/settings-files.ts';
 import { seriesPattern } from '../names/series.ts';
 import { isInTransientFolder, isTransientFile } from '../names/transient-data.ts';
+import { parentOf } from '../streamed/entry-tree.ts';
 import type { FileCounts, FolderCount } from './counts.ts';
 import { measureContent } from './measure-content.ts';
 
@@ -45,7 +46,8 @@ export async function measureFiles(files: RestoredFiles, parts: readonly string[
 function insideOneOf(parts: readonly string[]): (name: string) => boolean {
   const names = new Set(parts);
   if (names.size === 0 || names.has('.')) return () => names.size > 0;
-  return (name) => names.has(name) || [...name.matchAll(/\//gu)].some(({ index }) => names.has(name.slice(0, index)));
+  const isInside = (name: string): boolean => name !== '' && (names.has(name) || isInside(parentOf(name)));
+  return isInside;
 }
 
 /** Folders whose names differ only by date count as one. */

@@ -2,6 +2,7 @@
  * Opens a backup and all nested backups once, into a tree. It collects counts and query results, which `judge` then
  * evaluates.
  */
+import { shrinkLargeHeap } from '../../base/platform/free-buffers.ts';
 import { type AppliedRules, applyRules } from './apply-rules.ts';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
@@ -39,6 +40,7 @@ import { type Enclosure, originOf } from './origin-of.ts';
 import { countUnloaded, unloadedContent } from './unloaded-content.ts';
 
 const BLOCK_BYTES = 4096;
+const MANY_FILES = 100_000;
 
 export interface RestoredQuestions {
   /** Defaults to the spec's assertions, if its level requires them. */
@@ -125,7 +127,9 @@ export async function openBackup(
         isInScope = filterForFiles(context.scope?.paths ?? [], restored.files);
       const origin = originOf(reading, nesting.enclosure, madeMs);
       const opening = { ...nesting, origin, isInScope, spec, context, request, assertions, taker, madeMs };
+      freeCopiesOfList(restored?.files);
       content = 'query' in read ? await examine(opening, read) : examineUnloaded(opening, read);
+      freeCopiesOfList(restored?.files);
       const name = nesting.above === '' ? (request.name ?? spec.at) : nesting.above.slice(0, -1);
       await context.onOpened?.({
         name,
@@ -143,6 +147,11 @@ export async function openBackup(
   });
   const isComplete = node.state === 'opened' && node.levels.restored !== undefined;
   return { tree: isComplete ? { ...node, content } : node, inventory: taker.inventory, isInScope };
+}
+
+/** Each stage of a test leaves copies of the file list behind, which V8 would keep until the heap has doubled. */
+function freeCopiesOfList(files: RestoredFiles | undefined): void {
+  if (files !== undefined && files.list.length >= MANY_FILES) shrinkLargeHeap();
 }
 
 const diskSpaceOf = ({ list }: RestoredFiles): number =>

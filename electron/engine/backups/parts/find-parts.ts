@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { type FoundLayout, isRebuilt, layoutOfPart } from '../applications/find-layouts.ts';
 import type { FoundRestorePoint } from '../restore-points/find-restore-points.ts';
-import { type JoinedItem, joinFolders } from '../restore-points/join-folders.ts';
+import type { JoinedItem } from '../restore-points/join-folders.ts';
 import { possiblePieces } from '../restore-points/split-file.ts';
 import {
   commonFolder,
@@ -20,6 +20,7 @@ import { BACKUP_WORD, marksProject, MAY_BE_PART, UNNAMED_DUMP } from '../names/p
 import { isChecksumList } from '../core/sums-beside.ts';
 import { isNearTop, mayBeUnused, MAX_SHARE, type PartRole, type PartSigns, roleOfPart } from './role-of-part.ts';
 import { type Sniffed, sniffPart } from './sniff-part.ts';
+import { listItems } from './list-items.ts';
 import { dateParts, type PartDates } from './date-parts.ts';
 
 export interface FoundPart extends FoundRestorePoint, PartDates, Pick<PartSigns, 'named' | 'share'> {
@@ -42,6 +43,8 @@ export const isSuperseded = ({ rank, named }: FoundPart): boolean =>
 const MAX_AT_TOP = 50;
 /** Number of large files with inconclusive names whose first bytes are sniffed. */
 const MAX_SNIFFED = 200;
+/** These may follow the name of a part in the names of its other files. See `possibleOwners`. */
+const SEPARATORS = '/._-';
 const SOURCE_FILE = endsIn('source');
 
 type UndatedPart = Omit<FoundPart, keyof PartDates>;
@@ -76,13 +79,24 @@ export function filesOfParts(parts: readonly FoundPart[], names: readonly string
   if (parts.length === 0) return [];
   const chosen = new Set(parts.map(({ name }) => name));
   const folders = new Set(parts.map(({ name }) => posix.dirname(name)));
-  const belongs = (name: string): boolean => possibleOwners(name).some((owner) => chosen.has(owner));
+  const lengths = [...new Set(parts.map(({ name }) => name.length))];
+  const isOwnedBy = (name: string, length: number): boolean =>
+    (length === name.length || SEPARATORS.includes(name[length] ?? ' ')) && chosen.has(name.slice(0, length));
+  const belongs = (name: string): boolean => chosen.has('.') || lengths.some((length) => isOwnedBy(name, length));
   return names.filter((name) => belongs(name) || (isChecksumList(name) && folders.has(posix.dirname(name))));
 }
 
-function listItems(list: readonly RestoredFile[], root: string): JoinedItem[] {
-  const placed = list.map(({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
-  return joinFolders(placed, root, { isInsideBackup: true }).toSorted((a, b) => b.size - a.size);
+/** Includes every item at the top, because their number decides the roles. */
+function listCandidates(
+  list: readonly RestoredFile[],
+  common: string,
+  { root, layouts }: { root: string; layouts: readonly FoundLayout[] },
+): JoinedItem[] {
+  const isNamed = (name: string): boolean =>
+    !name.includes('/', common.length) ||
+    MAY_BE_PART.test(name.slice(common.length)) ||
+    layoutOfPart(layouts, name) !== undefined;
+  return listItems(list, { root, isNamed, largest: MAX_SNIFFED });
 }
 
 function sniffItems(
@@ -104,7 +118,7 @@ const isOrdinary = ({ name, sniffed, named }: Item, layouts: readonly FoundLayou
   named === null && (sniffed === 'text' || sniffed === 'other') && layoutOfPart(layouts, name) === undefined;
 
 function mayHaveParts(restored: RestoredFiles, root: string, layouts: readonly FoundLayout[]): boolean {
-  const items = sniffItems(listItems(restored.list, root), '', { restored, root, layouts });
+  const items = sniffItems(listCandidates(restored.list, '', { root, layouts }), '', { restored, root, layouts });
   return items.some((item) => item.folder !== undefined || item.split !== undefined || !isOrdinary(item, layouts));
 }
 
@@ -117,7 +131,7 @@ function chooseParts(
   // A part's role depends on its share of the whole backup, and must be the same in a restore as in the test.
   const list = listWholeBackup(restored).filter(({ name }) => !unreadable.has(name));
   const common = commonFolder(list);
-  const all = listItems(list, root);
+  const all = listCandidates(list, common, { root, layouts });
   const items = sniffItems(all, common, { restored, root, layouts });
   const bytes = list.reduce((sum, { size }) => sum + size, 0);
   const shareOf = (size: number): number => (bytes === 0 ? 1 : size / bytes);

@@ -6,7 +6,8 @@ import { ENGINES, FORMATS, repositoryOf } from '../formats/formats.ts';
 import type { ListedFile } from '../sources/location.ts';
 import { incompleteKindOf, UNOPENED_KINDS, type UnopenedKind } from '../formats/unopened-kinds.ts';
 import { backupTitle } from './detect-content.ts';
-import { type JoinedFile, joinSplitFiles } from './split-file.ts';
+import { type JoinedFile, joinSplitFiles, mayBeJoined } from './split-file.ts';
+import { parentOf } from '../streamed/entry-tree.ts';
 import { hasBackupName } from '../names/endings.ts';
 
 export interface JoinedItem extends JoinedFile {
@@ -66,6 +67,23 @@ export function joinFolders(all: readonly ListedFile[], at: string, options: Joi
     return false;
   });
   return [...loose, ...folders.values()];
+}
+
+/**
+ * Accepts at least those files of a backup that `joinFolders` may merge with others.
+ * @param at the folder that their names are relative to
+ */
+export function filterJoinable(files: readonly { name: string }[], at: string): (name: string) => boolean {
+  const marks = [...FOLDER_KINDS, ...KINDS_INSIDE].map(({ mark }) => mark);
+  const top = at.slice(at.lastIndexOf('/'));
+  const roots = new Set<string>();
+  for (const { name } of files) {
+    const path = `${top}/${name}`;
+    const mark = marks.find((one) => one.test(path));
+    if (mark !== undefined) roots.add(`${at}/${name}`.replace(mark, '').slice(at.length + 1));
+  }
+  const isInRoot = (name: string): boolean => roots.has(name) || (name !== '' && isInRoot(parentOf(name)));
+  return (name) => mayBeJoined(name) || (roots.size > 0 && isInRoot(name));
 }
 
 /** Returns the innermost folder. */

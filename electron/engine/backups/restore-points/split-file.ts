@@ -57,6 +57,9 @@ function readPieceName(file: string): PieceName | null {
 
 const mayBePiece = (path: string): boolean => readPieceName(basename(path)) !== null || ZIP_VOLUME.test(path);
 
+/** The last volume of a spanned zip has an ordinary name. */
+export const mayBeJoined = (path: string): boolean => mayBePiece(path) || /\.zip$/iu.test(path);
+
 /** Returns the paths that have a first piece next to them. shop.sql.gz on its own is not a piece. */
 export function possiblePieces(paths: readonly string[]): string[] {
   const named = paths.flatMap((path) => {
@@ -89,7 +92,7 @@ export function joinSplitFiles(files: readonly ListedFile[], beside?: readonly L
   const listed = Map.groupBy(beside ?? [], ({ at }) => dirname(at));
   const taken = new Set<SplitFile>();
   return files.flatMap((file): JoinedFile[] => {
-    if (!mayBePiece(file.at) && !/\.zip$/iu.test(file.at)) return [file];
+    if (!mayBeJoined(file.at)) return [file];
     const folder = dirname(file.at);
     const inFolder =
       folders.get(folder) ??
