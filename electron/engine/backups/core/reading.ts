@@ -104,7 +104,7 @@ export class Reading {
   /** Adds what another read of the same restore point has found. */
   adopt({ label, levels, facts, timing, remarks }: Reading): void {
     this.label ||= label;
-    this.timing ??= structuredClone(timing);
+    this.timing = structuredClone(timing) ?? this.timing;
     Object.assign(this.levels, structuredClone(levels));
     this.note(structuredClone(facts));
     this.remarks.push(...remarks);

@@ -40,6 +40,8 @@ export class SharedReads {
   readonly intact = new Set<string>();
   /** What a repository's program has printed. The key has everything that the output depends on. */
   readonly outputs = new Map<string, ToolOutcome>();
+  /** How many dumps have been left in their temporary servers. */
+  loadedDumps = 0;
   readonly #dataDir: string;
   readonly #kept = new Map<string, KeptRead>();
 
@@ -78,6 +80,7 @@ export class SharedReads {
   async close(): Promise<void> {
     const reads = [...this.#kept.values()];
     this.#kept.clear();
+    this.loadedDumps = 0;
     this.intact.clear();
     this.outputs.clear();
     await Promise.all(reads.map((read) => read.release()));

@@ -16,6 +16,13 @@ import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 
 const ARCHIVES: ReadonlySet<BackupEngine> = new Set(['tar', 'zip', '7z', 'folder']);
 const MIN_COPIED_BYTES = 1024 ** 2;
+/** A smaller dump loads about as fast as its server starts. */
+const MIN_KEPT_LOADED_BYTES = 4 * 1024 ** 2;
+/** Each has a running server. */
+const MAX_KEPT_LOADED = 3;
+
+/** Other formats also read the files next to theirs. */
+const isDump = (engine: BackupEngine): boolean => 'isSequential' in FORMATS[engine] && !ARCHIVES.has(engine);
 
 function findOpen(reads: SharedReads, key: string): SuspendedRead | undefined {
   const kept = reads.find(key);
@@ -85,13 +92,30 @@ export function findSharedCount(task: ReadTask, location: CopyLocation): SharedC
  */
 export async function readShared(task: ReadTask, read: Read, location?: CopyLocation): Promise<CheckVerdict | null> {
   const { reads } = task.context;
-  if (reads === undefined || location?.isPart === true) return read(task);
+  if (reads === undefined) return read(task);
+  if (location?.isPart === true) return readPart(task, read, reads, location);
   const key = keyOf(task, reads, location);
   if (key === null || findOpen(reads, key) === undefined) await reads.makeRoom();
   if (key === null) return read(task);
   const kept = findOpen(reads, key) ?? new SuspendedRead(task, read);
   reads.keep(key, kept);
   return kept.serve(task);
+}
+
+/** An addition first searches a backup, and then checks it for each system. All those tests query one load of its dumps. */
+function readPart(task: ReadTask, read: Read, reads: SharedReads, location: CopyLocation): ReturnType<Read> {
+  const { spec, reading } = task;
+  const isWorthKeeping = isDump(spec.engine) && location.copy.size >= MIN_KEPT_LOADED_BYTES;
+  if (reads.rotation?.purpose !== 'addition' || !isWorthKeeping || !reading.wants('restored')) return read(task);
+  // The path is in the folder of the enclosing read, so no other restore point has it.
+  const key = testKeyOf(task, location);
+  const kept = findOpen(reads, key);
+  if (kept !== undefined) return kept.serve(task);
+  if (reads.loadedDumps >= MAX_KEPT_LOADED) return read(task);
+  const started = new SuspendedRead(task, read);
+  reads.loadedDumps += 1;
+  reads.keep(key, started);
+  return started.serve(task);
 }
 
 /** Gives `work` a shared copy of a dump if there is room for one, or else the file itself. */
@@ -103,9 +127,7 @@ export async function withSharedDump(
 ): Promise<void> {
   const { spec, context, reading } = task;
   const { reads } = context;
-  // Other formats also read the files next to theirs.
-  const isDump = 'isSequential' in FORMATS[spec.engine] && !ARCHIVES.has(spec.engine);
-  if (reads === undefined || location.isPart || !isDump || !reading.wants('restored')) return work(file);
+  if (reads === undefined || location.isPart || !isDump(spec.engine) || !reading.wants('restored')) return work(file);
   const key = fileKeyOf(task, location);
   const isFirst = reads.find(key) === undefined;
   if (isFirst && file.size >= MIN_COPIED_BYTES && reads.hasRoomFor(file.size) && hasRoom(context, 2 * file.size))

@@ -28,8 +28,13 @@ export class SuspendedRead implements KeptRead {
   }
 
   get diskBytes(): number {
-    const { size = 0, restored_bytes: restored = 0, fetch_ms: fetchMs } = this.#reading.facts;
-    if (this.#streamed === undefined) return Math.max(size, restored);
+    const {
+      size = 0,
+      restored_bytes: restored = 0,
+      database_bytes: loaded = 0,
+      fetch_ms: fetchMs,
+    } = this.#reading.facts;
+    if (this.#streamed === undefined) return Math.max(size, restored, loaded);
     return this.#streamed.diskBytes() + (this.#isDownloadedFirst && fetchMs !== undefined ? size : 0);
   }
 
@@ -48,8 +53,8 @@ export class SuspendedRead implements KeptRead {
     const context = { ...task.context, secrets, redactor, signal: this.#stop.signal };
     const use = async (copy: OpenCopy): Promise<void> => {
       // The restore was not possible. The reader reports why after this returns.
-      if (copy.restored === null) return;
-      this.#streamed = copy.restored.files?.streamed;
+      if (copy.restored === null && copy.dump === undefined) return;
+      this.#streamed = copy.restored?.files?.streamed;
       this.#opened.resolve(copy);
       await this.#released.promise;
     };
@@ -72,6 +77,8 @@ export class SuspendedRead implements KeptRead {
       const result = await this.#wait(task.reading);
       if (result === null || 'outcome' in result) return result;
       await task.use(result);
+      // The next test may have the disk space or the server to load this dump.
+      if (result.restored === null) this.#stop.abort();
       return null;
     } finally {
       this.users -= 1;
