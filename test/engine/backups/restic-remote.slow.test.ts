@@ -1,13 +1,19 @@
 // @needs conda, restic, root, sshd
 /** Reads restic repositories over SFTP. The server logs each file that it opens, and can stop answering. */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, assert, beforeAll, beforeEach, expect, it } from 'vitest';
+import {
+  ROTATED_FROM_BYTES,
+  type Rotation,
+  withSharedReads,
+} from '../../../electron/engine/backups/core/shared-reads.ts';
 import { listNodes } from '../../../electron/engine/backups/formats/restic/list-nodes.ts';
 import { withRestic } from '../../../electron/engine/backups/formats/restic/repository.ts';
 import { openSelectable } from '../../../electron/engine/backups/formats/restic/selected-pass.ts';
 import { parseSnapshots } from '../../../electron/engine/backups/formats/restic/snapshots.ts';
+import { type BackupResult, verifyBackup } from '../../../electron/engine/backups/verify/verify-backup.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { DOWNLOAD_MS, installPrograms } from '../../support/conda-programs.ts';
 import { createAttributedFolder, listAttributes, portableAttributes } from '../../support/file-attributes.ts';
@@ -195,3 +201,35 @@ it.for(['restore', 'check'])(
     expect([...reports]).toContain('waiting for the store, which has stopped sending data');
   },
 );
+
+it('downloads a small repository once for the tests of a night, and lets restic judge a corrupt one', async ({
+  onTestFinished,
+}) => {
+  backUp();
+  const laptop = makeBench({ key: KEY });
+  onTestFinished(() => laptop.remove());
+  const base = laptop.context({ env: { ...laptop.context().env, HOME: lab.home } });
+  const during = (purpose: Rotation['purpose'], work: (test: () => Promise<BackupResult>) => Promise<void>) =>
+    withSharedReads(base.dataDir, (reads) => {
+      reads.rotation = { purpose, fromBytes: ROTATED_FROM_BYTES };
+      return work(() => verifyBackup(specOf(address()), { ...base, reads }));
+    });
+
+  await during('night', async (test) => {
+    for (const { outcome, evidence } of [await test(), await test()])
+      expect({ outcome, evidence }).toMatchObject({ outcome: 'pass', evidence: { path: address(), snapshots: 1 } });
+    const stored = sh('find repo -type f').trim().split('\n');
+    await expect.poll(() => readFileSync(inLab('opened'), 'utf8').trim().split('\n')).toHaveLength(stored.length);
+  });
+  await during('addition', async (test) => {
+    await test();
+    backUp();
+    expect((await test()).evidence).toMatchObject({ snapshots: 2, fetch_ms: expect.any(Number) });
+  });
+  sh('pack=$(ls -S repo/data/*/* | head -n 1); chmod u+w $pack; echo wrong | dd of=$pack seek=9 conv=notrunc 2>&1');
+  await during('night', async (test) => {
+    const { outcome, evidence } = await test();
+    expect([outcome, evidence.fault, evidence.fetch_ms]).toEqual(['fail', 'damaged', undefined]);
+  });
+  expect(readdirSync(base.scratchDir)).toEqual([]);
+});

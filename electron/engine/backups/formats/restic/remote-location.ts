@@ -44,11 +44,15 @@ export function keyVariablesOf({ access: { credentials: keys } }: S3Store): Reco
   };
 }
 
+/** Returns the command that connects to the store's SFTP server, or null for another kind of store. */
+export function sftpCommandOf({ address, ssh }: Backend): string[] | null {
+  return ssh && [...ssh.line.split(' '), ...destinationArgs(address), '-s', 'sftp'];
+}
+
 export async function locateRemote(spec: BackupSpec, backend: Backend): Promise<ResticLocation> {
-  const { address, ssh, context } = backend;
-  const options = spec.ca ? ['--cacert', context.resolve(spec.ca)] : [];
-  if (ssh !== null)
-    options.push('-o', `sftp.command=${[ssh.line, ...destinationArgs(address), '-s', 'sftp'].join(' ')}`);
+  const options = spec.ca ? ['--cacert', backend.context.resolve(spec.ca)] : [];
+  const command = sftpCommandOf(backend);
+  if (command !== null) options.push('-o', `sftp.command=${command.join(' ')}`);
   return { repository: spec.at, options, env: { ...(await environmentOf(spec, backend)), ...backend.route } };
 }
 

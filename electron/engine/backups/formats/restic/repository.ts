@@ -24,6 +24,7 @@ import type { JointAnswers } from '../../core/joint-read.ts';
 import type { ReadTask } from '../../core/reading.ts';
 import type { FailedLevel } from '../../core/ladder.ts';
 import { PruneWatch } from './prune-watch.ts';
+import { withSharedCopy } from './shared-copy.ts';
 import { NO_PASSWORD } from './restic-commands.ts';
 import { classifyResticError, errorOfOutput, outputOf } from './restic-errors.ts';
 import { parseRepositoryAddress, withoutLocalScheme } from '../../../../contract/repository-address.ts';
@@ -121,6 +122,8 @@ async function withRemoteRestic<T>(
   unlock: Unlock<T>,
   mayBeMissing: boolean,
 ): Promise<T | CheckVerdict> {
+  const ofCopy = await withSharedCopy(spec.at, backend, (copy) => unlock(spec, backend.context, copy));
+  if (ofCopy !== null) return ofCopy.result;
   const place = await locateRemote(spec, backend);
   const ask = (): Promise<boolean> => hasRepository(place, backend);
   const isPresent = await (backend.context.joint?.once(PRESENCE, spec.at, ask, Boolean) ?? ask());
