@@ -31,6 +31,8 @@ export interface Measurement {
   seconds: number;
   megabytes: number;
   printed: string;
+  /** Returns the second at which the progress on stderr first matched, or NaN. */
+  secondsUntil(pattern: RegExp): number;
 }
 
 /** Measures a restore test with a fresh data folder. */
@@ -57,11 +59,17 @@ export async function measureCommand(
     const most = /VmHWM:\s+(\d+)/u.exec(tryReadText(`/proc/${child.pid}/status`) ?? '')?.[1];
     if (most !== undefined) megabytes = Math.round((Number(most) * 1024) / 1e6);
   }, 50);
-  const [printed, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+  const elapsed = (): number => (performance.now() - start) / 1000;
+  const progress: { seconds: number; piece: string }[] = [];
+  child.stderr.setEncoding('utf8').on('data', (piece: string) => progress.push({ seconds: elapsed(), piece }));
+  const [printed] = await Promise.all([text(child.stdout), once(child, 'close')]);
   clearInterval(watch);
+  const errors = progress.map(({ piece }) => piece).join('');
   if ((child.exitCode !== 0 && !mayFail) || !printed.includes(expected))
     throw new Error(`The command failed or did not print "${expected}": ${printed}${errors}`);
-  return { seconds: (performance.now() - start) / 1000, megabytes, printed };
+  const secondsUntil = (pattern: RegExp): number =>
+    progress.find(({ piece }) => pattern.test(piece))?.seconds ?? Number.NaN;
+  return { seconds: elapsed(), megabytes, printed, secondsUntil };
 }
 
 /**
