@@ -1,4 +1,4 @@
-// @needs restic, borg, sqlite3
+// @needs restic, borg, sqlite3, mariadb
 /** The nights of a large repository. Its size limit is lowered, so that a few megabytes count as large. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { factsOf } from '../../../electron/contract/backup-facts.ts';
 import { DAY_MS } from '../../../electron/contract/wording.ts';
+import type { OpenedContent } from '../../../electron/engine/backups/core/context.ts';
 import { type Rotation, withSharedReads } from '../../../electron/engine/backups/core/shared-reads.ts';
 import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
@@ -168,6 +169,34 @@ describe.each(['restic', 'borg'] as const)('a large %s repository', (program) =>
   });
 });
 
+it('loads a large dump once for all tests of an addition, and dates it by its footer each time', async () => {
+  const { cli, at, write, backUp } = prepare('borg');
+  const rows = Array.from({ length: 50 }, (_, id) => `INSERT INTO memos VALUES (${id},'${'memo '.repeat(20_000)}');`);
+  const table = 'CREATE TABLE memos (id INT PRIMARY KEY, body LONGTEXT);';
+  const footer = '-- Dump completed on 2024-03-01 12:00:00';
+  write('srv/dumps/memos.sql', ['-- MariaDB dump 10.19', table, ...rows, footer, ''].join('\n'));
+  backUp();
+  const { proofs } = openFolder(cli);
+  const opened: OpenedContent[] = [];
+  await withSharedReads(cli.data, async (reads) => {
+    reads.rotation = { purpose: 'addition', fromBytes: 1 };
+    const access = { passphrase: PASSWORD, reads };
+    const backup = await proofs.recognise({ at }, access);
+    const onOpened = async (content: OpenedContent): Promise<void> => {
+      if (content.engine !== 'mysqldump') return;
+      opened.push(content);
+      expect(await content.restored?.query('SELECT count(*) FROM memos')).toBe('50');
+    };
+    for (const by of ['Kim', 'Lee']) await proofs.prove({ ...access, backup, by, onOpened });
+  });
+  const [first, second] = opened;
+  expect(opened).toHaveLength(2);
+  expect(second?.restored).toBe(first?.restored);
+  expect(second?.origin).toEqual(first?.origin);
+  expect(JSON.stringify(second?.origin)).toContain('the dump footer');
+  expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
+});
+
 it('reads a small repository whole, and extracts it only if it has few files', async () => {
   const { cli, backUp, test } = prepare('restic', 1e9);
   backUp();
@@ -203,9 +232,15 @@ it('rotates in the nightly run from the size limit on, and keeps a fault of file
   expect([await night(1), await night(1), await night()]).toEqual([undefined, expect.any(String), undefined]);
 });
 
-it('leaves the first night after `system add` only the changes and one part', async () => {
+it('leaves the first night after `system add` only the changes and one part, in one pass', async () => {
+  const tools = commandFolder();
+  onTestFinished(tools.remove);
+  const log = tools.write('calls', '');
+  const real = execFileSync('sh', ['-c', 'command -v borg'], { encoding: 'utf8' }).trim();
+  chmodSync(tools.write('borg', `#!/bin/sh\necho "$*" >>${log}\nexec ${real} "$@"\n`), 0o755);
   const env = { VAULT: 'a long passphrase of Kim', TYPED: PASSWORD, BLACKSTART_CREDENTIALS: 'vault' };
-  const cli = commandFolder({ ...env, DOCKER_HOST: 'unix:///nonexistent' });
+  const PATH = `${tools.folder}:${process.env['PATH']}`;
+  const cli = commandFolder({ ...env, PATH, DOCKER_HOST: 'unix:///nonexistent' });
   onTestFinished(cli.remove);
   const volume = 'var/lib/docker/volumes/notes_data/_data';
   for (const folder of ['notes', volume]) mkdirSync(join(cli.folder, folder), { recursive: true });
@@ -213,14 +248,19 @@ it('leaves the first night after `system add` only the changes and one part', as
     'notes/compose.yaml',
     "services: { web: { image: 'web:1', volumes: ['data:/data'] } }\nvolumes: { data: {} }\n",
   );
-  // A sparse file makes the repository large.
+  // Sparse files make the archive and the repository large.
   const script = `sqlite3 ${volume}/notes.sqlite "CREATE TABLE notes AS SELECT value FROM generate_series(1, 900)"
-    borg init -e repokey nas; borg create nas::notes-1 var; truncate -s 1G nas/padding`;
+    truncate -s 1G var/padding; borg init -e repokey nas; borg create --sparse --chunker-params fixed,4194304 nas::notes-1 var
+    truncate -s 1G nas/padding`;
   const borgEnv = { ...process.env, BORG_PASSPHRASE: PASSWORD, BORG_BASE_DIR: cli.folder };
   execFileSync('sh', ['-ec', script], { cwd: cli.folder, env: borgEnv, stdio: 'pipe' });
   const vault = ['--vault-passphrase-env', 'VAULT'];
   const from = ['--from', 'notes/compose.yaml', '--backup-for', 'data=nas', '--passphrase-env', 'TYPED'];
   const added = await cli.run('system', 'add', 'notes', ...from, '--yes', '--sign', '--no-rehearse', ...vault);
+  execFileSync('borg', ['create', 'nas::notes-2', volume], { cwd: cli.folder, env: borgEnv });
+  tools.write('calls', '');
   const { stdout } = await cli.run('prove', '--all', ...vault);
+  // The older archive has just passed its test.
+  expect(readFileSync(log, 'utf8').match(/^export-tar .*::\S+/gmu)).toEqual([expect.stringContaining('::notes-2')]);
   expect(stdout, added.stdout + added.stderr).toContain('the new and changed files, and 1 of 7 parts of the rest');
 });

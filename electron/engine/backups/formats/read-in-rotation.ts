@@ -47,21 +47,26 @@ export interface RotatedSnapshot {
 
 export const sizeOfFolder = (path: string): number => sum(listFiles(path).map(({ size }) => size));
 
-/** `whole` is for a small repository, in which a snapshot has too many files to write them only for the restore time. */
+/** `whole` is for a small repository whose files are not worth writing only for the restore time. */
 export type ReadMode = 'rotated' | 'whole';
 
 /**
  * Returns null if the snapshot is tested in the usual way. A check with `full_size` asks for the restore time, which only
  * an extraction gives.
+ * @param writesToStream True if the program's pass writes the files too, so that it saves nothing.
  */
 export async function chooseReadMode(
   { spec, context, reading, address, isRestore }: ReadTask,
   size: { ofRepository(): Promise<number>; countEntries(): Promise<number> },
+  writesToStream = false,
 ): Promise<ReadMode | null> {
   const rotation = context.reads?.rotation;
   if (rotation === undefined || address === undefined || spec.full_size !== undefined) return null;
   if (!reading.wants('restored') || isRestore === true) return null;
   if ((await size.ofRepository()) >= rotation.fromBytes) return 'rotated';
+  // A system that is compared with production gets its restore time from its rehearsals.
+  const isUntimed = rotation.purpose === 'night' && (context.witnesses ?? []).length > 0;
+  if (isUntimed && !writesToStream) return 'whole';
   return (await size.countEntries()) > MAX_EXTRACTED ? 'whole' : null;
 }
 

@@ -44,6 +44,9 @@ export function backupsOf(folder: DataFolder, runbook: Runbook | null): OwnBacku
   });
 }
 
+export const findCheckResult = ({ readiness }: DataFolder, { runbook, check }: OwnBackup) =>
+  readiness.view(runbook).checks.find(({ id }) => id === check.id);
+
 /** @param skip Names in the format `RUNBOOK` or `RUNBOOK/CHECK`. */
 export function isSkipped({ runbook, check }: OwnBackup, skip: readonly string[]): boolean {
   const { id } = runbook.front;

@@ -15,6 +15,7 @@ import type { Clock } from '../../base/platform/clock.ts';
 import {
   backupsOf,
   coversBackup,
+  findCheckResult,
   isSkipped,
   listOwnEntries,
   type OwnBackup,
@@ -22,6 +23,7 @@ import {
   warnOfUnknownSkips,
 } from './own-backups.ts';
 import { proveCopy } from './prove-copy.ts';
+import { readAheadDuring } from './read-ahead.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import { HEALTH_CHECK } from '../../../contract/application.ts';
@@ -30,7 +32,12 @@ import { listNightlyApplications, type NightlyApplication, rehearseUnattended } 
 import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { warn, unknown } from '../../backups/core/outcome.ts';
 import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../../contract/comparison.ts';
-import { isFaulty, matchesRestorePoint, readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
+import {
+  isFaulty,
+  isProof,
+  matchesRestorePoint,
+  readRestoreTestMarks,
+} from '../../recovery/point-selection/proof-marks.ts';
 import { findRecoverableAt } from '../../recovery/point-selection/recoverable-at.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
@@ -127,14 +134,8 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
   const known: OwnBackup[] = [];
   const due: OwnBackup[] = [];
   const skipped: string[] = [];
-  const refreshed = new Map<OwnSystemFile, RefreshResult>();
   const { trusted, altered } = listSnapshotSystems(folder, skip);
-  for (const file of trusted.filter(hasProduction)) {
-    request.onSnapshot?.(file.definition.system, 'refresh');
-    refreshed.set(file, await refreshSystem(folder, file, { by: null, signal: request.signal }));
-  }
-  const fromBytes = request.rotatedFromBytes ?? ROTATED_FROM_BYTES;
-  reads.rotation = { purpose: 'night', fromBytes, digestsFile: selectSampledFiles(folder, trusted) };
+  const refreshed = await refreshSystems(folder, trusted, request);
   for (const { path, runbook, error, signature } of listOwnEntries(folder)) {
     if (runbook === null) items.push(toItem(path, null, unknown('runbook-invalid', describeError(error))));
     for (const own of backupsOf(folder, runbook)) {
@@ -191,6 +192,26 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
   const { wrong } = judgeClock(folder.journal, folder.options.clock);
   const dated = withWarning(complete, wrong && warnOfClock(wrong));
   return withWarning(dated, warnOfUnknownSkips(folder, skip));
+}
+
+async function refreshSystems(
+  folder: DataFolder,
+  files: readonly OwnSystemFile[],
+  { reads, signal, skip = [], rotatedFromBytes: fromBytes = ROTATED_FROM_BYTES, onSnapshot }: NightlyRun,
+): Promise<Map<OwnSystemFile, RefreshResult>> {
+  const refreshed = new Map<OwnSystemFile, RefreshResult>();
+  const backups = files.flatMap(({ runbooks }) => runbooks).flatMap((runbook) => backupsOf(folder, runbook));
+  const due = backups.filter((own) => !isSkipped(own, skip));
+  // A baseline samples nearly the same files as the one before it.
+  reads.rotation = { purpose: 'night', fromBytes, digestsFile: selectSampledFiles(folder, files) };
+  await readAheadDuring(folder, due, { reads, signal }, async () => {
+    for (const file of files.filter(hasProduction)) {
+      onSnapshot?.(file.definition.system, 'refresh');
+      refreshed.set(file, await refreshSystem(folder, file, { by: null, signal }));
+    }
+  });
+  reads.rotation.digestsFile = selectSampledFiles(folder, files);
+  return refreshed;
 }
 
 function withWarning(result: NightlyResult, warning: string | null): NightlyResult {
@@ -441,10 +462,13 @@ function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check'], isAgeKn
   return warn([result.summary, ...warnings].join(' '), { ...result.evidence, weakness: warnings.join(' ') });
 }
 
-function isLeftToRehearsal({ readiness }: DataFolder, { runbook, check }: OwnBackup): boolean {
-  const result = readiness.view(runbook).checks.find(({ id }) => id === check.id);
-  return result?.evidence['not_loaded'] === true && loadsInRehearsal(runbook.system?.definition, result);
+function isLeftToRehearsal(folder: DataFolder, own: OwnBackup): boolean {
+  const result = findCheckResult(folder, own);
+  return result?.evidence['not_loaded'] === true && loadsInRehearsal(own.runbook.system?.definition, result);
 }
+
+const isReadInRotation = (folder: DataFolder, own: OwnBackup): boolean =>
+  factsOf(findCheckResult(folder, own)?.evidence ?? {}).all_read_since !== undefined;
 
 /** Returns null if no test is due or there is no older backup. */
 async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRun): Promise<ProbeResult | null> {
@@ -466,14 +490,18 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
     const backup = await folder.proofs.recognise({ ...locationOf(named), database }, access);
     if (backup.copies.length === 0) return unknown('not-started', backup.summary);
     // A backup from a past attack, or one that failed while it was the latest, must not alert again.
-    const alarms = readRestoreTestMarks(folder.journal).filter(
-      (mark) => mark.fault === 'ransomware' || (mark.check !== null && isFaulty(mark)),
-    );
+    const marks = readRestoreTestMarks(folder.journal);
+    const alarms = marks.filter((mark) => mark.fault === 'ransomware' || (mark.check !== null && isFaulty(mark)));
+    // The rotation reads its data again within a week anyway.
+    const recent = isReadInRotation(folder, own)
+      ? marks.filter((mark) => mark.check === own.check.id && isProof(mark) && Date.parse(mark.at) > since)
+      : [];
+    const passedOver = [...alarms, ...recent];
     const place = { at: backup.source.at, check: own.check.id };
     const suspicions = request.suspicions().get(own.runbook.front.system) ?? [];
     const older = backup.copies
       .slice(1)
-      .filter((one) => !alarms.some((mark) => matchesRestorePoint(mark, one, place)))
+      .filter((one) => !passedOver.some((mark) => matchesRestorePoint(mark, one, place)))
       .filter(({ made_at }) => findSuspicion(suspicions, Date.parse(made_at)) === undefined);
     const among = older.length;
     if (among === 0) return null;

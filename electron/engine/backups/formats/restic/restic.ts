@@ -164,10 +164,11 @@ async function readIfLarge(task: RepositoryTask, newest: ListedSnapshot, note: N
   };
   // Only a listing of all packs gives the size of a remote repository, so the snapshot's size decides.
   const isLocal = isAbsolute(location.repository);
-  const mode = await chooseReadMode(task, {
+  const size = {
     ofRepository: async () => (isLocal ? sizeOfFolder(location.repository) : newest.size || count('total_size')),
     countEntries: () => count('total_file_count'),
-  });
+  };
+  const mode = await chooseReadMode(task, size, task.cache !== null);
   if (mode === null) return false;
   const nodes = await nodesOf(task, newest);
   note(nodes.reduce((sum, { size }) => sum + size, 0));
