@@ -28,7 +28,7 @@ import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
 /** A hung store must not block a recovery. A slow one takes as long as it needs. */
 const STALLED_SECONDS = 60;
 /** A listing that took longer than this is reused, for as long as it took times `REUSE_FACTOR`. */
-const SLOW_MS = 15_000;
+const SLOW_MS = 8_000;
 const REUSE_FACTOR = 3;
 
 type CopySources = CheckSources & { readonly journal: Journal; readonly proofs: BackupRestoreTests };
@@ -84,11 +84,13 @@ export function recogniseOwnBackup(
 
 const UNDER_WAY = new WeakMap<Journal, RestorePointListings>();
 
+const keyOfListing = (backup: NamedBackup, { path }: Runbook): string => JSON.stringify([path, backup]);
+
 /** The start form asks again after each change, and the run once more. A slow store must not delay each of them. */
 function joinListing(folder: CopySources, backup: NamedBackup, runbook: Runbook): ReturnType<typeof recogniseNamed> {
   const listings: RestorePointListings = UNDER_WAY.get(folder.journal) ?? new Map();
   UNDER_WAY.set(folder.journal, listings);
-  const key = JSON.stringify([runbook.path, backup]);
+  const key = keyOfListing(backup, runbook);
   const known = listings.get(key);
   if (known !== undefined) return known;
   const begun = performance.now();
@@ -101,6 +103,19 @@ function joinListing(folder: CopySources, backup: NamedBackup, runbook: Runbook)
   return listing;
 }
 
+/** A run asks right after its start. The start's listing may have failed for want of a secret that the run has. */
+async function listForRun(
+  folder: CopySources,
+  backup: NamedBackup,
+  runbook: Runbook,
+  options: ListingOptions,
+): ReturnType<typeof recogniseNamed> {
+  const known = await UNDER_WAY.get(folder.journal)
+    ?.get(keyOfListing(backup, runbook))
+    ?.catch(() => undefined);
+  return known === undefined || 'outcome' in known ? recogniseOwnBackup(folder, backup, runbook, options) : known;
+}
+
 export function listRestorePoints(
   folder: CopySources & { suspicions(): Suspicions },
   run: RunToRestore,
@@ -110,7 +125,7 @@ export function listRestorePoints(
     recognise: (backup, runbook) =>
       held === undefined
         ? joinListing(folder, backup, runbook)
-        : recogniseOwnBackup(folder, backup, runbook, { held, signal, readsArchive: true }),
+        : listForRun(folder, backup, runbook, { held, signal, readsArchive: true }),
     laptopOf: (runbook) => laptopOf(folder, runbook),
     listings,
     builtInsOf: (runbook) => builtInsOf(folder, runbook),
