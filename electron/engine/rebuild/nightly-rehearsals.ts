@@ -16,15 +16,23 @@ const NightlyRehearsal = z.object({
 });
 export type NightlyRehearsal = z.infer<typeof NightlyRehearsal> & { at: string };
 
-export function recordNightlyRehearsal(journal: Journal, data: z.infer<typeof NightlyRehearsal>): void {
+/** The audit log only takes integers, so it has the ratios in thousandths. */
+function mapPacking(coverage: RunCoverage, convert: (ratio: number) => number): RunCoverage {
+  const { packing } = coverage;
+  if (packing === undefined) return coverage;
+  return { ...coverage, packing: { software: convert(packing.software), data: convert(packing.data) } };
+}
+
+export function recordNightlyRehearsal(journal: Journal, rehearsal: z.infer<typeof NightlyRehearsal>): void {
+  const data = { ...rehearsal, coverage: mapPacking(rehearsal.coverage, (ratio) => Math.ceil(ratio * 1000)) };
   journal.append({ type: EVENT_TYPE, run: null, actor: 'engine', data });
 }
 
 export function readNightlyRehearsals(journal: Pick<JournalReader, 'events'>): NightlyRehearsal[] {
-  return [...journal.events({ types: [EVENT_TYPE] })].map(({ data, wall }) => ({
-    ...NightlyRehearsal.parse(data),
-    at: wall,
-  }));
+  return [...journal.events({ types: [EVENT_TYPE] })].map(({ data, wall }) => {
+    const stored = NightlyRehearsal.parse(data);
+    return { ...stored, coverage: mapPacking(stored.coverage, (thousandths) => thousandths / 1000), at: wall };
+  });
 }
 
 const MISSED_TYPE = 'snapshot.unrehearsed';

@@ -13,6 +13,8 @@ import {
   throughRelay,
 } from '../../../electron/engine/features/start-incident/share-link.ts';
 import { forecastTransfer, measureSpeed } from '../../../electron/engine/rebuild/forecast-transfer.ts';
+import { readNightlyRehearsals, recordNightlyRehearsal } from '../../../electron/engine/rebuild/nightly-rehearsals.ts';
+import { openJournal } from '../../../electron/engine/audit-log/journal/open-journal.ts';
 import { describeEstimate } from '../../../electron/contract/recovery-estimate.ts';
 import { PackedSize } from '../../../electron/engine/base/tool/packed-size.ts';
 import { makeBench } from '../../support/probe.ts';
@@ -45,6 +47,17 @@ function ran(system: string, scope: RunCoverage['scope'], ...sent: SentData[]) {
   const rest = { untested_steps: 0, is_rebuild: true, snapshot: null, is_content_verified: true, failed_step: null };
   return { system, coverage: { ...rest, scope, sent } };
 }
+
+it('keeps the compression ratios of a nightly rehearsal in the audit log', () => {
+  const bench = makeBench();
+  onTestFinished(() => bench.remove());
+  const { dataDir, clock } = bench.context();
+  const journal = openJournal({ dataDir, clock });
+  onTestFinished(() => journal.close());
+  const coverage = { ...ran('shop', 'full').coverage, packing: { software: 0.375, data: 1 } };
+  recordNightlyRehearsal(journal, { system: 'shop', outcome: 'pass', coverage, seconds: 60 });
+  expect(readNightlyRehearsals(journal)).toMatchObject([{ coverage }]);
+});
 
 it('measures parallel transfers together, and ignores local and tiny ones', () => {
   const half = { bytes: 50e6, ms: 10_000, until: 10_000 };
