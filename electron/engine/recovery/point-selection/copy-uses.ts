@@ -69,7 +69,8 @@ export function listCopyUses(run: RunToRestore, builtInsOf: (runbook: Runbook) =
 
 /** A condition that cannot be evaluated before the run is treated as possibly true. */
 function mayHold(when: string | undefined, { frozen, values }: Scope): boolean {
-  const judged = evaluateExpression(when ?? 'true', valueTypes(frozen.runbook), values);
+  if (when === undefined) return true;
+  const judged = evaluateExpression(when, valueTypes(frozen.runbook), values);
   return judged.kind !== 'value' || judged.value;
 }
 

@@ -69,7 +69,9 @@ export function evaluateExpression(
 ): EvaluatedExpression {
   const context = new Map<string, unknown>();
   const unread = new Map<string, string>();
-  for (const [name, type] of types) {
+  // A server with a hundred restore steps has thousands of captures, and registering each is slow.
+  const named = new Map([...types].filter(([name]) => text.includes(name)));
+  for (const [name, type] of named) {
     const value = Object.hasOwn(values, name) ? values[name] : undefined;
     if (value === undefined) continue;
     const read = celValue(value, type);
@@ -80,7 +82,7 @@ export function evaluateExpression(
   const { EvaluationError } = loadCel();
   try {
     const evaluated = runWithTimeLimit(
-      (): unknown => environment(types).evaluate(text, Object.fromEntries(context)),
+      (): unknown => environment(named).evaluate(text, Object.fromEntries(context)),
       limitMs,
     );
     if (!evaluated.done) return { kind: 'fault', message: 'the condition timed out after 1 second' };
