@@ -1,7 +1,7 @@
 /** Drives runs from this terminal: shows their progress, asks one question at a time, and stops them on a signal. */
 import { findMisnamedCopy } from '../../engine/runbooks/format/drafts/misnamed-copies.ts';
 import { dirname } from 'node:path';
-import { isRebuild } from '../../contract/step.ts';
+import { isRebuild, stageRequestOf } from '../../contract/step.ts';
 import { systemName } from '../../contract/wording.ts';
 import { createTurns } from '../../engine/base/platform/turns.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
@@ -90,6 +90,13 @@ function showFindingsBeforeCutover({ folder, terminal, questions }: TerminalProm
     if (text !== '' && text !== shown) questions.print(text);
     shown = text;
   };
+  const backups = new Set<unknown>();
+  // The view of a run with a hundred restore steps is too slow to build after each.
+  const isFirstOrLast = (backup: unknown): boolean => {
+    const isFirst = !backups.has(backup);
+    backups.add(backup);
+    return isFirst || !live.runState.order.some((one) => one.state === 'pending' && stageRequestOf(one.plan.block));
+  };
   show();
   return folder.runs.subscribe((news) => {
     if (news.kind !== 'event' || news.run !== id) return;
@@ -97,7 +104,8 @@ function showFindingsBeforeCutover({ folder, terminal, questions }: TerminalProm
     const step =
       type === 'step.result' ? live.runState.order.find(({ plan }) => plan.path === data['step']) : undefined;
     const verb = step?.plan.block.at?.verb;
-    if (type === 'backup.restored' || verb === 'compare' || verb === 'hand-over') show();
+    if ((type === 'backup.restored' && isFirstOrLast(data['backup'])) || verb === 'compare' || verb === 'hand-over')
+      show();
   });
 }
 

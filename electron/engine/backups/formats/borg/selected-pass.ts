@@ -31,7 +31,7 @@ export function openSelectable({ run, archive, key, home, entries }: ListedArchi
   const dumpOwners = () => readArchiveOwners(run.print(['debug', 'dump-archive', archive, '-']));
   return {
     entries,
-    findCorruptFiles: corruptFileFinder(run, { archive, home }, entries.filter(isExcludable)),
+    findCorruptFiles: (...args) => corruptFileFinder(run, { archive, home }, entries.filter(isExcludable))(...args),
     readOwners: () => recentOwners.of(key, dumpOwners).catch(() => null),
     pass: (isWanted) => async (visit, context, isRepeated) => {
       // A name that the listing did not preserve could not be included by a pattern, so the others are excluded.

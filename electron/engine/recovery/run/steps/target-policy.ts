@@ -32,7 +32,10 @@ export function targetPolicyOf(context: RunContext, step: StepState, request: St
     prefix: request.prefix,
     listNeighbours: () => listNeighbourRequests(context, step),
     isLive,
-    isAttack: isLive && context.rebuildRecords(front.id)?.isAttack() === true,
+    // This builds the view of the whole run, and only the step that starts the program needs it.
+    get isAttack() {
+      return isLive && context.rebuildRecords(front.id)?.isAttack() === true;
+    },
     mayRead: isTrusted || (isLive && request.was_occupied !== undefined),
     mayReceive: async (secret) => isTrusted || (isLive && (await isInstalledThere(context, step, secret))),
   };
