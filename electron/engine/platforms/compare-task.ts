@@ -21,15 +21,16 @@ import { attempt } from '../base/platform/attempt.ts';
 import { compareProvisions } from '../rebuild/provisions.ts';
 import { checkIntegrity } from './check-integrity.ts';
 import { lostServerOf } from '../../contract/lost-server.ts';
-import { findOldAddresses } from './old-address.ts';
+import { startAddressSearch } from './old-address.ts';
 
 export const compareWithProduction: Runner<'compare'> = async (context) => {
   const { comparing, isLive, mask = String, print } = context;
   if (comparing === undefined) return {};
   const selected = comparing.baseline();
   const snapshot = attempt(context.snapshot);
-  const old = snapshot === null ? { lost: [], rows: [] } : await findOldAddresses(context);
-  const { rows, uncompared, backup_at } = await findRows(context, comparing, selected, old.lost);
+  const search = snapshot === null ? null : await startAddressSearch(context);
+  const measuring = findRows(context, comparing, selected, search?.lost ?? []);
+  const [{ rows, uncompared, backup_at }, withOldAddress = []] = await Promise.all([measuring, search?.rows]);
   const integrity = await checkIntegrity(context, comparing);
   const closed = await checkProxyPorts(context, comparing, rows);
   const provisions = snapshot === null ? [] : await compareProvisions(snapshot, context);
@@ -46,7 +47,7 @@ export const compareWithProduction: Runner<'compare'> = async (context) => {
       ...provisions,
       ...integrity,
       ...rows,
-      ...old.rows,
+      ...withOldAddress,
       ...(changes ?? []),
       ...listOutsideRoutes(context),
       ...noteLostServer(context),

@@ -8,7 +8,7 @@ import type { MeasuredSites } from '../baselines/sites/measured.ts';
 import { type AddressMap, mapMovedHost, parseHostMap, reachedAddresses } from '../rebuild/addresses.ts';
 import type { TaskContext } from '../rebuild/task.ts';
 import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
-import { searchRestored } from './search-restored.ts';
+import { type SearchResult, searchRestored } from './search-restored.ts';
 
 const MAX_FILES = 10;
 
@@ -42,11 +42,29 @@ function describeFile(path: string, mentions: readonly Mention[], lost: AddressM
   return toRow('files', `File ${path}`, found, isUsable ? fix : 'Replace it, and restart the service that reads it.');
 }
 
-/** A rehearsal has production's addresses, so nothing is lost there. */
-export async function findOldAddresses(context: TaskContext): Promise<{ lost: string[]; rows: ComparisonRow[] }> {
-  const patternFor = (own: string[]): string => Object.keys(mapLostAddresses(context, own)).join('\n');
-  const result = context.isLive ? await searchRestored(context, 'find_addresses', patternFor) : null;
-  if (result === null) return { lost: [], rows: [] };
+interface AddressSearch {
+  lost: string[];
+  rows: Promise<ComparisonRow[]>;
+}
+
+/**
+ * Resolves once the lost addresses are known, so that the rebuild is measured while its files are searched. A rehearsal has
+ * production's addresses, so nothing is lost there.
+ */
+export async function startAddressSearch(context: TaskContext): Promise<AddressSearch> {
+  if (!context.isLive) return { lost: [], rows: Promise.resolve([]) };
+  const listLost = (own: string[]): string[] => Object.keys(mapLostAddresses(context, own));
+  const known = Promise.withResolvers<string[]>();
+  const search = searchRestored(context, 'find_addresses', (own) => {
+    known.resolve(listLost(own));
+    return listLost(own).join('\n');
+  });
+  const ended = search.then((result) => (result === null ? [] : listLost(result.hostAddresses)));
+  const lost = await Promise.race([known.promise, ended]);
+  return { lost, rows: search.then((result) => (result === null ? [] : describeMentions(context, result))) };
+}
+
+function describeMentions(context: TaskContext, result: SearchResult): ComparisonRow[] {
   const lost = mapLostAddresses(context, result.hostAddresses);
   const mentions = [...result.output.matchAll(/^(\/.*?):(\d+):([\da-f.:]+)$/gmu)]
     .map(([, path = '', line = '', address = '']) => ({ path, line, address }))
@@ -59,7 +77,7 @@ export async function findOldAddresses(context: TaskContext): Promise<{ lost: st
   if (rest > 0) rows.push(toRow('files', pluralize(rest, 'more file', 'more files'), 'With the old address', advice));
   const cells = { item: 'The old address in restored files', production: 'Not measured', found: 'Not fully searched' };
   if (!result.isComplete) rows.push(notCompared({ ...cells, part: 'files' }, advice));
-  return { lost: Object.keys(lost), rows };
+  return rows;
 }
 
 export function listPagesWithOldAddress(sites: MeasuredSites): ComparisonRow[] {

@@ -7,7 +7,7 @@ import { platformOf } from './registry.ts';
 
 const VERBS = scriptFile(new URL('./search-restored.sh', import.meta.url));
 
-interface SearchResult {
+export interface SearchResult {
   output: string;
   isComplete: boolean;
   hostAddresses: string[];

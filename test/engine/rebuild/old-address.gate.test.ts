@@ -2,7 +2,7 @@
 import { execSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { findOldAddresses } from '../../../electron/engine/platforms/old-address.ts';
+import { startAddressSearch } from '../../../electron/engine/platforms/old-address.ts';
 import { searchRestored } from '../../../electron/engine/platforms/search-restored.ts';
 import { PRIVATE_KEY } from '../../../electron/engine/rebuild/examine-secrets.ts';
 import type { TaskContext } from '../../../electron/engine/rebuild/task.ts';
@@ -34,10 +34,10 @@ it('names the file and the line with a command that works, and finds keys by the
   const comparing = { access, baseline: unused, restores: unused, acceptances: unused, record: unused };
   const context: TaskContext = { ...local, comparing };
   values['addresses'] = '203.0.113.7=203.0.113.7';
-  expect((await findOldAddresses(context)).rows).toEqual([]);
+  expect(await (await startAddressSearch(context)).rows).toEqual([]);
 
   values['addresses'] = '203.0.113.7=203.0.113.20';
-  const { rows } = await findOldAddresses(context);
+  const rows = await (await startAddressSearch(context)).rows;
   const found = 'Has the old address 203.0.113.7 in line 2';
   expect(rows).toMatchObject([{ item: `File ${folder}/app.conf`, found, result: 'different' }]);
   expect(JSON.stringify(rows)).not.toContain('hunter2');
