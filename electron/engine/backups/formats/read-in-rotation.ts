@@ -27,6 +27,8 @@ export const ALL_PARTS = Array.from({ length: PARTS }, (_, part) => part);
 /** A search can open many files once. The next test fetches the others if it needs them. */
 const MAX_OPENED = 2000;
 const MAX_EXTRACTED = 10_000;
+/** Beyond this, their digests would cost more than the second pass that they save. */
+const MAX_DIGESTED_CHANGES = 20_000;
 
 export interface RotatedSnapshot {
   point: RepositoryRestorePoint;
@@ -170,12 +172,15 @@ function describeRead(
     if (earlierNotes.has(name) && !versions.isKnown(index)) earlierNotes.delete(name);
   const rotated = snapshot.checksAllData === true ? [] : parts;
   const selectors = [context.digestsFile, context.reads?.rotation?.digestsFile];
+  // The read may start before the new baseline exists, which samples a changed file with its new size.
+  const changed = earlier === null ? [] : entries.filter((_, index) => !versions.isKnown(index));
+  const digested = new Set(changed.length > MAX_DIGESTED_CHANGES ? [] : changed.map(({ name }) => name));
   return {
     entries,
     earlierNotes,
     isDue: (index) => isWhole || !versions.isKnown(index) || rotated.includes(versions.partOf(index, PARTS)),
     opened: new Set([...(earlier?.opened ?? []), ...[...wantedFiles].filter((name) => name !== null)]),
-    isDigested: (name, size) => selectors.some((isSelected) => isSelected?.(name, size) === true),
+    isDigested: (name, size) => digested.has(name) || selectors.some((isSelected) => isSelected?.(name, size) === true),
     passOf: (isWanted) => selectPass(snapshot, isWanted),
   };
 }

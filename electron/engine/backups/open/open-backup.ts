@@ -2,7 +2,7 @@
  * Opens a backup and all nested backups once, into a tree. It collects counts and query results, which `judge` then
  * evaluates.
  */
-import { shrinkLargeHeap } from '../../base/platform/free-buffers.ts';
+import { collectGarbage } from '../../base/platform/free-buffers.ts';
 import { type AppliedRules, applyRules } from './apply-rules.ts';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
@@ -149,9 +149,9 @@ export async function openBackup(
   return { tree: isComplete ? { ...node, content } : node, inventory: taker.inventory, isInScope };
 }
 
-/** Each stage of a test leaves copies of the file list behind, which V8 would keep until the heap has doubled. */
+/** Each stage of a test leaves copies of the file list behind. */
 function freeCopiesOfList(files: RestoredFiles | undefined): void {
-  if (files !== undefined && files.list.length >= MANY_FILES) shrinkLargeHeap();
+  if (files !== undefined && files.list.length >= MANY_FILES) collectGarbage();
 }
 
 const diskSpaceOf = ({ list }: RestoredFiles): number =>

@@ -21,7 +21,15 @@ export function freeBuffersAfter(chunk: Uint8Array): void {
   runCollector({ type: 'minor' });
 }
 
-/** Returns the free part of a large heap to the system. Call this before work that needs much memory of its own. */
+/** V8 itself would keep the garbage until the heap has doubled. */
+export function collectGarbage(): void {
+  runCollector({ type: 'major', execution: 'sync' });
+}
+
+/**
+ * Returns the free part of a large heap to the system, which takes about a second. Call this before work that needs much
+ * memory of its own.
+ */
 export function shrinkLargeHeap(): void {
   if (getHeapStatistics().total_heap_size < LARGE_HEAP_BYTES) return;
   runCollector({ type: 'major', execution: 'sync', flavor: 'last-resort' });
