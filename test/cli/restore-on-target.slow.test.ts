@@ -289,6 +289,7 @@ it.each(['local', 'remote'])(
 
 it.each(['restic', 'borg'])('runs %s once for all folders, so their hard links come back', async (program) => {
   sh('mkdir old/films live/films; head -c 100000 /dev/urandom > old/films/a.bin; ln old/films/a.bin old/media/a.bin');
+  sh('touch -d @1500000000 old/films');
   if (program === 'restic') backUpWithRestic();
   else
     sh(`export BORG_BASE_DIR=$PWD/borg BORG_PASSPHRASE='${KEY}'; borg init -e repokey repo; borg create repo::one old`);
@@ -302,6 +303,10 @@ it.each(['restic', 'borg'])('runs %s once for all folders, so their hard links c
   expect(sh(`wc -l < calls; stat -c %h live/films/a.bin; ${LIST_WORK}`)).toBe('1\n2');
   const commands = run.events('step.process').filter(({ step }) => step === 'films');
   expect(commands).toHaveLength(2);
+  expect(sh('stat -c %Y live/films')).toBe('1500000000');
+  await bench.cli.run('report', 'last', '--format', 'md', '-o', bench.at('report.md'));
+  expect(sh('cat report.md')).toContain('into the folder: done.');
+  expect(sh('cat report.md')).not.toContain('not finished');
 });
 
 it('names the work folder that an aborted run leaves', async () => {

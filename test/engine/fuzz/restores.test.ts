@@ -65,7 +65,7 @@ it.each<TextParser>([
       ['', '- 12', 'srv/a b'],
       ['', 'p 0', 'srv/pipe'],
     ]
-      .map(([source, kind, path]) => `${source}\0${kind} healthy 9 2026-04-25T10:00:00 2026-04-25T10:00:00 ${path}\0`)
+      .map(([source, kind, path]) => `${source}\0${kind} healthy 9 2026-04-25T10:00:00 2026-04-25T10:00:00\0${path}\0`)
       .join(''),
     finds: '"specials":["srv/pipe"],"size":12',
     refusals: [FaultError],

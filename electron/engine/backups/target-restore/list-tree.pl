@@ -7,8 +7,11 @@ use warnings;
 
 my ( $machine, $patterns, @folders ) = @ARGV;
 
-# The numbers of llistxattr and lremovexattr.
-my %CALLS = ( x86_64 => [ 195, 198 ], aarch64 => [ 12, 15 ], riscv64 => [ 12, 15 ] );
+# The numbers of llistxattr, lremovexattr and lgetxattr.
+my %CALLS = ( x86_64 => [ 195, 198, 192 ], aarch64 => [ 12, 15, 9 ], riscv64 => [ 12, 15, 9 ] );
+
+# The kernel's tags for a named user and a named group in an ACL.
+my %KINDS = ( 2 => 'users', 8 => 'groups' );
 my $calls = length pack( 'p', undef ) == 8 ? $CALLS{$machine} : undef;
 die "The attributes of files cannot be read on $machine.\n" if !$calls;
 my $refused = join '|', map { quotemeta =~ s/\\\*/.*/r } split /\n/, $patterns;
@@ -21,13 +24,27 @@ sub report_once {
     return;
 }
 
+sub report_linked_acl {
+    my ( $path, $name ) = @_;
+    my $acl    = "\0" x 65_536;
+    my $length = syscall $calls->[2], $path, $name, $acl, length $acl;
+    die "An ACL cannot be read: $!\n" if $length < 0;
+    for my $entry ( unpack 'x4 (a8)*', substr $acl, 0, $length ) {
+        my ( $tag, undef, $id ) = unpack 'vvV', $entry;
+        report_once( 'linked', "$KINDS{$tag} $id", $path ) if $KINDS{$tag};
+    }
+    return;
+}
+
 sub filter_attributes {
     my ( $path, $is_linked ) = @_;
     my $length = syscall $calls->[0], $path, $buffer, length $buffer;
     for my $name ( $length > 0 ? split /\0/, substr $buffer, 0, $length : () ) {
         if ( $name !~ /\A(?:$refused)\z/s ) {
-            report_once( 'kept', $is_linked ? 'linked-acl' : 'acl', $path ) if $name =~ /\Asystem\.posix_acl_/;
             report_once( 'kept', 'any', $path );
+            next if $name !~ /\Asystem\.posix_acl_/;
+            report_once( 'kept', 'acl', $path );
+            report_linked_acl( $path, $name ) if $is_linked;
         }
         elsif ( syscall( $calls->[1], $path, my $copy = $name ) == 0 ) {
             report_once( 'removed', $name =~ s/\Atrusted\..*/trusted.*/sr, $path );

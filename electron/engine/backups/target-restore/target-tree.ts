@@ -33,8 +33,8 @@ export class TargetTree {
   isComplete = false;
   hasAttributes = false;
   hasAcls = false;
-  /** A file with an ACL has several names, which can be in other folders. */
-  hasLinkedAcls = false;
+  /** The ids in the ACLs of files with several names, which can be in other folders, such as `users 1500`. */
+  readonly linkedIds = new Set<string>();
   /** Each kind of attribute that was removed, with the first path that had it. */
   readonly removed = new Map<string, string>();
   readonly #blocks: Buffer[] = [];
@@ -51,7 +51,7 @@ export class TargetTree {
     else if (record === 'end') this.isComplete = true;
     else if (record === 'kept any') this.hasAttributes = true;
     else if (record === 'kept acl') this.hasAcls = true;
-    else if (record === 'kept linked-acl') this.hasLinkedAcls = true;
+    else if (record.startsWith('linked ')) this.linkedIds.add(record.slice('linked '.length));
     else if (record.startsWith('removed '))
       this.removed.set(record.slice('removed '.length), inFolder(this.folder.path, decode(detail).slice(2)));
     if (this.isComplete || this.#fields.length === 2 * BLOCK_RECORDS) this.#compress();

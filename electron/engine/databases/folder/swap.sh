@@ -26,6 +26,7 @@ if [ "$form:$has_attributes" = folder:true ]; then copy_attributes; fi
 # Individual files only decide the owner and mode of a folder that was missing or empty.
 if [ "$form" = folder ] || [ -z "$(ls -A "$folder/.")" ]; then copy_owner; fi
 
+modified=$(stat -c %Y "$staging")
 mkdir -m 700 "$kept"
 # shellcheck disable=SC2016 # The inner shell expands them.
 move='mv -- "$@" "$0"'
@@ -44,3 +45,5 @@ if PATH=$PATH:/usr/sbin && selinuxenabled 2>/dev/null && [ -z "$(restorecon -nv 
 fi
 rmdir "$staging"
 if rmdir "$kept" 2>/dev/null; then echo 'Kept: nothing'; else echo "Kept: $kept"; fi
+# Only the owner can set the time.
+[ "$form" != folder ] || touch -m -d "@$modified" "$folder/." 2>/dev/null || :

@@ -24,8 +24,11 @@ import { type NewOwner, TargetShell } from './target-shell.ts';
 
 const LOST_ATTRIBUTES = 'Warning: the target could not set some extended attributes or ACLs.';
 
-export function changesIds({ new_ids: ids }: StageRequest): boolean {
-  return [...parseIdMap(ids?.users ?? ''), ...parseIdMap(ids?.groups ?? '')].some(([from, to]) => from !== to);
+/** Returns production's ids that the host has replaced, in the form of `TargetTree.linkedIds`. */
+export function listChangedIds({ new_ids: ids }: StageRequest): string[] {
+  return (['users', 'groups'] as const).flatMap((kind) =>
+    [...parseIdMap(ids?.[kind] ?? '')].flatMap(([from, to]) => (from === to ? [] : `${kind} ${from}`)),
+  );
 }
 
 /** Call this once the backup has been verified. Until then, the files stay in the private work folder. */
@@ -39,7 +42,7 @@ export async function arrangeRestored(
   const createRule = prepareOwnerRule(tree, index, rules);
   const rule = createRule();
   const totals = new ContentTotals({ top, names: null });
-  const changesAcls = tree.hasAcls && changesIds(rules.request);
+  const changesAcls = tree.hasAcls && listChangedIds(rules.request).length > 0;
   let hasChanges = changesAcls;
   for (const entry of tree.entries()) {
     const listed = toListed(entry, index);

@@ -15,7 +15,7 @@ import { type BackupFolder, requireConsent, takeTurn } from '../../target-restor
 import { TargetCommands, TargetUnable, workNameOf } from '../../target-restore/target-commands.ts';
 import { TargetFiles } from '../../target-restore/target-files.ts';
 import type { RestoredOnTarget } from '../file-delivery.ts';
-import { arrangeRestored, changesIds } from './arrange-restored.ts';
+import { arrangeRestored, listChangedIds } from './arrange-restored.ts';
 import type { ContentRules } from './plan-content.ts';
 import { createOmittedLister, selectOtherFolders, selectOwnFolder } from './select-folders.ts';
 import type { TargetFolder } from './target-folder.ts';
@@ -60,7 +60,8 @@ async function restoreAndVerify(
   if ((rules.namespaces ?? []).length > 0) throw new TargetUnable('the ids of a rootless engine must be translated');
   const own = selectOwnFolder(source, rules);
   const inspected = await takeTurn(workNameOf(policy), () => claimFolder(source, own, step, context), context.signal);
-  if (inspected.samples.tree.hasLinkedAcls && changesIds(rules.request)) {
+  // Each name of the file would translate its ids again.
+  if (listChangedIds(rules.request).some((id) => inspected.samples.tree.linkedIds.has(id))) {
     await (await openCommands(step)).remove([own.id]);
     throw new TargetUnable('the ids in the ACL of a hard link must be translated');
   }

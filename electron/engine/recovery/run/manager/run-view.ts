@@ -19,6 +19,7 @@ import { isLeftOut, rowStepsOf } from '../steps/row-steps.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { describeAssertion } from '../../../../contract/describe-assertion.ts';
 import { destructiveEffectOfStep } from '../rules/line-gate.ts';
+import { OPENED_ROW } from '../rules/interrupted-transfer.ts';
 import { type RuleOut, createRuleOut, forecastLongestPath } from '../rules/longest-path.ts';
 import { modeRule } from '../rules/mode-rules.ts';
 import { type TemplateVariables, fillForDisplay, pastScratchVariables } from '../rules/template-variables.ts';
@@ -280,8 +281,10 @@ function rowsShown(
   described: TemplateVariables,
 ): RunView['steps'][number]['rows'] {
   const table = tableOf(whole.plan.block);
+  // A restore that has succeeded did not need the other actions, such as the extraction of what the target has restored.
+  const hasRestored = whole.state === 'succeeded' && whole.byHand === null && whole.rowsDone.includes(OPENED_ROW);
   return rowStepsOf(whole, names)
-    .filter((row) => !isLeftOut(row, names))
+    .filter((row) => !isLeftOut(row, names) && (row.isDone || !hasRestored))
     .map(({ name, isDone, step }, index) => ({
       name,
       done: isDone,

@@ -107,6 +107,8 @@ export class StepReceiver {
 
   async #open(facts: StageFacts): Promise<Record<string, string>> {
     const runner = this.#runner;
+    // A folder that the target has restored replaces the empty staging folder.
+    if (facts.restored !== undefined) this.opened = null;
     await this.reset();
     await runner.recordCaptures(OPENED_ROW, captureFacts(runner.context, this.#request, facts));
     for (const row of this.#rows) {
