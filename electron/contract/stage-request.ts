@@ -29,6 +29,8 @@ export const StageRequest = z.strictObject({
   known_as: z.string(),
   /** Name or path of the target that is actually written. */
   target: z.string(),
+  /** For a volume, whose `target` is only a dot. */
+  volume: z.strictObject({ engine: z.string(), name: z.string() }).optional(),
   owner: z.string(),
   /** The target is a working folder that the run creates. */
   is_new: z.literal(true).optional(),

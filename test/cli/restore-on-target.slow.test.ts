@@ -111,9 +111,12 @@ function write(backup: object, place: object = {}): void {
 }
 
 /** Restores each of these folders from the local repository, in a step of its own. */
-function writeFolders(names: readonly string[]): void {
+function writeFolders(names: readonly string[], volume?: string): void {
   const server = { ssh: 'root@127.0.0.1', port: Number(new URL(link.endpoint).port) };
-  const folders = names.map((name) => [name, { folder: bench.at(`live/${name}`), on: 'server' }]);
+  const folders = names.map((name) => [
+    name,
+    { ...(name === volume ? { volume } : { folder: bench.at(`live/${name}`) }), on: 'server' },
+  ]);
   const system = {
     backups: { files: { at: bench.at('repo'), key: 'key' } },
     places: { server, ...Object.fromEntries(folders) },
@@ -287,7 +290,10 @@ it.each(['local', 'remote'])(
   },
 );
 
-it.each(['restic', 'borg'])('runs %s once for all folders, so their hard links come back', async (program) => {
+it.each([
+  ['restic', undefined],
+  ['borg', 'films'],
+])('runs %s once for all folders and volumes, so their hard links come back', async (program, volume) => {
   sh('mkdir old/films live/films; head -c 100000 /dev/urandom > old/films/a.bin; ln old/films/a.bin old/media/a.bin');
   sh('touch -d @1500000000 old/films');
   if (program === 'restic') backUpWithRestic();
@@ -296,8 +302,10 @@ it.each(['restic', 'borg'])('runs %s once for all folders, so their hard links c
   mkdirSync(bench.at('bin'));
   const counting = `#!/bin/sh\ncase $* in *--target* | *extract*) echo >> ${bench.at('calls')} ;; esac\nexec /usr/bin/${program} "$@"`;
   writeFileSync(bench.at(`bin/${program}`), counting, { mode: 0o755 });
+  const dockerStandIn = `#!/bin/sh\nfor volume; do :; done; echo ${bench.at('live')}/$volume`;
+  writeFileSync(bench.at('bin/docker'), dockerStandIn, { mode: 0o755 });
   setOnTarget(`PATH=${bench.at('bin')}:$PATH`);
-  writeFolders(['media', 'films']);
+  writeFolders(['media', 'films'], volume);
   const run = await bench.run('live', '--fetch-on-target');
   expect(output(), run.why).toContain(FETCHED);
   expect(sh(`wc -l < calls; stat -c %h live/films/a.bin; ${LIST_WORK}`)).toBe('1\n2');

@@ -27,7 +27,7 @@ export interface BackupFolder {
   id: string;
   /** Its path in the backup, which is empty for the whole. */
   path: string;
-  /** Its path on the target, or `.` for any file system. */
+  /** Its path on the target, ENGINE:NAME for a volume, or `.` for any file system. */
   destination: string;
   files: number;
   bytes: number;

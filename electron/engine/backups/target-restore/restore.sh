@@ -41,6 +41,12 @@ has_option() {
 tab=$(printf '\t')
 printf '%s\n' "$folders" | while IFS=$tab read -r id size destination path; do
   [ ! -e "ready/$id" ] || continue
+  case $destination in
+    docker:* | podman:*)
+      format='{{or (index .Options "device") .Mountpoint}}'
+      destination=$("${destination%%:*}" volume inspect --format "$format" -- "${destination#*:}" < /dev/null 2> /dev/null) || continue
+      ;;
+  esac
   [ "$destination" = . ] || { [ "$work" = "${shared:?}" ] && [ "$(mount_of "$destination")" = "${mount:?}" ]; } || continue
   echo "$id $size $path"
 done > wanted

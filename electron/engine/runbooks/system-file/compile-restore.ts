@@ -81,6 +81,7 @@ export function compileRestore(
       new ResolvedTargets(system, 'check').place(system?.places?.[step.on] === undefined ? 'laptop' : step.on),
     ),
     target,
+    volume: volumeOf(place),
     owner: owner ?? '',
     is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
     was_occupied: isNewHost ? '{{target_occupied}}' : undefined,
@@ -184,6 +185,11 @@ const hasProductionOwner = (isNewHost: boolean, { system }: ResolvedTargets): bo
 const isNewFolder = (place?: Target): boolean => typeof place === 'object' && 'folder' in place && place.new === true;
 
 const targetOf = ({ behaviour: { fields } }: ResolvedTarget): string => fields['database'] ?? fields['path'] ?? '';
+
+function volumeOf({ behaviour }: ResolvedTarget): StageRequest['volume'] {
+  const { volume: name, engine } = behaviour.fields;
+  return name === undefined || engine === undefined ? undefined : { engine, name };
+}
 
 function nameInBackup(place: ResolvedTarget): string {
   const { volume } = place.behaviour.fields;

@@ -36,10 +36,12 @@ export function selectOtherFolders(
   const folders = [own];
   for (const request of requests) {
     const found = findFolder(indexListing(source), request, savedPaths);
-    if (found === null || !/^\/\P{Cc}*$/u.test(request.target)) continue;
+    const { volume, target } = request;
+    const destination = volume === undefined ? target : `${volume.engine}:${volume.name}`;
+    if (found === null || !/^(?:\/|docker:|podman:)\P{Cc}*$/u.test(destination)) continue;
     const overlaps = ({ path }: BackupFolder): boolean =>
       path === found || isInside(found, path) || isInside(path, found);
-    if (!folders.some(overlaps)) folders.push(measureFolder(source, found, request.target));
+    if (!folders.some(overlaps)) folders.push(measureFolder(source, found, destination));
   }
   return folders.slice(1);
 }

@@ -26,12 +26,19 @@ export function jointReadOf(context: RunContext, step: StepState, attempt: numbe
   return read;
 }
 
-/** Returns the requests of the other steps that will restore the same restore point on the same host. */
-export function listNeighbourRequests(context: RunContext, step: StepState): StageRequest[] {
+/**
+ * Returns the requests of the other steps that will restore the same restore point on the same host.
+ * @param hostOf Names the host of a step.
+ */
+export function listNeighbourRequests(
+  context: RunContext,
+  step: StepState,
+  hostOf: (step: StepState) => string | null,
+): StageRequest[] {
   const { runState } = context;
   const sourceOf = (one: StepState): string => {
-    const { shell, copy, time, before } = stageRequestOf(one.plan.block) ?? {};
-    return JSON.stringify([backupOf(one), shell, copy, time, before]);
+    const { copy, time, before } = stageRequestOf(one.plan.block) ?? {};
+    return JSON.stringify([backupOf(one), hostOf(one), copy, time, before]);
   };
   const neighbours = runState.order.filter(
     (other) => other.plan.path !== step.plan.path && willRestore(runState, other) && sourceOf(other) === sourceOf(step),

@@ -16,21 +16,18 @@ import type { RunContext } from './run-context.ts';
 /** Returns undefined unless the step restores a folder of an SSH host, or a dump that can be loaded on one. */
 export function targetPolicyOf(context: RunContext, step: StepState, request: StageRequest): TargetPolicy | undefined {
   const { runState } = context;
-  const { scope, block } = step.plan;
-  const { front, system } = runbookOf(runState.plan, scope);
-  const { shell = [], into, name } = request;
-  if (!reachesHost(shell)) return undefined;
-  const isFolderOnHost = into === 'folder' && isOnHost(block.at?.name, system?.definition.places ?? {});
-  const loadsOnHost = actionsOf(block).some((action) => action.run_with_feeder !== undefined);
-  if (!isFolderOnHost && !loadsOnHost) return undefined;
+  const { scope } = step.plan;
+  const { front } = runbookOf(runState.plan, scope);
+  const host = nameHost(context, step);
+  if (host === null) return undefined;
   const isLive = runState.mode === 'live';
   // A sandbox on this laptop has no network, so nothing leaves the laptop.
-  const isTrusted = entersLocalSandbox(shell) || runState.created.fetch_on_target === true;
+  const isTrusted = entersLocalSandbox(request.shell ?? []) || runState.created.fetch_on_target === true;
   return {
-    name: JSON.stringify([context.id, scope, name, shell]),
+    name: JSON.stringify([context.id, scope, request.name, host]),
     run: context,
     prefix: request.prefix,
-    listNeighbours: () => listNeighbourRequests(context, step),
+    listNeighbours: () => listNeighbourRequests(context, step, (one) => nameHost(context, one)),
     isLive,
     // This builds the view of the whole run, and only the step that starts the program needs it.
     get isAttack() {
@@ -47,11 +44,32 @@ export function listPolicySecrets({ runState }: RunContext, { plan }: StepState)
   return runState.mode === 'live' && wasOccupied !== undefined && reachesHost(shell) ? [SNAPSHOT_KEY] : [];
 }
 
-function isOnHost(name: string | undefined, places: Readonly<Record<string, Target>>): boolean {
+/** The steps with the same name can share one run of the program. Returns null if the step's host cannot run it. */
+function nameHost({ runState }: RunContext, { plan }: StepState): string | null {
+  const { shell = [], into } = stageRequestOf(plan.block) ?? {};
+  if (!reachesHost(shell)) return null;
+  const loadsOnHost = actionsOf(plan.block).some((action) => action.run_with_feeder !== undefined);
+  const places = runbookOf(runState.plan, plan.scope).system?.definition.places ?? {};
+  const storage = into === 'folder' ? listStorage(plan.block.at?.name, places) : null;
+  if (!loadsOnHost && storage === null) return null;
+  // Rootless Podman shifts the owners in its volumes.
+  const isOfPodman =
+    storage?.some((place) => 'volume' in place) === true &&
+    storage.some((place) => 'engine' in place && place.engine === 'podman');
+  // The rest of the command leads into the folder or the volume.
+  return JSON.stringify([shell.slice(0, 2), isOfPodman]);
+}
+
+/** Returns the folders, volumes and projects from a target to its host, or null if a container or a pod is among them. */
+function listStorage(
+  name: string | undefined,
+  places: Readonly<Record<string, Target>>,
+): Exclude<Target, string>[] | null {
   const place = places[name ?? ''];
-  if (typeof place !== 'object' || 'ssh' in place) return true;
+  if (typeof place !== 'object' || 'ssh' in place) return [];
   const isStorage = 'folder' in place || 'volume' in place || 'compose' in place;
-  return isStorage && isOnHost(place.on, places);
+  const around = isStorage ? listStorage(place.on, places) : null;
+  return around && [place, ...around];
 }
 
 /** The replacement of a server that had a secret gets it with its settings in any case. */

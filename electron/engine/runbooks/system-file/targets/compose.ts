@@ -144,7 +144,7 @@ export function volume(place: TargetOf<'volume'>, { parent }: TargetSetting): Ta
   ].join('; ');
   return {
     title: `the volume ${anonymous === null ? name : place.volume}`,
-    fields: { path: '.', volume: name, owner: place.owner },
+    fields: { path: '.', volume: name, engine, owner: place.owner },
     takes: () => true,
     enter: (command) => ({ ...command, argv: ['sh', '-c', inVolume, ...args, ...command.argv] }),
     test: { run: ['echo', 'reached'], verify: [{ stdout: { contains: 'reached' } }] },
