@@ -1,9 +1,9 @@
 /** Serves a repository to the target's program, read-only, through the command that runs it. */
 import { PassThrough } from 'node:stream';
-import { pipeThroughProgram } from '../../base/tool/pipe-through.ts';
+import { MARKER_NAME } from '../../base/tool/process-table.ts';
+import { startSession } from '../../base/tool/start-session.ts';
 import type { BackupContext } from '../core/context.ts';
-import type { RelayServer, RepositoryAccess, RepositorySource } from '../core/repository-source.ts';
-import { ByteSource } from '../layers/byte-source.ts';
+import type { RelayServer, RepositoryAccess, RepositorySource, ServingProgram } from '../core/repository-source.ts';
 import { BORG_PATH, filterBorgRequests } from './borg-filter.ts';
 import { RefusedRequest } from './refused-request.ts';
 import { serveRestReads } from './rest-filter.ts';
@@ -13,7 +13,7 @@ type Program = RepositorySource['program'];
 
 export interface Relay {
   access: RepositoryAccess;
-  /** It ends if the server does. The program then fails, and says so. */
+  /** It ends if the server does. The program then fails, and says so. Each chunk overwrites the previous one. */
   answers: AsyncIterable<Uint8Array>;
   /** The buffer may be reused afterwards. */
   request(bytes: Uint8Array): void;
@@ -57,15 +57,34 @@ function answer(
   program: Program,
   served: RelayServer,
   host: BackupContext,
-): AsyncIterable<Buffer> {
+): AsyncIterable<Uint8Array> {
   if ('url' in served) return serveRestReads(requests, served, host);
-  const [server, ...args] = served.argv;
   const filter = program === 'restic' ? filterSftpRequests : filterBorgRequests;
-  const allowed = new ByteSource(filter(requests, served));
-  return pipeThroughProgram(allowed, server, args, {
-    cwd: host.scratchDir,
-    env: served.env,
-    host,
-    onExit: () => requests.end(),
-  });
+  return runServer(served, filter(requests, served), host);
+}
+
+/** A session reuses its buffer. A new one for each answer would cost as much time as the server itself. */
+async function* runServer(
+  { argv: [server, ...args], env }: ServingProgram,
+  allowed: AsyncIterable<Buffer>,
+  host: BackupContext,
+): AsyncGenerator<Uint8Array> {
+  host.signal.throwIfAborted();
+  const session = startSession(server, args, { ...host.env, ...env, [MARKER_NAME]: host.marker });
+  const stop = (): void => session.stop();
+  const failures: unknown[] = [];
+  const forward = async (): Promise<void> => {
+    for await (const batch of allowed) session.write(batch);
+  };
+  void forward()
+    .catch((thrown: unknown) => failures.push(thrown))
+    .then(stop);
+  host.signal.addEventListener('abort', stop);
+  try {
+    yield* { [Symbol.asyncIterator]: () => session.output };
+    if (failures.length > 0) throw failures[0];
+  } finally {
+    host.signal.removeEventListener('abort', stop);
+    stop();
+  }
 }

@@ -19,8 +19,6 @@ interface PipeSetting {
   env: Environment;
   host: { env: Environment; marker: string; signal?: AbortSignal };
   onErrorOutput?: ((text: string) => void) | undefined;
-  /** Lets the caller end a source that only continues after the program's next answer. */
-  onExit?: () => void;
 }
 
 /**
@@ -62,7 +60,6 @@ export async function* pipeThroughProgram(
     for await (const chunk of child.stdout) if (Buffer.isBuffer(chunk)) yield chunk;
     signal?.throwIfAborted();
     const exitCode = await ended;
-    run.onExit?.();
     await fed;
     rethrow(fault);
     return { exitCode, words: said };
