@@ -1,5 +1,6 @@
 /** Receives a restore of files into a local folder, with the real load actions. Its link can be cut. */
 import { spawnSync } from 'node:child_process';
+import { STAGE_FACTS } from '../../electron/contract/stage-request.ts';
 import type { StepAction } from '../../electron/contract/step.ts';
 import { applies, directTarget, fillArgs } from '../../electron/engine/backups/commands/load-commands.ts';
 import {
@@ -30,6 +31,7 @@ export class FolderReceiver implements DataReceiver {
   }
 
   async open(facts: StageFacts): Promise<Record<string, string>> {
+    for (const fact of STAGE_FACTS) this.values[fact] ??= '';
     Object.assign(this.values, { transfer: '' }, facts);
     this.#runActions(this.#actions.slice(0, this.#actions.findIndex(readsData)));
     return this.values;
@@ -64,7 +66,10 @@ export class FolderReceiver implements DataReceiver {
   #runActions(actions: readonly StepAction[], input?: Buffer): void {
     for (const { run = [], capture = {} } of actions.filter((action) => applies(action, this.values))) {
       const output = this.#execute(fillArgs(run, this.values), input).toString();
-      for (const name of Object.keys(capture)) this.values[name] = output.trim().replace(/^.*: /u, '');
+      for (const [name, rule] of Object.entries(capture)) {
+        const found = 'regex' in rule ? new RegExp(rule.regex, 'mu').exec(output) : null;
+        this.values[name] = found?.at(-1) ?? '';
+      }
     }
   }
 
