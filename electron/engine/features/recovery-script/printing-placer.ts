@@ -17,4 +17,9 @@ export class PrintingPlacer extends StepPlacer {
       throw unprintable('a command with its own environment on a target');
     return this.#procedure.targets.on(target, argv);
   }
+
+  /** The script sends every dump itself. */
+  override behindScript(): undefined {
+    return undefined;
+  }
 }

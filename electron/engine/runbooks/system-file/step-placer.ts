@@ -44,7 +44,7 @@ export class StepPlacer {
   }
 
   /** Wraps a program for its target, behind the script `{{row.script}}` on a host around that. It reads the script's output. */
-  behindScript(place: ResolvedTarget, host: ResolvedTarget, argv: readonly string[]): string[] {
+  behindScript(place: ResolvedTarget, host: ResolvedTarget, argv: readonly string[]): string[] | undefined {
     const inner = wrapForTarget(place, { argv, env: {}, readsInput: true }, host);
     return this.#looking(() => this.at(host, ['sh', '-c', '{{row.script}}', 'sh', ...inner.argv], inner));
   }
