@@ -67,7 +67,7 @@ export class FolderReceiver implements DataReceiver {
     for (const { run = [], capture = {} } of actions.filter((action) => applies(action, this.values))) {
       const output = this.#execute(fillArgs(run, this.values), input).toString();
       for (const [name, rule] of Object.entries(capture)) {
-        const found = 'regex' in rule ? new RegExp(rule.regex, 'mu').exec(output) : null;
+        const found = rule.regex === undefined ? null : new RegExp(rule.regex, 'mu').exec(output);
         this.values[name] = found?.at(-1) ?? '';
       }
     }
