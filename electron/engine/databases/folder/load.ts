@@ -20,6 +20,8 @@ const CREATE_STAGING = scriptFile(new URL('./create-staging.sh', import.meta.url
 const EXTRACT = scriptFile(new URL('./extract.sh', import.meta.url));
 const GIVE_OWNERS = scriptFile(new URL('./give-owners.sh', import.meta.url));
 const SWAP = scriptFile(new URL('./swap.sh', import.meta.url));
+/** The scripts call these, which their command lines do not show. */
+export const FOLDER_PROGRAMS = ['find', 'mkdir', 'rm'];
 const ENTRIES = ['-mindepth', '1', '-maxdepth', '1'];
 
 /** Creates the folder with mode 700 if it is missing. An interrupted transfer does not count. */

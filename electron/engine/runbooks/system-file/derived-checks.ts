@@ -12,6 +12,7 @@ import { neededPrograms } from '../format/needed-programs.ts';
 import { checkOfBackup } from './backups.ts';
 import { isClaim } from './targets/claim.ts';
 import { toArgv } from '../../base/shell/placed-command.ts';
+import { FOLDER_PROGRAMS } from '../../databases/folder/load.ts';
 import type { ResolvedTarget } from './targets/target-behaviour.ts';
 import { describePlace, machineOf, wrapForTarget, ResolvedTargets } from './resolved-targets.ts';
 import { deriveSnapshotChecks } from './snapshot-checks.ts';
@@ -177,11 +178,17 @@ export function testedTarget(place: ResolvedTarget): ResolvedTarget | null {
   return tested?.definition === 'laptop' ? null : tested;
 }
 
+function programsOfScripts({ block }: Step): string[] {
+  const { into, shell = [] } = stageRequestOf(block) ?? {};
+  const isOnLaptop = shell[0] === 'sh';
+  return into === 'folder' && isOnLaptop ? FOLDER_PROGRAMS : [];
+}
+
 function toolChecks(steps: readonly Step[], { checks }: Unfinished): Derived[] {
   const users = new Map<string, Step[]>();
   for (const step of steps) {
     const lines = commandLinesOf(step.block).filter(({ use }) => use !== 'rehearsal' && use !== 'alternate');
-    for (const program of new Set(lines.flatMap(({ argv }) => neededPrograms(argv))))
+    for (const program of new Set([...lines.flatMap(({ argv }) => neededPrograms(argv)), ...programsOfScripts(step)]))
       if (/^[a-z][\w.+-]*$/iu.test(program)) users.set(program, [...(users.get(program) ?? []), step]);
   }
   return [...users]
