@@ -165,7 +165,7 @@ it('restores the selected paths from restic in S3, with 2 % of the bytes through
   expect(sh('cat report.html')).toContain('Allowed the target to access the backup store');
 });
 
-it('goes on without the laptop on the direct route, with the current restic', async () => {
+it('continues without the laptop on the direct route, with the current restic', async () => {
   fillMedia(8);
   backUpWithRestic();
   const calls = bench.at('calls');

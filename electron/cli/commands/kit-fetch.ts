@@ -79,7 +79,7 @@ async function fetchAndReview(
   return { ...fetched, unreviewed: [...new Set(left.flatMap(({ systems }) => systems))] };
 }
 
-/** A recovery goes on without the kit. */
+/** A recovery continues without the kit. */
 export async function fetchForRecovery(session: Session, folder: DataFolder, fetching: Fetching): Promise<void> {
   const say = (...lines: string[]): void => session.terminal.progress(...lines);
   say('Fetching the kit of the nightly server…');

@@ -25,7 +25,6 @@ export interface DumpTransfer {
   open: PassOpener;
   order: BackupRestoreRequest;
   delivery: DumpDelivery;
-  receiver: DataReceiver;
   context: BackupContext;
   /** Returns the creation time if the dump itself determines that of the backup. */
   date(inspection: BackupInspection): number | null;
@@ -178,22 +177,22 @@ const needsFirstPass = (found: DumpFindings, { undo }: DumpDelivery): boolean =>
   found.needsFirstPass === true ||
   (undo === 'swap' && found.owned.extensions?.has('pg_cron') === true);
 
-const loadedDump = ({ engine, receiver }: DumpTransfer, found: DumpFindings): LoadedDump =>
-  new LoadedDump(FORMATS[engine].content, found, receiver);
+const loadedDump = ({ engine, delivery }: DumpTransfer, found: DumpFindings): LoadedDump =>
+  new LoadedDump(FORMATS[engine].content, found, delivery.receiver);
 
 /** A single MySQL database is restored without its accounts. */
 const ownedOf = ({ engine }: DumpTransfer, { owned }: DumpFindings): StagedDatabase['owned'] =>
   owned.databases !== undefined || engineOfFormat(engine)?.server?.hasOwners === true ? owned : undefined;
 
 async function prepareTarget(transfer: DumpTransfer, found: DumpFindings): Promise<void> {
-  const { engine, name, order, delivery, receiver } = transfer;
+  const { engine, name, order, delivery } = transfer;
   const owned = ownedOf(transfer, found);
   if (owned !== undefined && !order.takesOwners(owned)) throw new ExportNeeded();
   await delivery.requireFree?.({ owned, names: [...(found.names ?? [])] });
   const dumpedFrom = found.dumpedFrom && `${found.dumpedFrom.name} ${found.dumpedFrom.series ?? ''}`.trim();
   await delivery.beforeLoading?.({ engine, name, dumpedFrom, restored: null, dump: summaryOfSent(found) });
   const { facts } = prepareLoad(found.owned, FORMATS[engine].content, delivery);
-  await receiver.open(facts);
+  await delivery.receiver.open(facts);
 }
 
 /** Leaves out the extensions of the databases that are not sent. */
@@ -205,15 +204,16 @@ function summaryOfSent(found: DumpFindings): DumpFindings {
 }
 
 async function load(transfer: DumpTransfer, reader: BufferedPass, database: string | null): Promise<Result> {
-  const { engine, order, receiver } = transfer;
+  const { engine, order, delivery } = transfer;
   const { pass } = reader;
   const complaint = (printed: string): string =>
     FORMATS[engine].content.dialect?.client?.complaint(printed) ??
     engineOfFormat(engine)?.loading.summarize?.(printed).error ??
     'no error message';
   const client = { query: loadedDump(transfer, pass.findings()).queryIn(), complaint };
-  const onTarget = outlinedDumpOf(transfer.delivery);
-  await (onTarget === null ? reader.send(receiver, client) : reader.loadOnTarget(transfer, onTarget, client));
+  const onTarget = outlinedDumpOf(delivery);
+  if (onTarget === null) await reader.send(delivery.receiver, client);
+  else await reader.loadOnTarget(transfer, onTarget, client);
   const found = pass.findings();
   requireSelection(found, database, order);
   const loaded = loadedDump(transfer, found);

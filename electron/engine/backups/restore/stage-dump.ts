@@ -111,7 +111,7 @@ export class DumpStaging {
     if (!isWhole || format.transfer === undefined || delivery === undefined) throw new ExportNeeded();
     const date = way.length === 1 ? dateOf : () => null;
     const own = restrictDelivery(this.#at, delivery);
-    const transfer = { engine, name, order, delivery: own, receiver: delivery.receiver, context, date };
+    const transfer = { engine, name, order, delivery: own, context, date };
     try {
       const sent = await format.transfer(input, context, (open) => sendDump({ ...transfer, open }));
       this.#sent = sent.staged;

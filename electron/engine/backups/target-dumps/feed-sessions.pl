@@ -23,6 +23,7 @@ sub read_phases {
     die "The list of sessions is incomplete.\n";
 }
 
+# The sessions are forked, so a shared handle would also share its offset.
 sub read_block {
     my ( $start, $length ) = @_;
     open my $dump, '<:raw', $path or die "The dump cannot be opened: $!\n";
@@ -58,6 +59,12 @@ sub send_session {
     return 1;
 }
 
+# A process that was killed or could not be awaited has no exit status.
+sub failure_status {
+    my ($wait_status) = @_;
+    return $wait_status >= 256 ? $wait_status >> 8 : 1;
+}
+
 # Returns the client's exit status. A client that ends before its input has failed.
 sub run_session {
     my ($text) = @_;
@@ -65,7 +72,8 @@ sub run_session {
     local $SIG{PIPE} = 'IGNORE';
     my $is_sent = send_session( $input, $text );
     my $has_ended_well = close $input;
-    return $is_sent && $has_ended_well ? 0 : $? > 0 && $? >> 8 || 1;
+    return 0 if $is_sent && $has_ended_well;
+    return failure_status($?);
 }
 
 # After a failure, the other clients only get the end of their input.
@@ -82,7 +90,7 @@ sub run_phase {
         }
         delete $running{ wait() };
         next if $? == 0 || $status;
-        $status  = $? >> 8 || 1;
+        $status  = failure_status($?);
         @waiting = ();
         kill 'TERM', keys %running;
     }

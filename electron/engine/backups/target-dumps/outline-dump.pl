@@ -1,11 +1,13 @@
 #!/usr/bin/perl
 # Prints the outline of the dump on stdin, as core/held-rows.ts describes it. Only literal values are left out, so the
 # laptop still inspects every statement. Of an archive, it prints the start. It needs only perl-base.
-# Arguments: the kind of server, the mark of a placeholder, and the most bytes to print of SQL and of an archive.
+# Arguments: the kind of server, the mark of a placeholder, the most bytes to print of SQL and of an archive, and the
+# tables of the database `mysql` whose rows the laptop reads.
 use strict;
 use warnings;
 
-my ( $kind, $mark, $limit, $archive_limit ) = @ARGV;
+my ( $kind, $mark, $limit, $archive_limit, @account_tables ) = @ARGV;
+my %has_accounts = map { ( "`$_`" => 1 ) } @account_tables;
 
 my $BLOCK_BYTES  = 1024 * 1024;
 my $RECORD_BYTES = 256 * $BLOCK_BYTES;
@@ -100,7 +102,7 @@ sub count_tuples {
     return $separators + 1;
 }
 
-# Consecutive statements for one table share a placeholder. The laptop reads the accounts from their rows.
+# Consecutive statements for one table share a placeholder.
 sub outline_mysql {
     my ( $held, $is_system ) = ( undef, 0 );
     my $release = sub {
@@ -111,7 +113,7 @@ sub outline_mysql {
     };
     while ( length( my $statement = take_record(";\n") ) ) {
         my ( $table, $first, $values ) = $statement =~ $INSERT ? ( $1, $-[0], $+[0] ) : ();
-        my $is_wanted = defined $table && !( $is_system && $table =~ /\A`(?:global_priv|user)`\z/ );
+        my $is_wanted = defined $table && !( $is_system && $has_accounts{$table} );
         my $rows      = $is_wanted && substr( $statement, -3 ) eq ");\n" && count_tuples( substr $statement, $values, -3 );
         my $head      = $rows ? substr $statement, 0, $values : $statement;
         if ( !$rows || !$held || $held->{insert} ne $head ) {

@@ -3,6 +3,7 @@ import { gunzipSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { ReceiverCommand } from '../core/data-receiver.ts';
 import { HELD_MARK } from '../core/held-rows.ts';
+import { ACCOUNT_TABLES } from '../formats/mysqldump/dump-logins.ts';
 import { outlineArchive } from '../formats/postgres-dump/read-archive.ts';
 import { TargetUnable } from '../target-restore/target-commands.ts';
 
@@ -40,10 +41,11 @@ export async function readOutline(dump: DumpOnHost): Promise<Buffer> {
 
 async function fetchOutline(dump: DumpOnHost, startBytes: number) {
   const chunks: Buffer[] = [];
+  const limits = [String(MAX_OUTLINE_BYTES), String(startBytes)];
   await dump.run({
     title: "Read the dump's statements, without its rows",
     script: OUTLINE,
-    args: [dump.path, OUTLINE_DUMP, dump.server, HELD_MARK, String(MAX_OUTLINE_BYTES), String(startBytes)],
+    args: [dump.path, OUTLINE_DUMP, dump.server, HELD_MARK, ...limits, ...ACCOUNT_TABLES],
     onOutput: (bytes) => void chunks.push(Buffer.from(bytes)),
   });
   const output = Buffer.concat(chunks);

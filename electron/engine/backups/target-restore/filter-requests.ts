@@ -2,7 +2,7 @@
 import { RefusedRequest } from './refused-request.ts';
 
 export interface CheckedRequest {
-  /** The bytes that it takes in the input. */
+  /** Its length in the input, in bytes. */
   length: number;
   /** What the server gets. */
   allowed: Buffer;
