@@ -1,8 +1,13 @@
-// @needs mariadb, postgres, restic, root, sshd
+// @needs conda, mariadb, postgres, restic, root, sshd
 /** A dump in a repository is restored and loaded on its target, a real SSH host behind a proxy that counts the bytes. */
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { startScratchMariaDb } from '../../electron/engine/backups/contents/mariadb/scratch-mariadb.ts';
+import { listAddedServers } from '../../electron/engine/backups/servers/added-servers.ts';
+import { DOWNLOAD_MS } from '../support/conda-programs.ts';
+import { folderWithServer } from '../support/kit-server.ts';
 import { type MariaDbSource, startMariaDbSource } from '../support/mariadb.ts';
 import { type FaultyProxy, startFaultyProxy } from '../support/object-store.ts';
 import { type Source, startSource } from '../support/postgres.ts';
@@ -153,4 +158,27 @@ describe('MariaDB', () => {
     expect(stateOf(source, 'live')).toBe(stateOf(source, 'ledger'));
     expect(source.sql(`SELECT id FROM ${String(run.events('backup.restored')[0]?.['kept'])}.old`)).toBe('1\n');
   });
+});
+
+it('loads a dump of MySQL that is compressed with zstd', { timeout: DOWNLOAD_MS }, async ({ onTestFinished }) => {
+  const kit = await folderWithServer('mysql@9.6');
+  onTestFinished(() => kit.remove());
+  const scratch = makeBench();
+  onTestFinished(scratch.remove);
+  const [mysql = null] = listAddedServers(kit.data, 'mysql');
+  const server = await startScratchMariaDb(scratch.context(), scratch.folder, { mysql });
+  onTestFinished(() => server.stop());
+  const create = (table: string): string => `CREATE TABLE ${table} (id int PRIMARY KEY, note blob, KEY (note(8)));
+    INSERT INTO ${table} WITH RECURSIVE ids AS (SELECT 1 AS id UNION ALL SELECT id + 1 FROM ids WHERE id < 4500)
+    SELECT id, concat(random_bytes(1000), ');\\n') FROM ids;`;
+  const setUp = 'SET cte_max_recursion_depth = 4500; CREATE DATABASE ledger; USE ledger;';
+  await server.query(`${setUp} ${TABLES.map(create).join('')}`, 'mysql');
+  const [mysqldump = ''] = server.dumpCommand([]).argv;
+  const dump = execFileSync(mysqldump, [`--defaults-file=${server.options}`, 'ledger'], { maxBuffer: 2 ** 28 });
+
+  const run = await restore('ledger.sql.zst', zstdCompressSync(dump), { mysql: 'live', options: server.options });
+  expectLoadedOnTarget(run, '2 tables with 9,000 rows');
+  const stateOf = (database: string): Promise<string> =>
+    server.query('SELECT sum(crc32(concat(id, note))) FROM invoices; SHOW CREATE TABLE payments', database);
+  expect(await stateOf('live')).toBe(await stateOf('ledger'));
 });

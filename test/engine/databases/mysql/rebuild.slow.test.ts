@@ -118,8 +118,11 @@ it("puts back MySQL's persisted variables, and names those that it leaves out", 
 it("creates the package's maintenance account in a new MySQL server", { timeout: DOWNLOAD_MS }, async () => {
   const kit = await folderWithServer('mysql@9.6');
   onTestFinished(() => kit.remove());
-  // The server's own account must reach its plugins, and the machine's settings must stay as they are.
+  // The machine may lack the server's account, which must reach its plugins. The machine's settings stay as they are.
   const script = `mount -t tmpfs none /etc/mysql; mount -t tmpfs none /run; mkdir /run/server
+    for file in passwd group; do
+      sed -n 'p; s/^\\(nobody\\|nogroup\\):/mysql:/p' /etc/$file >/run/$file; mount --bind /run/$file /etc/$file
+    done
     mount --bind "$0" /run/server; PATH=/run/server/bin:$PATH
     printf '%s\\n' '[mysqld]' socket=/run/mysqld/socket skip-networking mysqlx=0 >/etc/mysql/my.cnf
     printf '%s\\n' '[client]' 'user     = debian-sys-maint' 'password = MadeUp7' socket=/run/mysqld/socket >/etc/mysql/debian.cnf
