@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import { ADDRESSING, EVERY_DATABASE } from '../../../../contract/databases.ts';
+import { isRepositoryAddress } from '../../../../contract/repository-address.ts';
 import { engineOf, engineOfKind } from '../../../databases/registry.ts';
 import { databaseContentOf } from '../../../backups/formats/database-contents.ts';
 import { runbookOf } from '../state/plan.ts';
@@ -244,10 +245,24 @@ export async function findRestorePointOfRun(
   const written = leadingRestore(runbookOf(context.runState.plan, step.plan.scope).steps);
   if (written === undefined) return null;
   const order = fillOrder(context, step, { ...written, was_occupied: undefined, new_ids: undefined });
+  const offered = await findOfferedTime(context, order, signal);
+  if (offered !== null) return offered;
   const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
   const found = await findRestorePointTime(order, isFirstDown, probeContextOf(context, step, attempt, signal));
   if (typeof found === 'number') return found;
   throw new EngineError('bad', `Backup ${order.name}: ${found.summary} No changes were made.`);
+}
+
+/** A live run shares the listing of a slow repository with its start. Returns null unless the run has named a snapshot of it. */
+async function findOfferedTime(context: RunContext, order: StageRequest, signal: AbortSignal): Promise<number | null> {
+  const { backup, copy, time = '', before } = order;
+  if (context.runState.mode !== 'live' || !isRepositoryAddress(backup.at) || time !== '' || before !== '') return null;
+  if (['', 'latest', undefined].includes(copy)) return null;
+  const slots = await context.offerRestorePoints({}, signal);
+  const slot = slots.find(
+    ({ location, chosen, problem }) => location === backup.at && chosen?.name === copy && problem === null,
+  );
+  return slot?.chosen == null ? null : Date.parse(slot.chosen.made_at);
 }
 
 /**
