@@ -117,6 +117,23 @@ it('tests a backup by pack', async () => {
   expect(takeOpened()).toBeLessThan(100);
 });
 
+it('counts the size of a snapshot only once, also across commands', async ({ onTestFinished }) => {
+  backUp();
+  sh(`mkdir bin; : > calls; printf '%s\\n' '#!/bin/sh' "echo \\"\\$*\\" >> $PWD/calls" "exec $(command -v restic) \\"\\$@\\"" > bin/restic
+    chmod +x bin/restic`);
+  const { cli } = new RestoreBench({ KEY, HOME: lab.home, PATH: `${bench.at('bin')}:${process.env['PATH']}` });
+  onTestFinished(() => cli.remove());
+  const countCalls = async (): Promise<number> => {
+    const { stdout, status } = await cli.run('prove', address(), '--passphrase-env', 'KEY', '--no-save');
+    expect(status, stdout).toBe(0);
+    return Number(sh('grep -cw stats calls; : > calls'));
+  };
+  const first = await countCalls();
+  expect(await countCalls()).toBe(Math.max(0, first - 1));
+  backUp();
+  expect(await countCalls()).toBe(first);
+});
+
 it.runIf(mayMount)('restores in several batches if the laptop has little space', async ({ onTestFinished }) => {
   sh('for i in 1 2 3 4 5; do truncate -s 7M media/scans/${i}00.raw; done; truncate -s 30M media/video.raw');
   backUp();

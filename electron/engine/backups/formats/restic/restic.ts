@@ -30,6 +30,7 @@ import { resticRestore } from './restic-commands.ts';
 import { type Repository, type RepositoryTask, withRestic } from './repository.ts';
 import { findRepairLoss } from './repair-loss.ts';
 import { askStats, factsOfSnapshot, fetchSnapshots, type Snapshot } from './snapshots.ts';
+import { findSnapshotSize } from './snapshot-size.ts';
 import { extractSnapshot } from './extract-snapshot.ts';
 import { listNodes } from './list-nodes.ts';
 import { openSelectable } from './selected-pass.ts';
@@ -68,20 +69,11 @@ export const restic: RepositoryFormat = {
   },
 };
 
-/** Keyed by a snapshot's id, which is the digest of its content. Counting one walks all its folders. */
-const sizes = new Map<string, number>();
-
 async function listRepository(repository: Repository): Promise<RepositoryListing | CheckVerdict> {
   const listed = await fetchSnapshots(repository);
   if ('ok' in listed) return notListable(repository.spec, listed);
   const [latest] = listed.copies;
-  // Before restic 0.17, snapshots do not record their size.
-  if (latest?.size !== 0) return listed;
-  if (!sizes.has(latest.id)) {
-    const stats = await askStats(repository, latest);
-    if (!('ok' in stats)) sizes.set(latest.id, stats.total_size);
-  }
-  latest.size = sizes.get(latest.id) ?? 0;
+  if (latest?.size === 0) latest.size = await findSnapshotSize(repository, latest);
   return listed;
 }
 
