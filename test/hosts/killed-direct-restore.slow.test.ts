@@ -1,5 +1,5 @@
 // @needs hosts, restic
-/** A server's replacement reads the store itself, so the transfer does not depend on the laptop. */
+/** A server's replacement reads the store itself, so the transfer depends neither on the laptop nor on the software. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { cliCommand } from '../integration/command-line.ts';
 import { commandFolder } from '../support/command-folder.ts';
+import { holdSoftware } from '../support/hosts/hold-software.ts';
 import { FIRST_START_MS, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { ENROLL, OPERATOR_ENV, RECOVERY_ANSWERS, UNLOCK } from '../support/hosts/operator.ts';
@@ -58,6 +59,7 @@ it('finishes the transfer without a killed laptop, and resumes', { timeout: 2 * 
   await old.destroy();
 
   const target = await lab.startHost(BARE);
+  await holdSoftware(target, '[ -e /run/continue ]');
   await store.run(': >/run/transfers; touch /run/hold');
   const common = ['--operator', 'Kim', '--answers', cli.write('answers.yaml', RECOVERY_ANSWERS), ...UNLOCK];
   const words = ['recover', '--all', '--to', target.url, '--incident-start', 'now', ...common, '--data-dir', cli.data];
@@ -75,9 +77,10 @@ it('finishes the transfer without a killed laptop, and resumes', { timeout: 2 * 
   const countRestored = (): Promise<string> =>
     target.run('find /.blackstart-restore_*/ready -name a.raw -size 12M | wc -l');
   await expect.poll(countRestored, PATIENCE).toBe('1\n');
+  await target.run('[ ! -e /root/.ssh/id_ed25519 ] && touch /run/continue');
   const resumed = await cli.run('resume', 'last', ...common);
   expect(resumed.status, resumed.stdout + resumed.stderr).toBe(0);
   expect(await target.run(CHECKSUMS)).toBe(checksums);
   expect(await store.run("cut -d ' ' -f 1 /run/transfers")).toBe(`${target.address}\n`);
-  expect(await target.run('ls -A / | grep -c blackstart || :')).toBe('0\n');
+  expect(await target.run('find /dev/shm -name id_ed25519; ls -A / | grep -c blackstart || :')).toBe('0\n');
 });

@@ -18,6 +18,8 @@ export interface RepositoryAccess {
   env: Readonly<Record<string, string>>;
   /** The certificates of the store's private CA. */
   certificates?: string;
+  /** The files of root's `.ssh` by name, for a target that does not have them yet. */
+  sshFiles?: ReadonlyMap<string, Uint8Array>;
 }
 
 /** A program on this laptop that serves the repository on its stdin and stdout. */

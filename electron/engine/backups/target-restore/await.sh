@@ -1,8 +1,8 @@
 #!/bin/sh
 # Waits for a running restore, and prints what the target has. It receives no credentials.
 # Arguments: the restore point, the id of the step's folder, the program, the repository's path if it may be mounted
-# here, whether the program must match its package, and whether other steps will follow.
-point=$1 id=$2 program=$3 path=$4 is_attack=$5 is_shared=$6
+# here, whether the program must match its package, whether other steps will follow, and whether to wait.
+point=$1 id=$2 program=$3 path=$4 is_attack=$5 is_shared=$6 waits=$7
 for needed in flock gzip perl setsid sha256sum timeout; do
   command -v "$needed" > /dev/null || unable "$needed is not installed"
 done
@@ -21,6 +21,10 @@ while :; do
   if [ ! -O "$work" ] || [ -L "$work" ]; then
     unable "another account owns $work"
   fi
+  if [ "$waits" != true ] && ! flock -n 9 9< "$work"; then
+    printf '%s\n' "Work: $work" 'Running: true'
+    exit 0
+  fi
   lock
   [ ! -d "$work" ] || break
 done
@@ -32,6 +36,7 @@ echo "Work: $work"
 own=$work/ready/$id
 if [ -e "$own" ]; then
   [ ! -f "$own" ] || [ -L "$own" ] || echo "Size: $(stat -c %s "$own")"
+  echo "Route: $(cat "$work/route" 2> /dev/null)"
   echo "Ready: $(cat "$work/outcome" 2> /dev/null || echo complete)"
   exit 0
 fi

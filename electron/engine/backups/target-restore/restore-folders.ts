@@ -10,6 +10,7 @@ import { scriptFile } from '../../base/shell/script-file.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { RelayServer, RepositoryAccess, RepositorySource, TargetPolicy } from '../core/repository-source.ts';
+import { isOverSsh, parseRepositoryAddress } from '../../../contract/repository-address.ts';
 import { openRelay } from './relay.ts';
 import { inputOf, type Printed, type TargetCommands, TargetUnable, withCommonPart } from './target-commands.ts';
 
@@ -43,9 +44,11 @@ export interface FolderRestore {
   isShared: boolean;
 }
 
+/** Returns the files of root's `.ssh` on the lost server, by name. */
+export type ListSshFiles = () => Promise<ReadonlyMap<string, Uint8Array>>;
+
 export interface RestoreOutcome {
-  /** Null if another step or attempt has run the program. */
-  route: 'direct' | 'relay' | null;
+  route: 'direct' | 'relay';
   hasLostAttributes: boolean;
   /** The work folder. Its folder `ready` has what was restored, by id. */
   work: string;
@@ -65,7 +68,7 @@ export async function requireConsent({ password, key }: RepositorySource, policy
 export async function restoreFolders(restore: FolderRestore, context: BackupContext): Promise<RestoreOutcome> {
   const { source } = restore;
   const before = await awaitTarget(restore, context);
-  const earlier = outcomeOf(before, null);
+  const earlier = outcomeOf(before);
   if (earlier !== null) return earlier;
   if (before('Program') === undefined) await sendProgram(restore, context);
 
@@ -74,7 +77,7 @@ export async function restoreFolders(restore: FolderRestore, context: BackupCont
   if (direct !== null) {
     await startDirectly(restore, direct);
     const after = await awaitTarget(restore, context);
-    const outcome = outcomeOf(after, 'direct');
+    const outcome = outcomeOf(after);
     if (outcome !== null) return outcome;
     failure = after('Failure') ?? `its ${source.program} was stopped`;
   }
@@ -84,18 +87,42 @@ export async function restoreFolders(restore: FolderRestore, context: BackupCont
   if (direct !== null) context.progress(`relaying the store, because ${context.redactor.text(failure)}`);
   const refusal = await restoreThroughRelay(restore, server, context);
   const after = await awaitTarget(restore, context);
-  const outcome = outcomeOf(after, 'relay');
+  const outcome = outcomeOf(after);
   if (outcome !== null) return outcome;
   throw new TargetUnable(refusal ?? after('Failure') ?? `its ${source.program} was stopped`);
 }
 
-function outcomeOf(printed: Printed, route: RestoreOutcome['route']): RestoreOutcome | null {
+/**
+ * Starts the program before the restore steps, which then find it running or finished. On the direct route, this returns
+ * at once. If the store does not answer, the steps try again, because the settings may bring what the target lacks.
+ * @throws TargetUnable
+ */
+export async function startFolders(
+  restore: FolderRestore,
+  listSshFiles: ListSshFiles,
+  context: BackupContext,
+): Promise<void> {
+  const before = await awaitTarget(restore, context, false);
+  if (before('Running') !== undefined || outcomeOf(before) !== null) return;
+  if (before('Program') === undefined) await sendProgram(restore, context);
+  const direct = await findDirectAccess(restore, before('Mounted') !== undefined);
+  if (direct !== null) {
+    const address = parseRepositoryAddress(direct.repository);
+    const needsLogin = address !== null && isOverSsh(address);
+    return startDirectly(restore, needsLogin ? { ...direct, sshFiles: await listSshFiles() } : direct);
+  }
+  const server = await restore.source.prepareRelay();
+  if (server === null) throw new TargetUnable('this laptop cannot relay this store');
+  await restoreThroughRelay(restore, server, context);
+}
+
+function outcomeOf(printed: Printed): RestoreOutcome | null {
   const ready = printed('Ready');
   const work = printed('Work');
   if (ready === undefined || work === undefined) return null;
   const size = printed('Size');
   return {
-    route,
+    route: printed('Route') === 'direct' ? 'direct' : 'relay',
     work,
     hasLostAttributes: ready === 'attributes-lost',
     size: size === undefined ? null : Number(size),
@@ -107,10 +134,10 @@ function reportBytes({ own, others }: FolderRestore, { progress }: BackupContext
   return (done) => progress('restoring on the target', Math.min(done, total), total, 'bytes');
 }
 
-function awaitTarget(restore: FolderRestore, context: BackupContext): Promise<Printed> {
+function awaitTarget(restore: FolderRestore, context: BackupContext, waits = true): Promise<Printed> {
   const { source, policy, commands, own, isShared } = restore;
   const path = source.direct?.repository.startsWith('/') === true ? source.direct.repository : '/dev/null';
-  const args = [source.id, own.id, source.program, path, String(policy.isAttack), String(isShared)];
+  const args = [source.id, own.id, source.program, path, String(policy.isAttack), String(isShared), String(waits)];
   const command = { title: `Look for ${source.program} and its results on the target`, script: AWAIT, args };
   return commands.ask(command, reportBytes(restore, context));
 }
@@ -141,10 +168,13 @@ function argsOf({ source, own, others }: FolderRestore, route: string, access: R
   return [route, source.program, source.point, access.repository, lines.join('\n'), ...access.options];
 }
 
-function secretsOf({ password, key }: RepositorySource, { env, certificates = '' }: RepositoryAccess): Buffer {
-  const encoded = [password ?? '', key ?? '', certificates].map((value) => Buffer.from(value).toString('base64'));
+function secretsOf({ password, key }: RepositorySource, access: RepositoryAccess): Buffer {
+  const { env, certificates = '', sshFiles = [] } = access;
+  const encode = (value: Uint8Array | string): string => Buffer.from(value).toString('base64');
+  const files = [...sshFiles].map(([name, content]) => `${name}:${encode(content)}`).join(' ');
+  const encoded = [password ?? '', key ?? '', certificates].map(encode);
   const variables = Object.entries(env).map(([name, value]) => `${name}=${value.trim()}`);
-  return Buffer.from([...encoded, ...variables, '', ''].join('\n'));
+  return Buffer.from([...encoded, files, ...variables, '', ''].join('\n'));
 }
 
 function startDirectly(restore: FolderRestore, access: RepositoryAccess): Promise<void> {

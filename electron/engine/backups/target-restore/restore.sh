@@ -2,8 +2,9 @@
 # Runs restic or Borg once for all folders on this file system, and moves each into `ready`, or writes why it failed.
 # Arguments: the route, the program, the restore point, the repository, the folders, and the program's options. Each
 # line of the folders has an id, a size, and then, after tabs, the destination and the path in the backup.
-# Stdin has three lines in base64: the password, Borg's key and the CA certificates. The environment follows, up to an
-# empty line. On the relay, the rest of stdin and all of stdout belong to the laptop's server.
+# Stdin has three lines in base64: the password, Borg's key and the CA certificates. The fourth has NAME:BASE64 for each
+# file of root's .ssh, if that is not installed yet. The environment follows, up to an empty line. On the relay, the rest
+# of stdin and all of stdout belong to the laptop's server.
 route=$1 program=$2 point=$3 repository=$4 folders=$5
 shift 5
 for variable in $(env | sed -n 's/^\(\(RESTIC\|BORG\)_[A-Z_]*\)=.*/\1/p'); do
@@ -12,6 +13,7 @@ done
 read -r password
 read -r key
 read -r certificates
+read -r ssh_files
 while IFS= read -r variable && [ -n "$variable" ]; do
   export "${variable?}"
 done
@@ -65,6 +67,25 @@ if [ "$route" = relay ]; then
   exec 3<&-
   export BORG_RSH="sh $hidden/ssh"
   [ "$program" = borg ] || set -- "$@" -o "sftp.command=sh $hidden/ssh" -o "rclone.program=sh $hidden/ssh"
+fi
+
+# ssh takes the home folder from the account database, so only a config file can point it at other keys.
+if [ -n "$ssh_files" ] && ssh=$(command -v ssh); then
+  export LOGIN_FOLDER="$hidden/login"
+  mkdir -p "$LOGIN_FOLDER" login
+  for file in $ssh_files; do
+    (umask 077 && decode "${file#*:}" > "$LOGIN_FOLDER/${file%%:*}")
+  done
+  {
+    sed -E "s,(~|%d|/root)/\.ssh/,$LOGIN_FOLDER/,g" "$LOGIN_FOLDER/config" 2> /dev/null
+    printf '\n%s' 'Host *' "UserKnownHostsFile $LOGIN_FOLDER/known_hosts"
+    printf "\nIdentityFile $LOGIN_FOLDER/id_%s" rsa ecdsa ed25519
+    printf '\n%s\n' 'Include /etc/ssh/ssh_config'
+  } > "$LOGIN_FOLDER.conf"
+  # /dev/shm may forbid programs.
+  printf '%s\n' '#!/bin/sh' "exec $ssh -F \"\$LOGIN_FOLDER.conf\" \"\$@\"" > login/ssh
+  chmod 700 login/ssh
+  PATH=$work/login:$PATH
 fi
 
 if [ "$program" = restic ]; then
@@ -155,6 +176,7 @@ if [ "$status" != 0 ]; then
   fi
   ! grep -qiE 'xattr|acl|extended attribute' errors || echo attributes-lost > outcome
 fi
+echo "$route" > route
 while read -r id _ path; do
   remove "ready/$id".*
   mv -T -- "tree${path%/}" "ready/$id" || fail "$program did not restore $path, or it cannot be moved"

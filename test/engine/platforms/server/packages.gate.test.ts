@@ -196,6 +196,22 @@ describe('installing packages', () => {
     expect(readdirSync(target.at('/usr'), { recursive: true })).toEqual(['bin', 'bin/a', 'bin/b', 'bin/c']);
   });
 
+  it('installs a backup program with its dependencies first, and leaves the rest to the next plan', async () => {
+    const production = ['borgbackup 1; Depends: python, libc', 'python 1; Depends: libz', 'libz 1', 'libc 1', 'web 1'];
+    const target = await createTarget(production, ['libc 2']);
+    expect(target.merge('plan-programs restic borgbackup')('copy')).toEqual(['borgbackup', 'python', 'libz']);
+    target.merge('stage-software');
+    target.merge('apply-software');
+    expect(target.merge('plan-programs restic borgbackup')('copy')).toEqual([]);
+    expect(target.merge('plan-software')('copy')).toEqual(['web']);
+  });
+
+  it('installs no backup program first if that would replace a package', async () => {
+    const target = await createTarget(['restic 1; Depends: libc', 'libc 2'], ['libc 1']);
+    expect(target.merge('plan-programs restic')('copy')).toEqual([]);
+    expect(target.merge('plan-software')('copy')).toEqual(['restic', 'libc']);
+  });
+
   it("gets only the missing packages from the kit's script", async () => {
     const target = await createTarget(['a 1', 'b 1'], []);
     const lines = [];

@@ -14,7 +14,7 @@ import { askStats, type Snapshot } from './snapshots.ts';
 
 const sizes = new Map<string, number>();
 
-/** Returns 0 if restic cannot count it. The latest size of a remote series is also stored, so a recovery finds the night's. */
+/** Returns 0 if restic cannot count it. The latest size of a remote series is stored for later commands. */
 export async function findSnapshotSize(
   repository: Repository,
   snapshot: Snapshot & RepositoryRestorePoint,

@@ -131,9 +131,7 @@ function describeRestore(
   { outcome, samples }: InspectedFolder,
   files: TargetFiles,
 ): string {
-  const notes = [
-    `The target restored the files with ${program}${outcome.route === null ? '' : ROUTES[outcome.route]}.`,
-  ];
+  const notes = [`The target restored the files with ${program}${ROUTES[outcome.route]}.`];
   const unchecked = files.listUnchecked();
   if (files.unlisted !== undefined)
     notes.push(`This laptop counted all ${countOf(samples.tree.files, 'file', 'files')}, but examined only a sample.`);

@@ -29,11 +29,11 @@ export function selectOwnFolder(
 /** Leaves out a folder that is inside another one, because it would be moved with that. */
 export function selectOtherFolders(
   source: RepositorySource,
-  own: BackupFolder,
+  own: BackupFolder | null,
   requests: readonly StageRequest[],
   savedPaths: readonly string[],
 ): BackupFolder[] {
-  const folders = [own];
+  const folders = own === null ? [] : [own];
   for (const request of requests) {
     const found = findFolder(indexListing(source), request, savedPaths);
     const { volume, target } = request;
@@ -43,7 +43,7 @@ export function selectOtherFolders(
       path === found || isInside(found, path) || isInside(path, found);
     if (!folders.some(overlaps)) folders.push(measureFolder(source, found, destination));
   }
-  return folders.slice(1);
+  return folders.filter((folder) => folder !== own);
 }
 
 /** Adds to the backup's summary a file for each path that a check will look for. */

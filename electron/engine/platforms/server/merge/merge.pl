@@ -27,7 +27,9 @@ my %VERBS = (
   # Merges the account files on stdin, and answers with the ids that change.
   'apply-accounts'    => \&Merge::Accounts::apply,
   # Answers with the packages to copy, and the layers that it has. The layers are then staged, installed and registered.
+  # A run first does that for the backup programs in the arguments of `plan-programs`.
   'plan-software'     => \&Merge::Software::plan,
+  'plan-programs'     => \&Merge::Software::plan_programs,
   'stage-software'    => \&Merge::Software::stage,
   'apply-software'    => \&Merge::Software::apply,
   # The encrypted layers and the settings are staged, and adapted to the target.

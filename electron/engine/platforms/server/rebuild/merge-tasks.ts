@@ -29,6 +29,7 @@ import { serverOf, setupOf, swapFilesOf } from './server-snapshot.ts';
 
 /** The target undoes the policy well before this. */
 const LOGIN_SECONDS = 150;
+const BACKUP_PACKAGES = ['restic', 'borgbackup'];
 const AFTER_UNDO = [
   'If the recovery was only interrupted, retry this step.',
   "Otherwise allow this laptop's address and SSH port in both, and enable the firewall again. Then override this step with a reason.",
@@ -96,17 +97,28 @@ export const applyAccounts: RebuildTask = async (context) => {
   return { captures: { [USER_MAP]: toMap(answer('account')), [GROUP_MAP]: toMap(answer('group')) } };
 };
 
-export const stageSoftware: RebuildTask = async (context) => {
+/** The target can then restore the files while it receives the other packages. */
+export const installBackupPrograms: RebuildTask = async (context) => {
   // The open connection may have an id that belongs to one of production's accounts by now.
-  const answer = await callMerge(context, ['plan-software'], { isNewLogin: true });
+  const answer = await callMerge(context, ['plan-programs', ...BACKUP_PACKAGES], { isNewLogin: true });
+  if (answer('copy').length === 0) return {};
+  await sendPackages(context, answer);
+  return applySoftware(context);
+};
+
+export const stageSoftware: RebuildTask = async (context) => {
+  await sendPackages(context, await callMerge(context, ['plan-software']));
+  return {};
+};
+
+async function sendPackages(context: TaskContext, answer: MergeAnswer): Promise<void> {
   const copied = new Set(answer('copy'));
   const layers = layersOf(context, 'package').filter(({ name }) => copied.has(name));
   const packages = { layers: withAcceptedPackages(context, layers), received: new Set(answer('received')) };
   const kept = layers.length - listMissing(packages).length;
   if (kept > 0) context.print(`Resuming: the target already has ${kept} of ${layers.length} packages.`);
   await callMerge(context, ['stage-software'], { packages });
-  return {};
-};
+}
 
 export const applySoftware: RebuildTask = async (context) => {
   await callMerge(context, ['apply-software']);

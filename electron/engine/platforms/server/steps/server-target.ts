@@ -81,6 +81,11 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
         ...taskCaptures({ [USER_MAP]: 'string', [GROUP_MAP]: 'string' }),
       },
       {
+        ...merge('Install restic or Borg first, if production has the package', 'server-backup-programs', ''),
+        by_hand: 'Skip this. The next action copies them too.',
+        ...task('server-backup-programs', REVERTED),
+      },
+      {
         ...merge('Copy the packages that the target lacks', 'server-copy-software', 'plan-software, stage-software'),
         ...task('server-copy-software', REVERTED),
       },

@@ -2,19 +2,26 @@
 import { stageRequestOf } from '../../../../contract/step.ts';
 import type { RunState, StepState } from '../state/state.ts';
 
-/** A restore step captures the path of the work folder under this name. */
+/** A restore step captures the path of the work folder under this name, and so does the step that starts it early. */
 export const WORK_FOLDER = 'work_folder';
 
 export function listUnusedWork({ finished, order }: RunState): string[] {
   if (finished === null) return [];
   const abandoned = new Set(order.filter(hasLeftItsPart).map(kindOf));
-  const folders = order.flatMap((step) => {
-    const folder = step.captures[`${stageRequestOf(step.plan.block)?.prefix}_${WORK_FOLDER}`];
-    return folder !== undefined && abandoned.has(kindOf(step)) ? folder : [];
-  });
+  const restores = order.filter(({ plan }) => stageRequestOf(plan.block) !== undefined);
+  const found = new Set(restores.flatMap(listWorkFolders));
+  const folders = [
+    ...restores.filter((step) => abandoned.has(kindOf(step))).flatMap(listWorkFolders),
+    ...order.flatMap(listWorkFolders).filter((folder) => !found.has(folder)),
+  ];
   return [...new Set(folders)].map(
     (folder) => `The target may still have restored data in ${folder}, which no step has used. Delete that folder.`,
   );
+}
+
+function listWorkFolders({ plan: { block }, captures }: StepState): string[] {
+  if (stageRequestOf(block) === undefined && block.at?.verb !== 'load-images') return [];
+  return Object.entries(captures).flatMap(([name, value]) => (name.endsWith(`_${WORK_FOLDER}`) ? value : []));
 }
 
 /** The folders of a backup share a work folder, and its dumps share another. */

@@ -253,7 +253,7 @@ export async function findRestorePointOfRun(
   throw new EngineError('bad', `Backup ${order.name}: ${found.summary} No changes were made.`);
 }
 
-/** A live run shares the listing of a slow repository with its start. Returns null unless the run has named a snapshot of it. */
+/** A live run shares the listing of a slow repository with its start. Returns null unless it names a snapshot. */
 async function findOfferedTime(context: RunContext, order: StageRequest, signal: AbortSignal): Promise<number | null> {
   const { backup, copy, time = '', before } = order;
   if (context.runState.mode !== 'live' || !isRepositoryAddress(backup.at) || time !== '' || before !== '') return null;

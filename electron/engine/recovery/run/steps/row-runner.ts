@@ -104,6 +104,13 @@ export class RowRunner {
     return this.#journal(row, [], this.execution.signal, async () => ({ data: await work(), results: [] }));
   }
 
+  recordIntent(row: string, shown: string[][], signal: AbortSignal): Promise<void> {
+    return this.context.record(
+      () => [{ type: 'step.row-intent', data: { ...this.#about(row), commands: this.#store(shown) } }],
+      signal,
+    );
+  }
+
   recordCaptures(row: string, captures: Record<string, string>, results: AssertionResult[] = []): Promise<void> {
     const found = Object.keys(captures).length === 0 ? {} : { captures };
     return this.context.record(() => [
@@ -152,10 +159,7 @@ export class RowRunner {
     signal: AbortSignal,
     work: () => Promise<Judged>,
   ): Promise<ResultData> {
-    await this.context.record(
-      () => [{ type: 'step.row-intent', data: { ...this.#about(row.key), commands: this.#store(shown) } }],
-      signal,
-    );
+    await this.recordIntent(row.key, shown, signal);
     this.print(`${this.#size === 0 ? '' : '\n'}── ${row.name}\n`);
     const { data, results } = await work();
     this.results.push(...underRowName(row.name, results));

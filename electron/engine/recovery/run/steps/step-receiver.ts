@@ -205,7 +205,10 @@ export class StepReceiver {
 }
 
 /** Fills in `{{row.script}}`. The script's own arguments precede any that the command has. */
-function withScript(argv: readonly string[], { script, args }: Pick<ReceiverCommand, 'script' | 'args'>): string[] {
+export function withScript(
+  argv: readonly string[],
+  { script, args }: Pick<ReceiverCommand, 'script' | 'args'>,
+): string[] {
   const filled = `set -- ${args.map(shellText).join(' ')} "$@"\n${script}`.replaceAll('{{', '{{{{');
   return argv.map((word) => replaceColumns(word, () => filled));
 }

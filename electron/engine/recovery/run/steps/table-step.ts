@@ -5,9 +5,9 @@
 import { stageRequestOf, startsOver } from '../../../../contract/step.ts';
 import { findSurvivors, killSurvivors } from '../../../base/tool/find-survivors.ts';
 import { tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
-import { listDuringSoftware } from './list-during-software.ts';
 import { findRunningAttempt, prepareProgram, recordIntent } from './program-step.ts';
 import { selectPrograms, showStages } from './programs.ts';
+import { restoreDuringSoftware } from './restore-during-software.ts';
 import { executeRestoreRows } from './restore-rows.ts';
 import { restoreEvents, withStagingFolder } from './restore-step.ts';
 import { RowRunner } from './row-runner.ts';
@@ -69,9 +69,7 @@ async function executeRows(context: RunContext, execution: StepExecution, folder
     runner.results.push({ ok: true, title: name, expected: 'done', actual: 'done in an earlier attempt' });
   const request = stageRequestOf(step.plan.block);
   const work =
-    request === undefined
-      ? listDuringSoftware(runner, runner.runAll(open))
-      : executeRestoreRows(runner, request, open, folder);
+    request === undefined ? restoreDuringSoftware(runner, open) : executeRestoreRows(runner, request, open, folder);
   const data = await work.catch(async (thrown: unknown) => {
     if (thrown instanceof RestoreHeld) return thrown;
     const stored = await runner.output.finish();

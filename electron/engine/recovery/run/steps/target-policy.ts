@@ -5,6 +5,7 @@ import { actionsOf, stageRequestOf } from '../../../../contract/step.ts';
 import type { Target } from '../../../../contract/system.ts';
 import type { TargetPolicy } from '../../../backups/core/repository-source.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { holdsSecret } from '../../../snapshots/store/holds-secret.ts';
 import { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { runbookOf } from '../state/plan.ts';
@@ -82,6 +83,22 @@ async function isInstalledThere(context: RunContext, step: StepState, secret: Ui
     if (opened !== null && holdsSecret(opened, secret)) return true;
   }
   return false;
+}
+
+/** Returns the lost server's own access to a store. It is withheld if the operator has reverted any file. */
+export async function listSshFiles(context: RunContext, step: StepState): Promise<Map<string, Uint8Array>> {
+  const store = new SnapshotStore(context.dataDir);
+  const [snapshot] = listInstalledSnapshots(context, step, store);
+  const key = context.secrets.get(SNAPSHOT_KEY)?.bytes();
+  const hasRejected = readValue(context.templateVariables(step.plan.scope).values, 'revert') !== '';
+  if (snapshot === undefined || key === undefined || hasRejected) return new Map();
+  const { files } = await store.open(snapshot, key);
+  return new Map(
+    files.flatMap(({ path, kind, content }) => {
+      const name = /^\/root\/\.ssh\/(\w[\w.@-]*)$/u.exec(path)?.[1];
+      return name === undefined || kind !== 'file' ? [] : [[name, content]];
+    }),
+  );
 }
 
 /** The backup job of a Compose project usually belongs to its server's own system. */

@@ -154,6 +154,7 @@ const SERVER = {
   'server-job-programs': { args: None, printed: 'never' },
   'server-conflicts': { args: None, printed: 'steps' },
   'server-accounts': { args: None, printed: 'steps' },
+  'server-backup-programs': { args: z.object({ revert: Unread }), printed: 'steps' },
   'server-copy-software': { args: z.object({ revert: Unread }), printed: 'steps' },
   'server-software': { args: None, printed: 'steps' },
   'server-folders': { args: None, printed: 'steps' },

@@ -37,6 +37,18 @@ it('repeats the transfer of the software more often than a step that keeps no pr
   expect([countRepeats('load-images'), countRepeats('install')]).toEqual([20, 3]);
 });
 
+it('names the work folder of an early restore if the run ends before a restore step has found it', () => {
+  const run = runUntil('load-images');
+  const row = { step: 'load-images', attempt: 1, row: 'Create the work folder' };
+  const assertions = { sha256: '0'.repeat(64), size: 2 };
+  run.take({ type: 'step.row-done', data: { ...row, assertions, captures: { files_work_folder: '/.work' } } });
+  run.ends('load-images', false);
+  expect(listOpenWarnings(run.runState)).toEqual([]);
+  run.take({ type: 'run.aborted', data: { reason: 'A test' } });
+  run.settle();
+  expect(listOpenWarnings(run.runState)).toEqual([expect.stringContaining('restored data in /.work,')]);
+});
+
 it("keeps the check's warning about the clock until the result", () => {
   const run = runUntil('check-target');
   run.ends('check-target', true);

@@ -8,7 +8,7 @@ use Exporter 'import';
 use List::Util qw(any first none uniq);
 use Merge::Dpkg qw(compare_versions provider_finder);
 
-our @EXPORT_OK = qw(plan_packages by_id ids_of);
+our @EXPORT_OK = qw(plan_packages plan_first by_id ids_of);
 
 my $LOGIN_PACKAGE = qr/^(?:apt|openssh-server|sudo|sudo-rs|systemd|systemd-sysv)$/;
 
@@ -35,6 +35,18 @@ sub plan_packages($production, $target, $own, @own_updates) {
     skipped  => [grep { !$selected{ $_->{id} } } @wanted],
     broken   => [list_broken(@selected)],
   };
+}
+
+# Returns the part of a plan's copied packages that the named ones need. It is empty if that would replace one of the
+# target's packages, because others may depend on that version until the rest is installed.
+sub plan_first($plan, $target, @names) {
+  my %is_named = map { $_ => 1 } @names;
+  my %copied   = by_id($plan->{copied}->@*);
+  my %replaced = by_id($plan->{replaced}->@*);
+  my @merged   = ((grep { !$copied{ $_->{id} } } @$target), $plan->{copied}->@*);
+  my %needed   = by_id(with_dependencies([grep { $is_named{ $_->{name} } } $plan->{copied}->@*], \@merged));
+  return if any { $needed{$_} } keys %replaced;
+  return grep { $needed{ $_->{id} } } $plan->{copied}->@*;
 }
 
 # The newer version wins, unless a package that only one side has requires the older one, as libc6-dev does of libc6.

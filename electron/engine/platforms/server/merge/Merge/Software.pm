@@ -12,7 +12,7 @@ use Merge::Deviations qw(declare withdraw);
 use Merge::Dpkg qw($DPKG lock_dpkg read_diversions read_packages);
 use Merge::Files qw(at is_booted is_present is_sandbox matching move read_file read_lines remove write_file write_lines);
 use Merge::Layers qw(list_received receive_layers stage_layers);
-use Merge::PackagePlan qw(by_id ids_of plan_packages);
+use Merge::PackagePlan qw(by_id ids_of plan_first plan_packages);
 use Merge::Programs qw(run succeeds try_output_of);
 use Merge::Record qw($REQUEST $STATE answer list_some requested);
 use Merge::Stage qw(hold_cron_files move_into_root);
@@ -41,20 +41,37 @@ sub plan() {
   my $plan     = compare_with_target();
   my @copied   = $plan->{copied}->@*;
   my @replaced = ids_of($plan->{replaced}->@*);
-  my %copied   = by_id(@copied);
-  my @merged   = ((grep { !$copied{ $_->{id} } } read_packages($DPKG)), @copied);
+  my @merged   = merge_status(@copied);
   carry_holds(@merged);
-  write_file("$PLAN/old-status", read_file("$DPKG/status"));
-  write_lines("$PLAN/status", [map { "$_->{paragraph}\n" } @merged]);
-  write_lines("$PLAN/replaced", \@replaced);
-  write_lines("$PLAN/copied", [ids_of(@copied)]);
   declare_kept(\@merged, ids_of(@copied), read_lines($COPIED));
-  answer(copy     => ids_of(@copied));
-  answer(received => list_received());
+  write_plan(\@merged, \@copied, \@replaced);
   my $added = @copied - @replaced;
   answer(note => "Packages: adding $added, and replacing " . @replaced . " with production's version.");
   # A sandbox lacks the kernel and the other packages that every real server has.
   report_remaining_work($plan) unless is_sandbox();
+}
+
+# The same for only the named packages and their dependencies. Without an answer, there is nothing to stage.
+sub plan_programs(@names) {
+  my %is_wanted = map { $_->{name} => 1 } list_installed($REQUEST);
+  my @wanted    = grep { $is_wanted{$_} } @names or return;
+  my $lock      = lock_dpkg();
+  my @copied    = plan_first(compare_with_target(), [list_installed($DPKG)], @wanted) or return;
+  write_plan([merge_status(@copied)], \@copied, []);
+}
+
+sub merge_status(@copied) {
+  my %copied = by_id(@copied);
+  return (grep { !$copied{ $_->{id} } } read_packages($DPKG)), @copied;
+}
+
+sub write_plan($merged, $copied, $replaced) {
+  write_file("$PLAN/old-status", read_file("$DPKG/status"));
+  write_lines("$PLAN/status", [map { "$_->{paragraph}\n" } @$merged]);
+  write_lines("$PLAN/replaced", $replaced);
+  write_lines("$PLAN/copied", [ids_of(@$copied)]);
+  answer(copy     => ids_of(@$copied));
+  answer(received => list_received());
 }
 
 sub stage() {
