@@ -126,7 +126,7 @@ it('counts the size of a snapshot only once, also across commands', async ({ onT
   const countCalls = async (): Promise<number> => {
     const { stdout, status } = await cli.run('prove', address(), '--passphrase-env', 'KEY', '--no-save');
     expect(status, stdout).toBe(0);
-    return Number(sh('grep -cw stats calls; : > calls'));
+    return Number(sh('grep -cw stats calls || :; : > calls'));
   };
   const first = await countCalls();
   expect(await countCalls()).toBe(Math.max(0, first - 1));
