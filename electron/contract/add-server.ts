@@ -118,7 +118,9 @@ export function describeServer(proposal: ServerProposal): { headline: string; de
   const { decisions } = viewProposal(proposal);
   const found = `Found ${pluralize(rows.length, 'system', 'systems')}${server === null ? '' : ` on ${server}`}.`;
   const added = rows.filter(({ state }) => state === 'added').length;
-  const tested = backups.filter(({ problem }) => problem === null).length;
+  const usable = backups.filter(({ problem }) => problem === null);
+  const deferred = usable.filter(({ is_deferred }) => is_deferred).length;
+  const tested = usable.length - deferred;
   const headline = [
     found,
     added > 0 && `${pluralize(added, 'was', 'were')} added earlier.`,
@@ -129,6 +131,8 @@ export function describeServer(proposal: ServerProposal): { headline: string; de
       ? 'Production was not contacted, so drift is not checked.'
       : 'Nothing in production was changed.',
     tested > 0 && `${pluralize(tested, 'backup was', 'backups were')} tested.`,
+    deferred > 0 &&
+      `${pluralize(deferred, 'backup was', 'backups were')} searched, and will be tested by the rehearsal.`,
     proposal.needs_backups && 'No backups are selected yet.',
   ];
   return { headline: headline.filter(Boolean).join(' '), detail: detail.filter(Boolean).join(' ') };

@@ -86,7 +86,7 @@ export const BackupChoice = z.object({
   /** Completes the sentence "The backup …". */
   evidence: z.string(),
   is_match: z.boolean(),
-  /** Only a sandbox can restore it. */
+  /** Only a rehearsal verifies it. */
   is_unverified: z.literal(true).optional(),
 });
 export type BackupChoice = z.infer<typeof BackupChoice>;
@@ -114,8 +114,10 @@ export type ProposedData = z.infer<typeof ProposedData>;
 export const FoundBackup = z.object({
   name: z.string(),
   source: BackupSource,
-  /** Why it cannot be used, or null if it is verified. */
+  /** Why it cannot be used, or null if no fault was found. */
   problem: z.string().nullable(),
+  /** It was only searched, and the rehearsal completes its test. */
+  is_deferred: z.literal(true).optional(),
   needs: RecognisedBackup.shape.needs,
   /** What opened it and would be gone after this session, so it is saved in the credential store. */
   credentials: z.array(z.enum(['passphrase', 'store-keys'])),

@@ -38,6 +38,9 @@ export const warnOfData = (text: string): BackupWarning => ({ ...warnOfTest(text
 export const caveatsOf = (warnings: readonly BackupWarning[]): string[] =>
   warnings.flatMap(({ code, text }) => (code === undefined ? [] : text));
 
+/** The `reason` of a test that has found no fault in the listing and the samples. */
+export const AWAITS_REHEARSAL = 'awaits-rehearsal';
+
 /** A rehearsal in a sandbox settles the warning with this subject. */
 export const NOT_LOADED_SUBJECT = 'Not loaded';
 
@@ -148,7 +151,9 @@ const RESTORE = {
   restored_bytes: Count,
   /** Disk usage of the restored files, counted in 4 KiB blocks. */
   files_bytes: Count,
-  /** A dump was read and counted, but did not fit on this laptop. */
+  /** The search of an addition has left part of the test to the rehearsal. */
+  is_deferred: z.boolean(),
+  /** A dump was read and counted, but not loaded on this laptop. */
   not_loaded: z.boolean(),
   /** Comes with `not_loaded`: no server was started on a copied data directory. Any full rehearsal does that. */
   not_started: z.boolean(),

@@ -2,12 +2,12 @@
 /** Counts the bytes that an addition and a nightly run read from the store. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { listFiles } from '../../electron/engine/base/files/file-access.ts';
-import { blackstart } from '../integration/command-line.ts';
 import { commandFolder } from '../support/command-folder.ts';
+import { countReads } from '../support/count-reads.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { resticInitStandIn } from '../support/restic.ts';
 import { mayMount, mountSmallDisk } from '../support/small-disk.ts';
@@ -55,16 +55,10 @@ function createShop(hasDatabase: boolean): string {
 }
 
 async function expectSingleRead(cwd: string, backups: readonly string[], argv: readonly string[]): Promise<string> {
-  const logs = mkdtempSync(join(cwd, 'trace-'));
-  const strace = ['strace', '--seccomp-bpf', '-ff', '-y', '-s0', '-e', 'trace=read,pread64', '-o', join(logs, 'log')];
-  const { stdout, stderr } = await blackstart(argv, { cwd, env: ENV, as: (command) => [...strace, ...command] });
-  const reads = listFiles(logs).flatMap(({ path }) => [
-    ...readFileSync(path, 'latin1').matchAll(/\/nas\/([^/>]+).* = (\d+)$/gmu),
-  ]);
+  const { stdout, stderr, bytesOf } = await countReads(argv, { cwd, env: ENV });
   for (const backup of new Set(backups)) {
     const stored = listFiles(join(cwd, 'nas')).filter(({ path }) => path.includes(`/nas/${backup}`));
-    const read = reads.reduce((sum, [, name, bytes]) => sum + (name === backup ? Number(bytes) : 0), 0);
-    const passes = read / stored.reduce((sum, { size }) => sum + size, 0);
+    const passes = bytesOf(backup) / stored.reduce((sum, { size }) => sum + size, 0);
     // `restic check` reads the repository too.
     const extra = passes - (backup === 'restic' ? 2 : 1);
     expect.soft(Math.abs(extra), `${backup}: ${stdout}${stderr}`).toBeLessThan(0.1);

@@ -46,7 +46,8 @@ export async function scanSource(context: AddContext, name: string): Promise<Ser
   const isRehearsedHere = options.all === true && options.rehearse && sandbox === '' && from.startsWith('ssh://');
   const lacks = isRehearsedHere ? await describeSandboxLacks(session.writer()) : null;
   if (lacks !== null) session.terminal.progress(lacks);
-  const scan = () => withProgress((work) => ServerAddition.scan(session.writer(), request, work));
+  const scan = () =>
+    withProgress((work) => ServerAddition.scan(session.writer(), { ...request, willRehearse: options.rehearse }, work));
   for (;;) {
     const found = await withHostKeys(context, scan);
     if (!Array.isArray(found)) return found;

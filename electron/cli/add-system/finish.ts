@@ -124,8 +124,8 @@ export async function finishAdding(
   const signed = !signal.aborted && (await sign(context, saved.systems));
   const isPlaced = draft === undefined || signal.aborted || (await selectSandbox(context, saved));
   const hasWork = saved.systems.length + listChanged(saved).length > 0;
-  const mayRehearse = draft !== undefined && isPlaced && options.rehearse === true && !signal.aborted && hasWork;
-  const rehearsed = mayRehearse ? await withProgress((search) => draft.addition.rehearse(saved, search)) : saved;
+  const mayRehearse = isPlaced && options.rehearse === true && hasWork;
+  const rehearsed = draft ? await withProgress((search) => draft.addition.finish(saved, mayRehearse, search)) : saved;
   const added = wantsNightly && !signal.aborted ? { ...rehearsed, nightly: await schedule(context) } : rehearsed;
   const home = await loadHome(session.reader(), Date.now());
   const rowOf = ({ system }: { system: string }) => home.systems.find((row) => row.system === system);

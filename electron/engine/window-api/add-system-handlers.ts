@@ -176,6 +176,7 @@ export class AddSystemHandlers {
     const { from, into, identity, kubeconfig, root_backup: root } = typed;
     const request = {
       ...typed,
+      willRehearse: true,
       root_backup: root && { ...root, source: resolveSource(root.source, this.#folder.credentials) },
       from: from === '' || from.includes('://') ? from : resolveTypedPath(from),
       into: into === '' ? join(homedir(), 'runbooks') : resolveTypedPath(into),
@@ -191,7 +192,7 @@ export class AddSystemHandlers {
     const added = await addition.add(search);
     try {
       this.#showAdded(added);
-      if (!search.signal.aborted) this.#update({ added: await addition.rehearse(added, search) });
+      this.#update({ added: await addition.finish(added, true, search) });
       if (isNightly) await this.#schedule(search);
     } finally {
       addition.forget();

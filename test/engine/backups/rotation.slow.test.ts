@@ -197,6 +197,33 @@ it('loads a large dump once for all tests of an addition, and dates it by its fo
   expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
 });
 
+it.each([
+  ['dump', true],
+  ['folder', false],
+] as const)('leaves a very large dump unloaded only if the rehearsal has loaded it: %s', async (kind, isLeft) => {
+  const { cli, at, write, backUp } = prepare('restic');
+  const rows = Array.from({ length: 180 }, (_, id) => `INSERT INTO memos VALUES (${id},'${'memo '.repeat(20_000)}');`);
+  const table = 'CREATE TABLE `memos` (id INT PRIMARY KEY, body LONGTEXT);';
+  write('srv/dumps/memos.sql', ['-- MariaDB dump 10.19', table, ...rows, '-- Dump completed', ''].join('\n'));
+  backUp();
+  const { proofs } = openFolder(cli);
+  await withSharedReads(cli.data, async (reads) => {
+    const rotation: Rotation = { purpose: 'addition', fromBytes: 1, awaitsRehearsal: true };
+    reads.rotation = rotation;
+    const access = { passphrase: PASSWORD, reads };
+    const backup = await proofs.recognise({ at }, access);
+    const search = await proofs.prove({ ...access, backup, by: 'Kim' });
+    expect(search).toMatchObject({ outcome: 'unknown', level: 'listed', evidence: { not_loaded: true } });
+    expect(search.evidence).not.toHaveProperty('if_loaded');
+    expect(search.tables).toContainEqual(expect.objectContaining({ rows: 180 }));
+
+    rotation.awaitsRehearsal = false;
+    rotation.rehearsed = [{ source: at, copy: search.copy.name, only: 'srv/dumps', kind }];
+    const { outcome, evidence } = await proofs.prove({ ...access, backup, by: 'Kim' });
+    expect([outcome, factsOf(evidence).if_loaded]).toEqual(isLeft ? ['warn', 'pass'] : ['pass', undefined]);
+  });
+});
+
 it('reads a small repository whole, and extracts it only if it has few files', async () => {
   const { cli, backUp, test } = prepare('restic', 1e9);
   backUp();

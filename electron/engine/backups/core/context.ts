@@ -74,6 +74,8 @@ export interface BackupContext {
   digestsFile?: ((name: string, size: number) => boolean) | undefined;
   /** If true, a restore needs the data, so no rehearsal can stand in for a server that this laptop lacks. */
   needsData?: boolean;
+  /** If true, a rehearsal loads this nested dump, so its rows are only counted. */
+  defersLoad?: boolean | undefined;
   /** If true, a lost store is awaited for minutes, because the read could not be resumed later. */
   awaitsStore?: boolean;
   /** If true, the extended attributes of a plain folder are read, which only a step can restore. */

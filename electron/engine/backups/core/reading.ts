@@ -6,6 +6,7 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { sizeBytes } from '../../../contract/scalars.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import type { BackupContext, OpenedContent } from './context.ts';
+import type { DeferredRead } from './deferred-read.ts';
 import type { FoundFault } from './fault.ts';
 import type { FileTap } from './file-pass.ts';
 import { firstFailed, isAtLeast, levelFailed, type LevelResult, type Levels, levelsBelow } from './ladder.ts';
@@ -39,6 +40,8 @@ export interface OpenCopy extends Pick<OpenedContent, 'dump' | 'counts'> {
   input: BackupInput | null;
   /** Null if no restore was requested or this laptop cannot perform it. */
   restored: RestoredContent | null;
+  /** Set if the read has only taken samples. */
+  deferred?: DeferredRead | undefined;
 }
 
 /** A step restores the other files of a snapshot once the operator has accepted the loss of exactly these. */

@@ -24,11 +24,24 @@ export interface KeptRead {
 /** A repository of this size or more is read in rotation. */
 export const ROTATED_FROM_BYTES = 1e9;
 
+/** What one step of an addition's rehearsal has restored. */
+export interface RehearsedPart {
+  /** The address of the backup. */
+  source: string;
+  /** The name of the restore point. */
+  copy: string;
+  only: string;
+  kind: 'folder' | 'dump';
+}
+
 /** With it, a large repository is read in one pass that writes only the files that the checks open. */
 export interface Rotation {
   fromBytes: number;
   /** A night skips what earlier tests have read. An addition reads all files, and leaves the rest to the nights. */
   purpose: 'night' | 'addition';
+  /** While it is true, an addition reads only samples. See `DeferredRead`. */
+  awaitsRehearsal?: boolean;
+  rehearsed?: readonly RehearsedPart[];
   /** Selects the files whose digests the later tests of a shared read will need. */
   digestsFile?: ((name: string, size: number) => boolean) | undefined;
 }

@@ -17,6 +17,7 @@ import { NotStreamable } from '../streamed/entry-tree.ts';
 import { FileVersions, type VersionedEntry } from '../streamed/file-versions.ts';
 import { ListedFiles, type ListedRead } from '../streamed/listed-files.ts';
 import { ReadHistory, type ReadRecord } from '../streamed/read-history.ts';
+import { deferToRehearsal } from './defer-to-rehearsal.ts';
 import type { RepositoryRestorePoint } from './format.ts';
 import { NOT_LITERAL } from './plan-extraction.ts';
 
@@ -29,6 +30,7 @@ const MAX_OPENED = 2000;
 const MAX_EXTRACTED = 10_000;
 /** Beyond this, their digests would cost more than the second pass that they save. */
 const MAX_DIGESTED_CHANGES = 20_000;
+const READ_IN_REHEARSAL = 'The rehearsal restored its data folders, and this laptop read the other files.';
 
 export interface RotatedSnapshot {
   point: RepositoryRestorePoint;
@@ -45,6 +47,8 @@ export interface RotatedSnapshot {
   checkParts?: ((parts: readonly number[]) => Promise<void>) | undefined;
   /** True if `checkParts` authenticates the data. Otherwise the unchanged files are read in rotation too. */
   checksAllData?: boolean;
+  /** True if a pass reads the whole folders around scattered files, so that taking samples saves nothing. */
+  readsWholeFolders?: boolean;
 }
 
 export const sizeOfFolder = (path: string): number => sum(listFiles(path).map(({ size }) => size));
@@ -88,12 +92,19 @@ interface Plan {
   parts: number[];
   /** True if every file is read. */
   isWhole: boolean;
+  /** True if a rehearsal completes the test. */
+  isDeferred?: boolean;
+  /** True if the first pass reads only the files that the checks need. */
+  isSampled?: boolean;
 }
 
-function planRead({ context }: ReadTask, { point }: RotatedSnapshot, mode: ReadMode, stored: ReadRecord | null): Plan {
+function planRead({ context }: ReadTask, snapshot: RotatedSnapshot, mode: ReadMode, stored: ReadRecord | null): Plan {
+  const { point, readsWholeFolders = false } = snapshot;
   const isLatest = point.madeMs >= (stored?.madeMs ?? -Infinity) || (stored?.madeMs ?? 0) > context.clock.now();
   if (mode === 'whole') return { earlier: stored, isLatest, parts: ALL_PARTS, isWhole: true };
-  if (context.reads?.rotation?.purpose !== 'night') return { earlier: stored, isLatest, parts: [], isWhole: true };
+  const { purpose, awaitsRehearsal: isDeferred = false } = context.reads?.rotation ?? {};
+  const isSampled = isDeferred && !readsWholeFolders;
+  if (purpose !== 'night') return { earlier: stored, isLatest, parts: [], isWhole: true, isDeferred, isSampled };
   const parts = chooseParts(stored?.partsMs ?? [], context.clock.now(), isLatest);
   return { earlier: stored, isLatest, parts, isWhole: parts.length === PARTS };
 }
@@ -121,12 +132,28 @@ export async function readInRotation(given: ReadTask, snapshot: RotatedSnapshot,
     const versions = await readFiles(task, snapshot, plan, files);
     if (versions === null) return false;
     const opened = stored?.opened ?? [];
-    if (plan.isLatest) history.save({ madeMs: point.madeMs, partsMs, versions, notes: [...files.notes], opened });
-    recordRead(task, snapshot, plan, { bytes: files.bytesRead, sinceMs: Math.min(...partsMs) });
-    await task.use({ input: null, restored: { query: (question) => queryFolder(files, question), files } });
+    const onComplete = (hasRehearsedFiles: boolean): void => {
+      if (plan.isLatest) history.save({ madeMs: point.madeMs, partsMs, versions, notes: [...files.notes], opened });
+      recordRead(task, snapshot, plan, { bytes: files.bytesRead, sinceMs: Math.min(...partsMs) });
+      delete reading.facts.is_deferred;
+      if (hasRehearsedFiles) reading.note({ note: READ_IN_REHEARSAL });
+    };
+    const passOf = (isWanted: PathFilter): FilePass => selectPass(snapshot, isWanted);
+    const sampled = { copy: point.name, listUnread: () => listUnread(snapshot, plan, files), passOf, onComplete };
+    const deferred = plan.isDeferred === true ? deferToRehearsal(task, sampled) : undefined;
+    if (deferred === undefined) onComplete(false);
+    else recordSamples(task, snapshot);
+    await task.use({ input: null, restored: { query: (question) => queryFolder(files, question), files }, deferred });
     if (plan.isLatest && !reading.isBroken) history.noteOpened([...files.opened].slice(0, MAX_OPENED));
     return true;
   });
+}
+
+/** The first pass has read every file whose name is not literal. */
+function* listUnread({ entries }: RotatedSnapshot, plan: Plan, { notes }: ListedFiles): Generator<string> {
+  if (plan.isSampled !== true) return;
+  for (const { name, type, linkedTo } of entries)
+    if (type === 'file' && linkedTo === undefined && !notes.has(name) && !NOT_LITERAL.test(name)) yield name;
 }
 
 /** The listing may not have a name as it is stored, so the pass provides all such entries. */
@@ -164,7 +191,7 @@ async function readFiles(
 function describeRead(
   { context, wantedFiles = new Set() }: ReadTask,
   snapshot: RotatedSnapshot,
-  { earlier, parts, isWhole }: Plan,
+  { earlier, parts, isWhole, isSampled = false }: Plan,
   { entries, versions }: { entries: readonly VersionedEntry[]; versions: FileVersions },
 ): ListedRead {
   const earlierNotes = new Map(isWhole ? [] : earlier?.notes);
@@ -178,7 +205,8 @@ function describeRead(
   return {
     entries,
     earlierNotes,
-    isDue: (index) => isWhole || !versions.isKnown(index) || rotated.includes(versions.partOf(index, PARTS)),
+    isDue: (index) =>
+      !isSampled && (isWhole || !versions.isKnown(index) || rotated.includes(versions.partOf(index, PARTS))),
     opened: new Set([...(earlier?.opened ?? []), ...[...wantedFiles].filter((name) => name !== null)]),
     isDigested: (name, size) => digested.has(name) || selectors.some((isSelected) => isSelected?.(name, size) === true),
     passOf: (isWanted) => selectPass(snapshot, isWanted),
@@ -193,6 +221,13 @@ async function checkOnce({ context, address }: ReadTask, snapshot: RotatedSnapsh
   if (unchecked.length === 0 && checked.has(keyOf('structure'))) return;
   await snapshot.checkParts?.(unchecked);
   for (const what of [...unchecked, 'structure' as const]) checked.add(keyOf(what));
+}
+
+/** The levels let the checks of the content run. `is_deferred` keeps their result from counting as verified. */
+function recordSamples({ reading }: ReadTask, { program }: RotatedSnapshot): void {
+  reading.note({ streamed: true, is_deferred: true });
+  reading.set('intact', levelVerified(program, 'the samples were authenticated as they were read'));
+  reading.set('restored', levelVerified(program, 'all files were counted, and at least samples of them were read'));
 }
 
 function recordRead(

@@ -11,6 +11,7 @@ import { SQLITE_TABLES } from '../contents/content.ts';
 import { toDisplayName, type RestoredQuery } from '../contents/count-tables.ts';
 import { fileReadBy } from '../contents/folder-query.ts';
 import type { BackupContext } from '../core/context.ts';
+import type { DeferredRead } from '../core/deferred-read.ts';
 import { isAtLeast } from '../core/ladder.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import { type RestoredContent, QueryFailed, NoSuchFile } from '../core/restored.ts';
@@ -47,6 +48,8 @@ export interface RestoredQuestions {
   assert?: readonly QueryAssertion[] | undefined;
   /** The subset of `assert` that is newer than the backup. These are skipped if the queried data does not exist. */
   laterChecks?: readonly QueryAssertion[] | undefined;
+  /** True if the caller queries the nested dumps, so none is left to a rehearsal. */
+  loadsDumps?: boolean | undefined;
   /** Called while the backup can be queried. Its results are treated like those of `assert`. */
   whileRestored?:
     | ((
@@ -99,6 +102,7 @@ interface Opening extends Nesting {
   taker: InventoryTaker;
   madeMs: number;
   origin: ContentOrigin;
+  deferred: DeferredRead | undefined;
 }
 
 /** Never throws. Errors are recorded in the tree. */
@@ -118,7 +122,7 @@ export async function openBackup(
     context,
     isPart: nesting.depth > 1,
     wantedFiles: new Set([...assertions, spec.key ?? []].flat().map(({ query }) => fileReadBy(query))),
-    async use({ input, restored, dump }, reading) {
+    async use({ input, restored, dump, deferred }, reading) {
       const read = restored ?? dump;
       if (read === undefined) return;
       const madeMs = nesting.madeMs ?? reading.timing?.at ?? context.clock.now();
@@ -126,7 +130,7 @@ export async function openBackup(
       if (nesting.depth === 1 && restored?.files !== undefined)
         isInScope = filterForFiles(context.scope?.paths ?? [], restored.files);
       const origin = originOf(reading, nesting.enclosure, madeMs);
-      const opening = { ...nesting, origin, isInScope, spec, context, request, assertions, taker, madeMs };
+      const opening = { ...nesting, origin, isInScope, spec, context, request, assertions, taker, madeMs, deferred };
       freeCopiesOfList(restored?.files);
       content = 'query' in read ? await examine(opening, read) : examineUnloaded(opening, read);
       freeCopiesOfList(restored?.files);
@@ -283,9 +287,10 @@ async function openInner(opening: Opening, files: RestoredFiles, isJudged: PathF
     }
     const enclosure = { outer: opening.origin, found };
     const partTally = tally?.part(context.redactor.text(toDisplayName(name)));
+    const defersLoad = request.loadsDumps !== true && opening.deferred?.defersLoad(found);
     const { tree, inventory } = await openBackup(
       spec,
-      { ...context, hidesData: true, streamsFiles: true, lfsStore: { isPart: true, list } },
+      { ...context, hidesData: true, streamsFiles: true, defersLoad, lfsStore: { isPart: true, list } },
       {
         name,
         isOneOfSeveral: true,

@@ -19,10 +19,11 @@ export const NOT_LOADED = {
     "The data directory was read, but no server was started on it. A rehearsal does that with production's own software",
   space:
     'The dump was read in full but not loaded, because this laptop lacks the disk space. To test the load, rehearse on a sandbox server',
+  rehearsal: 'The dump was read in full but not loaded, because the rehearsal loads it',
   server:
     "The dump was read in full but not loaded, because this laptop lacks its database server. A rehearsal loads it with production's own software",
 };
-type LoadObstacle = keyof typeof NOT_LOADED;
+export type LoadObstacle = keyof typeof NOT_LOADED;
 
 export const isNotLoadedWarning = (warning = ''): boolean => Object.values(NOT_LOADED).includes(warning);
 

@@ -17,13 +17,21 @@ import { judgeFolderSums } from './folder-sums.ts';
 import { lfsStoreBeside, withChain } from './read-chain.ts';
 import { recordDatabaseRoom } from './record-database-room.ts';
 import type { CopyLocation, FetchedFolder, TakenCopy } from './taken-copy.ts';
-import { findSharedCount, readShared, shareCount, withSharedDump } from './read-shared.ts';
+import { findSharedCount, isLoadDeferred, readShared, shareCount, withSharedDump } from './read-shared.ts';
 import { type BackupInput, folderOfInput, pathOfInput } from '../core/backup-input.ts';
 import type { StoredFile } from '../sources/stored-file.ts';
 import type { VerifiedStream } from './verified-stream.ts';
 import { withVerifiedStream } from './with-verified-stream.ts';
-import { countDump, type DumpTask, findLoadObstacle, readIntoTarget, useCountedDump } from './read-dump.ts';
+import {
+  countDump,
+  type DumpTask,
+  findLoadObstacle,
+  type LoadObstacle,
+  readIntoTarget,
+  useCountedDump,
+} from './read-dump.ts';
 import { readerOfStoredFolder } from './read-stored-folder.ts';
+import { isCountedExactly } from '../core/dump-summary.ts';
 import type { BackupContext } from '../core/context.ts';
 
 export interface FoundBackup {
@@ -221,9 +229,10 @@ async function inspect(task: LocalTask): Promise<void> {
   const { reader, input, context, reading } = task;
   if (shouldStream(task) && (await stream(task))) return;
   if (reading.wants('restored') && (await readIntoTarget(asDumpTask(task)))) return;
+  if (isLoadDeferred(task) && (await readWithoutLoading(task, 'rehearsal'))) return;
   const preview = reading.wants('restored') ? await reader.preview?.(input, context) : null;
   const [attempt] = await Promise.allSettled([readInspected(task, preview ?? (await inspectInFull(task)))]);
-  if (attempt.status === 'rejected' && (await readWithoutLoading(task, attempt.reason))) return;
+  if (attempt.status === 'rejected' && (await readWithoutLoading(task, findLoadObstacle(task, attempt.reason)))) return;
   const { restored } = reading.levels;
   if (preview != null && (restored === undefined || restored.ok === false)) {
     context.signal.throwIfAborted();
@@ -235,11 +244,12 @@ async function inspect(task: LocalTask): Promise<void> {
 }
 
 /** Returns false if the load has failed for another reason, or the format cannot be counted without a server. */
-async function readWithoutLoading(task: LocalTask, thrown: unknown): Promise<boolean> {
-  const obstacle = findLoadObstacle(task, thrown);
+async function readWithoutLoading(task: LocalTask, obstacle: LoadObstacle | null): Promise<boolean> {
   if (obstacle === null) return false;
   const counted = await countDump(asDumpTask(task), obstacle);
   if (counted == null) return counted === null;
+  // This laptop can load the dump, which gives the exact counts.
+  if (obstacle === 'rehearsal' && !isCountedExactly(counted.dump)) return false;
   const [source] = task.sources;
   await source?.verify();
   shareCount(task, task.found.location, { ...counted, facts: source?.facts ?? {}, proof: task.outside() });

@@ -24,6 +24,10 @@ const MAX_KEPT_LOADED = 3;
 /** Other formats also read the files next to theirs. */
 const isDump = (engine: BackupEngine): boolean => 'isSequential' in FORMATS[engine] && !ARCHIVES.has(engine);
 
+/** Only the rows of an SQL dump can be compared with production without a server. */
+export const isLoadDeferred = ({ spec: { engine }, context }: ReadTask): boolean =>
+  context.defersLoad === true && isDump(engine) && FORMATS[engine].content.dialect !== undefined;
+
 function findOpen(reads: SharedReads, key: string): SuspendedRead | undefined {
   const kept = reads.find(key);
   return kept instanceof SuspendedRead && !kept.isReleased ? kept : undefined;
@@ -63,7 +67,7 @@ function testKeyOf(task: ReadTask, location: CopyLocation): string {
 
 type SharedCount = CountedDump & Pick<VerifiedStream, 'facts' | 'proof'>;
 
-/** A dump that does not fit on this laptop gives every test the same result. */
+/** A dump that this laptop does not load gives every test the same result. */
 class KeptCount implements KeptRead {
   readonly users = 0;
   readonly diskBytes = 0;
@@ -77,13 +81,15 @@ class KeptCount implements KeptRead {
 }
 
 export function shareCount(task: ReadTask, location: CopyLocation, count: SharedCount): void {
-  if (!location.isPart) task.context.reads?.keep(testKeyOf(task, location), new KeptCount(count));
+  if (!location.isPart || count.obstacle === 'rehearsal')
+    task.context.reads?.keep(testKeyOf(task, location), new KeptCount(count));
 }
 
 export function findSharedCount(task: ReadTask, location: CopyLocation): SharedCount | undefined {
   if (!task.reading.wants('restored') || task.sendDump !== undefined) return undefined;
   const kept = task.context.reads?.find(testKeyOf(task, location));
-  return kept instanceof KeptCount ? kept.count : undefined;
+  const count = kept instanceof KeptCount ? kept.count : undefined;
+  return count?.obstacle === 'rehearsal' && !isLoadDeferred(task) ? undefined : count;
 }
 
 /**
@@ -95,6 +101,7 @@ export async function readShared(task: ReadTask, read: Read, location?: CopyLoca
   if (reads === undefined) return read(task);
   if (location?.isPart === true) return readPart(task, read, reads, location);
   const key = keyOf(task, reads, location);
+  if (key !== null) await findOpen(reads, key)?.complete(task);
   if (key === null || findOpen(reads, key) === undefined) await reads.makeRoom();
   if (key === null) return read(task);
   const kept = findOpen(reads, key) ?? new SuspendedRead(task, read);
@@ -111,7 +118,7 @@ function readPart(task: ReadTask, read: Read, reads: SharedReads, location: Copy
   const key = testKeyOf(task, location);
   const kept = findOpen(reads, key);
   if (kept !== undefined) return kept.serve(task);
-  if (reads.loadedDumps >= MAX_KEPT_LOADED) return read(task);
+  if (isLoadDeferred(task) || reads.loadedDumps >= MAX_KEPT_LOADED) return read(task);
   const started = new SuspendedRead(task, read);
   reads.loadedDumps += 1;
   reads.keep(key, started);

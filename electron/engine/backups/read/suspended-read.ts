@@ -20,6 +20,7 @@ export class SuspendedRead implements KeptRead {
   readonly #ended: Promise<CheckVerdict | null>;
   readonly #isDownloadedFirst: boolean;
   #streamed: StreamedAccess | undefined;
+  #deferred: OpenCopy['deferred'];
 
   constructor(task: ReadTask, read: Read) {
     this.#reading = new Reading(task.spec, task.context);
@@ -55,6 +56,7 @@ export class SuspendedRead implements KeptRead {
       // The restore was not possible. The reader reports why after this returns.
       if (copy.restored === null && copy.dump === undefined) return;
       this.#streamed = copy.restored?.files?.streamed;
+      this.#deferred = copy.deferred;
       this.#opened.resolve(copy);
       await this.#released.promise;
     };
@@ -64,6 +66,14 @@ export class SuspendedRead implements KeptRead {
       redactor.forget();
       secrets.forgetAll();
     }
+  }
+
+  /** Reads what an addition has deferred. If that fails, the read is released, and the test starts over. */
+  async complete({ context }: ReadTask): Promise<void> {
+    this.users += 1;
+    const isRead = await this.#deferred?.complete(context);
+    this.users -= 1;
+    if (isRead === false) await this.release();
   }
 
   /** A fault of the backup is the same for every test. After any other error, the next test reads again. */

@@ -35,7 +35,7 @@ import { countPreviousPoint, type PreviousPoint } from './previous-point.ts';
 import { RestoreSizes } from './restore-sizes.ts';
 import { judgeIfLoaded } from '../judge/judge-if-loaded.ts';
 import { listSuspiciousFiles } from '../comparison/measure-content.ts';
-import { addWarnings, warnOfData } from '../../../contract/backup-facts.ts';
+import { addWarnings, AWAITS_REHEARSAL, warnOfData } from '../../../contract/backup-facts.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'name' | 'isCheck'> {
@@ -65,6 +65,21 @@ export async function verifyBackup(
   context: BackupContext,
   request: VerifyRequest = {},
 ): Promise<BackupResult> {
+  const result = await testAndCompare(spec, context, request);
+  return result.evidence.is_deferred === true ? asNotRead(result) : result;
+}
+
+/** Samples can show a fault, but they cannot verify a backup. */
+function asNotRead(result: BackupResult): BackupResult {
+  const { if_loaded: _ifLoaded, if_accepted: _ifAccepted, ...facts } = result.evidence;
+  if (!isVerified(result.outcome)) return { ...result, evidence: facts };
+  const rungs = (facts.rungs ?? []).filter(({ level }) => level === 'seen' || level === 'listed');
+  const summary =
+    'The backup was searched, but not tested in full. The rehearsal of its new system completes the test.';
+  return { ...result, ...unknown(AWAITS_REHEARSAL, summary, { ...facts, level: 'listed', rungs }) };
+}
+
+async function testAndCompare(spec: BackupSpec, context: BackupContext, request: VerifyRequest): Promise<BackupResult> {
   const { pattern, against, isCheck, onCounted } = request;
   const kept = new CountsStore(context.dataDir);
   // If the data folder is read-only, the backup is tested without a comparison.

@@ -48,7 +48,7 @@ export function afterSandboxRestores<T extends Result>(result: T, restores: read
   const { if_loaded: outcome, reason: _reason, ...facts } = result.evidence;
   const summary = needsVelero(result)
     ? 'Velero restored the backup in a rehearsal in the sandbox.'
-    : 'The backup was read in full on this laptop, and restored in a rehearsal in the sandbox.';
+    : 'The backup was read in full, and restored in a rehearsal in the sandbox.';
   const observations = factsOf(facts).observations?.filter(({ subject }) => subject !== NOT_LOADED_SUBJECT);
   const evidence = { ...facts, ...(observations && { observations }), level: 'restored', is_restored_in_sandbox: true };
   return outcome === 'pass'

@@ -2,8 +2,8 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import type { FoundBackup } from '../../../contract/add-system.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
-import { isVerified } from '../../../contract/nightly.ts';
 import { type BackupSource, ownTables, type RecognisedBackup, unitsOf, locationOf } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { toSentence } from '../../../contract/wording.ts';
@@ -35,10 +35,10 @@ import { EarlyImages } from '../../snapshots/store/early-images.ts';
 import { openSource } from '../../platforms/open-source.ts';
 import type { ProductionImages } from '../../backups/servers/production-image.ts';
 import type { Production } from '../system-plan/match-contents.ts';
-import { awaitsUnsealKeys, findUsableContents } from './usable-contents.ts';
+import { awaitsRehearsal, awaitsUnsealKeys, findUsableContents, isSound } from './usable-contents.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { sampledIn } from '../../baselines/files/measure-backup.ts';
-import { ROTATED_FROM_BYTES, SharedReads } from '../../backups/core/shared-reads.ts';
+import { type RehearsedPart, ROTATED_FROM_BYTES, type Rotation, SharedReads } from '../../backups/core/shared-reads.ts';
 import { readSharedPassphrase, sharedCredentialOf } from './known-passphrases.ts';
 import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
@@ -47,6 +47,7 @@ import { listRepositoryPasswords } from '../../platforms/jobs/repositories.ts';
 import { JobRepositories } from './job-repositories.ts';
 import { proposeRepositories } from './propose-repositories.ts';
 import type { ProposedBackup } from '../../../contract/add-server.ts';
+import { listBaselineGaps } from '../../platforms/measure-system.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 
 /** Recognises a backup, and may prompt for its key. It receives a passphrase that is worth trying first. */
@@ -93,6 +94,8 @@ interface ScannedSystem extends Production {
   images: ProductionImages;
   /** Its id, if it has been added before. */
   existing: string | undefined;
+  /** False if its health check needs a text from the dumps. */
+  isMeasured: boolean;
 }
 
 interface Found extends Omit<FoundBackup, 'credentials'> {
@@ -107,6 +110,7 @@ export class FoundBackups {
   readonly images: EarlyImages;
   /** The checks of the saved systems reuse these reads. */
   readonly reads: SharedReads;
+  readonly #rotation: Rotation;
   readonly #systems = new Map<string, ScannedSystem>();
   /** The backups that were matched with the data of an earlier scan. */
   #outdated: TestedBackup[] = [];
@@ -118,12 +122,25 @@ export class FoundBackups {
   /** The passphrases that are secrets of existing systems. */
   readonly #ownKeys = new Map<Uint8Array | undefined, { system: string; secret: string }>();
 
-  constructor(folder: DataFolder) {
+  /** @param willRehearse If true, a large repository is only sampled until `endRehearsal`. */
+  constructor(folder: DataFolder, willRehearse = false) {
     this.#folder = folder;
     this.#jobs = new JobRepositories(folder);
     this.images = new EarlyImages(folder.dataDir);
     this.reads = new SharedReads(folder.dataDir);
-    this.reads.rotation = { purpose: 'addition', fromBytes: ROTATED_FROM_BYTES };
+    this.#rotation = { purpose: 'addition', fromBytes: ROTATED_FROM_BYTES, awaitsRehearsal: willRehearse };
+    this.reads.rotation = this.#rotation;
+  }
+
+  /** True if the test of some backup is not complete before the rehearsal. */
+  get hasDeferredTests(): boolean {
+    return [...this.#found.values()].some(({ is_deferred }) => is_deferred);
+  }
+
+  /** From now on, a test reads all of a backup except these parts. */
+  endRehearsal(rehearsed: readonly RehearsedPart[]): void {
+    this.#rotation.awaitsRehearsal = false;
+    this.#rotation.rehearsed = rehearsed;
   }
 
   /**
@@ -136,7 +153,9 @@ export class FoundBackups {
     if (earlier === undefined || subjectOf(deployment) !== subjectOf(earlier.deployment))
       this.#outdated = [...this.#found.values()].flatMap(({ tested }) => tested?.values().next().value ?? []);
     const images = stored ?? this.images.offer(deployment, () => openSource(this.#folder, source));
-    this.#systems.set(key, { deployment, measured, images, existing: existing?.definition.system });
+    const isMeasured =
+      measured !== null && listBaselineGaps(measured.measurement, deployment, source.settings).length === 0;
+    this.#systems.set(key, { deployment, measured, images, existing: existing?.definition.system, isMeasured });
     if (jobsOf(deployment).length > 0) this.useJobs({ reading, host, source });
   }
 
@@ -301,6 +320,7 @@ export class FoundBackups {
       // The checks of the saved system reuse this read, and need its restore time.
       isTimed: true,
       isSearch: true,
+      loadsDumps: !systems.every(({ isMeasured }) => isMeasured),
       hasReference: systems.length > 0,
       time: this.time,
       by: search.by,
@@ -321,8 +341,9 @@ export class FoundBackups {
       if (usable != null) tested.set(key, { ...usable, proof, passphrase, ownKey, credential });
     }
     const isOfVelero = [...tested.values()].some(({ velero }) => velero !== undefined);
-    const problem = isVerified(proof.outcome) || isOfVelero || awaitsUnsealKeys(proof.evidence) ? null : proof.summary;
-    this.#found.set(keyOf(source), { name, source, needs, problem, tested });
+    const problem = isSound(proof) || isOfVelero || awaitsUnsealKeys(proof.evidence) ? null : proof.summary;
+    const { is_deferred: isDeferred } = factsOf(proof.evidence);
+    this.#found.set(keyOf(source), { name, source, needs, problem, tested, ...(isDeferred && { is_deferred: true }) });
   }
 
   /** Returns undefined if the entry is named after the system. Files with the same passphrase share one entry. */
@@ -404,6 +425,7 @@ export class FoundBackups {
         productionImages: this.#productionImages,
         reads: this.reads,
         against: 'nothing',
+        loadsDumps: true,
       });
       signal.throwIfAborted();
       if (results.includes(true)) return true;
@@ -431,12 +453,14 @@ function keyAccessOf(runbook: Runbook, key = ''): { key_file: string | undefined
   return { key_file: resolve(runbookFolder(runbook), parseTypedPath(file, homedir())), secret };
 }
 
-/** Returns the verified backups that belong to no system yet, apart from dumps of other databases. */
+/** Returns the verified or searched backups that belong to no system yet, apart from dumps of other databases. */
 export function listLikelyBackups({ proofs, options }: DataFolder, { measured }: Scan): BackupSource[] {
   const databases = measured?.measurement.databases.filter((entry) => entry.kind === 'database') ?? [];
   const schemas = databases.map(({ tables }) => tables.map(({ name }) => name));
   return listKnownBackups(proofs.list(), [], options.clock.now())
-    .flatMap(({ proof, fault }) => (proof?.runbook === null && fault === null ? [proof] : []))
+    .flatMap(({ proof, fault }) =>
+      proof?.runbook === null && (fault === null || awaitsRehearsal(proof)) ? [proof] : [],
+    )
     .filter((proof) => {
       const dump = { name: null, tables: ownTables(proof).map(({ name }) => plainTable(name)) };
       const fits = (tables: string[]): boolean => matchDatabase(dump, '', tables.map(plainTable))?.isMatch === true;

@@ -1,5 +1,5 @@
 /** What a person should know before accepting a proposal: guesses, and what a rebuild cannot prevent. */
-import { awaitsUnsealKeys } from './usable-contents.ts';
+import { awaitsUnsealKeys, isSound } from './usable-contents.ts';
 import { declaredImageOf, type Deployment } from '../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../contract/wording.ts';
 import { applicationOfImage } from '../../applications/detect.ts';
@@ -9,7 +9,6 @@ import { describeExports } from '../system-plan/offer-imports.ts';
 import { isVeleroPath } from '../../../contract/velero.ts';
 import type { TestedBackup } from '../system-plan/backup-contents.ts';
 import type { OfferedBackup } from '../system-plan/offer-backups.ts';
-import { isVerified } from '../../../contract/nightly.ts';
 import { describeSharedSource } from '../../snapshots/checks/judge-shared-sources.ts';
 import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
 import { lostServerOf } from '../../../contract/lost-server.ts';
@@ -62,7 +61,7 @@ function describeCovers(covers: Covers): string[] {
         tested: { proof, velero },
       },
     }) =>
-      isVerified(proof.outcome) || velero !== undefined || awaitsUnsealKeys(proof.evidence)
+      isSound(proof) || velero !== undefined || awaitsUnsealKeys(proof.evidence)
         ? []
         : `Only some parts of the backup ${proof.backup.name} can be used. ${proof.summary}`,
   );

@@ -32,7 +32,7 @@ import type { Scan } from './scan-production.ts';
 import { proposeExclusions } from '../../snapshots/inventory/disposable.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { offerWithImports } from '../system-plan/offer-imports.ts';
-import { isVerified } from '../../../contract/nightly.ts';
+import { awaitsRehearsal, isSound } from './usable-contents.ts';
 import { type CheckSettings, isSameCheck, pickCheck } from '../../../contract/check-settings.ts';
 import { NO_TLS_ON_SERVER } from '../../../contract/prerequisites.ts';
 import { listSqlDatabases } from '../system-plan/health-check/plan-health-check.ts';
@@ -149,7 +149,7 @@ export function listUnmatched(
   return verified.flatMap((tested) => {
     const name = posix.basename(tested.proof.backup.pattern);
     const offered = offers.filter((offer) => offer.tested === tested);
-    const isUsable = isVerified(tested.proof.outcome) || tested.velero !== undefined;
+    const isUsable = isSound(tested.proof) || tested.velero !== undefined;
     if (own.includes(name) || !isUsable || offered.some(({ is_match }) => is_match)) return [];
     return [{ title: titleOfBackup(tested, verified), choices: offered.map(({ id }) => id) }];
   });
@@ -221,14 +221,14 @@ export function describeScan(scan: Scan, offers: Offers) {
       stored_in: holdersOf(deployment, item).map(({ id, name }) => ({ id, name })),
       ...describeServer(scan, item),
       restored_from: restoredFrom(restores, deployment, item) ?? null,
-      choices: (offers.get(item.id) ?? []).map(({ id, backup, title, made_at, evidence, is_match, only }) => ({
+      choices: (offers.get(item.id) ?? []).map(({ id, backup, title, made_at, evidence, is_match, only, tested }) => ({
         id,
         backup,
         title,
         made_at,
         evidence,
         is_match,
-        ...(isVeleroPath(only) ? ({ is_unverified: true } as const) : {}),
+        ...(isVeleroPath(only) || awaitsRehearsal(tested.proof) ? ({ is_unverified: true } as const) : {}),
       })),
     })),
     secrets: Object.entries(values.secrets).map(([name, { found_in }]) => ({ name, found_in })),

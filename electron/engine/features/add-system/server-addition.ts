@@ -6,6 +6,7 @@ import { type AddedServer, listChanged, selectedDetails, type ServerProposal } f
 import { type AddSettings, hasSearched, type ScanRequest, uncoveredData } from '../../../contract/add-system.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
+import type { RehearsedPart } from '../../backups/core/shared-reads.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { openSource } from '../../platforms/open-source.ts';
@@ -52,8 +53,10 @@ import { createFinding } from '../../findings/create-finding.ts';
 import { describeUnusedBackups, listRowFindings } from './row-findings.ts';
 import { adviseServerSystem } from './server-advice.ts';
 import { namesPartOf } from '../../data-folder/open/server-parts.ts';
+import { listRehearsedParts } from './rehearsed-parts.ts';
 import { type LostServer, openRootBackup } from './open-root-backup.ts';
 
+type AddRequest = ScanRequest & { willRehearse: boolean };
 type CommonSettings = Partial<Pick<AddSettings, 'rto' | 'rpo' | 'into'>> & SharedSandbox;
 
 export class ServerAddition {
@@ -75,14 +78,19 @@ export class ServerAddition {
   #saved: SavedSystem[] = [];
   #lost: LostServer | undefined;
 
-  private constructor(folder: DataFolder, found: FoundSystems, earlier: ServerAddition | undefined) {
+  private constructor(
+    folder: DataFolder,
+    found: FoundSystems,
+    request: AddRequest,
+    earlier: ServerAddition | undefined,
+  ) {
     this.#folder = folder;
     this.#rows = createRows(folder, found);
     this.#server = this.#rows.map(({ subject }) => siteOfSubject(subject))[0] ?? null;
     this.#isHostScan = found.server !== undefined;
     this.#stored = listStoredSystems(folder);
     this.#problems = found.problems.map(describeError);
-    this.#backups = earlier === undefined ? new FoundBackups(folder) : earlier.#backups;
+    this.#backups = earlier === undefined ? new FoundBackups(folder, request.willRehearse) : earlier.#backups;
     this.#earlier = earlier === undefined ? [] : earlier.#rows;
     this.#common = earlier === undefined ? {} : earlier.#common;
     const inventory = found.inventory ?? null;
@@ -97,7 +105,7 @@ export class ServerAddition {
    */
   static async scan(
     folder: DataFolder,
-    request: ScanRequest,
+    request: AddRequest,
     search: BackupSearch,
     earlier?: ServerAddition,
   ): Promise<ServerAddition | Candidate[]> {
@@ -107,7 +115,7 @@ export class ServerAddition {
     try {
       const found = await findSystems(folder, request, search, lost?.copy);
       if (Array.isArray(found)) return found;
-      addition = new ServerAddition(folder, found, earlier);
+      addition = new ServerAddition(folder, found, request, earlier);
       addition.#lost = lost;
       addition.#backups.time = root?.time;
       if (found.selected === null) await addition.#selectAll(request, search);
@@ -373,7 +381,7 @@ export class ServerAddition {
   }
 
   /**
-   * Each system is added completely or not at all. Cancelling during the checks only skips those.
+   * Each system is added completely or not at all. Cancelling during the checks only skips those. Call `finish` next.
    * @throws EngineError if nothing was added, with the reason `unverified-text` if a health check needs consent.
    */
   async add(search: BackupSearch): Promise<AddedServer> {
@@ -400,12 +408,7 @@ export class ServerAddition {
     const systems = saved.map(({ added }) => added);
     const names = systems.map(({ system }) => system);
     const linked = await linkEarlierSystems(folder, names, search.by);
-    // The checks come last, because each looks at what the other systems restore and provide.
-    const work = { ...search, reads: this.#backups.reads, snapshots: new SnapshotChecks(folder.dataDir) };
-    for (const { added, typed } of saved) await checkSystem(folder, added, typed, work);
-    const changed = new Set([...linked, ...edits].map(({ system }) => system));
-    for (const system of changed) await checkSystem(folder, { system, runbook: `${system}-rebuild` }, {}, work);
-    return {
+    const added: AddedServer = {
       systems,
       failed: [...unreadable.map((row) => ({ name: nameOfRow(row), problem: describeError(row.failure) })), ...failed],
       linked,
@@ -413,13 +416,34 @@ export class ServerAddition {
       next_servers: listNextServers(this.#rows, links),
       nightly: null,
     };
+    if (!this.#backups.hasDeferredTests) await this.#check(added, [], search);
+    return added;
   }
 
-  async rehearse(added: AddedServer, search: BackupSearch): Promise<AddedServer> {
-    // The rehearsal needs the disk space of the restored repository.
-    await this.#backups.reads.close();
-    const linked = listChanged(added);
-    return { ...added, systems: await rehearseTogether(this.#folder, this.#saved, linked, search, this.#backups.time) };
+  /** Rehearses the systems. If a backup was only sampled, their checks follow, and read what was not restored. */
+  async finish(added: AddedServer, mayRehearse: boolean, search: BackupSearch): Promise<AddedServer> {
+    const folder = this.#folder;
+    const { reads, time, hasDeferredTests } = this.#backups;
+    // The rehearsal needs disk space for the restored repository.
+    await (hasDeferredTests ? reads.makeRoom() : reads.close());
+    const before = folder.journal.head.size;
+    const systems =
+      mayRehearse && !search.signal.aborted
+        ? await rehearseTogether(folder, this.#saved, listChanged(added), search, time)
+        : added.systems;
+    if (hasDeferredTests) await this.#check(added, listRehearsedParts(folder, systems, before), search);
+    await reads.close();
+    return { ...added, systems };
+  }
+
+  /** All systems must be saved first, because each check looks at what the others restore and provide. */
+  async #check(server: AddedServer, rehearsed: readonly RehearsedPart[], search: BackupSearch): Promise<void> {
+    const folder = this.#folder;
+    this.#backups.endRehearsal(rehearsed);
+    const work = { ...search, reads: this.#backups.reads, snapshots: new SnapshotChecks(folder.dataDir) };
+    for (const { added, typed } of this.#saved) await checkSystem(folder, added, typed, work);
+    for (const system of new Set(listChanged(server)))
+      await checkSystem(folder, { system, runbook: `${system}-rebuild` }, {}, work);
   }
 
   forget(): void {

@@ -1,5 +1,5 @@
 /** Decides what a system may restore from a backup that has failed its test as a whole. No side effects. */
-import { factsOf } from '../../../contract/backup-facts.ts';
+import { AWAITS_REHEARSAL, factsOf } from '../../../contract/backup-facts.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
@@ -7,6 +7,11 @@ import { STILL_SEALED } from '../../../contract/vault.ts';
 import { NEEDS_VELERO } from '../../../contract/velero.ts';
 import { BY_MAIN_FILES } from '../../backups/judge/judge-main-files.ts';
 import type { BackupContents } from '../system-plan/backup-contents.ts';
+
+/** The search has found no fault in the listing and the samples, and the rehearsal reads the rest. */
+export const awaitsRehearsal = ({ evidence }: BackupProof): boolean => factsOf(evidence).reason === AWAITS_REHEARSAL;
+
+export const isSound = (proof: BackupProof): boolean => isVerified(proof.outcome) || awaitsRehearsal(proof);
 
 /** The keys of a Vault are enrolled after it has been added. */
 export function awaitsUnsealKeys(evidence: BackupProof['evidence']): boolean {
@@ -18,11 +23,9 @@ export function awaitsUnsealKeys(evidence: BackupProof['evidence']): boolean {
  * A fault inside an intact archive may be another system's. The system's own check then judges the paths that it restores.
  * @returns null if nothing can be used.
  */
-export function findUsableContents(
-  contents: BackupContents,
-  { outcome, evidence }: BackupProof,
-): BackupContents | null {
-  if (isVerified(outcome) || awaitsUnsealKeys(evidence)) return contents;
+export function findUsableContents(contents: BackupContents, proof: BackupProof): BackupContents | null {
+  const { outcome, evidence } = proof;
+  if (isSound(proof) || awaitsUnsealKeys(evidence)) return contents;
   const { failed_parts: failed, fault, reason, level, rungs = [] } = factsOf(evidence);
   if (fault === 'ransomware') return null;
   if (contents.velero !== undefined) return reason === NEEDS_VELERO ? contents : null;

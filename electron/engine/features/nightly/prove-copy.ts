@@ -48,6 +48,7 @@ export type RestorePointsRequest = Pick<
   | 'digestsFile'
   | 'reads'
   | 'isTimed'
+  | 'loadsDumps'
   | 'productionImages'
   | 'isBesideData'
   | 'hasReference'

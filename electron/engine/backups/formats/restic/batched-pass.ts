@@ -35,7 +35,7 @@ interface OpenSnapshot {
 export function batchedPass(open: OpenSnapshot, isWanted: PathFilter, keepsLinks: boolean): FilePass {
   const { snapshot, nodes, trees } = open;
   return async (visit, context) => {
-    context.progress('reading all files');
+    context.progress('reading the files');
     const wanted = new Set(nodes.filter(({ name, type }) => type !== 'special' && isWanted(name)));
     const folders = foldersAround([Array.from(wanted, ({ name }) => name)]);
     const contents = new BatchQueue(open, [...wanted].filter(hasContent), context);

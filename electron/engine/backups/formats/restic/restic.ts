@@ -174,6 +174,7 @@ async function readIfLarge(task: RepositoryTask, newest: ListedSnapshot, note: N
     readSecret: () => buffer(task.print(context, 'cat', 'config')),
     checkParts: (parts) => checkParts(task, parts),
     checksAllData: true,
+    readsWholeFolders: task.cache === null,
   };
   return readInRotation(task, snapshot, mode);
 }

@@ -40,7 +40,7 @@ export async function* printedBy(printer: Printer, context: BackupContext): Asyn
 /** @param print Yields a tar archive. */
 export function streamTarOutput(print: (context: BackupContext) => AsyncIterable<Buffer>): FilePass {
   return async (visit, context) => {
-    context.progress('reading all files');
+    context.progress('reading the files');
     const source = new ByteSource(print(context));
     try {
       if (!(await readMembers(source, visit)).ended)
