@@ -83,3 +83,6 @@ export type StageFact = (typeof STAGE_FACTS)[number];
 
 /** Captured by the last action: the name under which the previous data is preserved, or `nothing`. */
 export const PREVIOUS = 'previous';
+
+/** More would only share the same link, and each needs memory on the laptop. */
+export const MAX_PARALLEL_RESTORES = 3;

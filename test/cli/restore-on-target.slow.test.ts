@@ -19,7 +19,7 @@ import { type FaultyProxy, type ObjectStore, openObjectStore, startFaultyProxy }
 import { makeBench } from '../support/probe.ts';
 import { serveRest } from '../support/rest-server.ts';
 import { resticInitStandIn } from '../support/restic.ts';
-import { RestoreBench } from '../support/restore-step.ts';
+import { RestoreBench, type RestoreRun } from '../support/restore-step.ts';
 import { shellIn } from '../support/restore.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { type SshHost, SshLab } from '../support/ssh-host.ts';
@@ -111,7 +111,7 @@ function write(backup: object, place: object = {}): void {
 }
 
 /** Restores each of these folders from the local repository, in a step of its own. */
-function writeFolders(names: readonly string[], volume?: string): void {
+function writeFolders(names: readonly string[], volume?: string, fields: object = {}): void {
   const server = { ssh: 'root@127.0.0.1', port: Number(new URL(link.endpoint).port) };
   const folders = names.map((name) => [
     name,
@@ -122,7 +122,7 @@ function writeFolders(names: readonly string[], volume?: string): void {
     places: { server, ...Object.fromEntries(folders) },
     secrets: { key: { sources: [{ env: 'KEY' }] } },
   };
-  const steps = names.map((name) => ({ id: name, backup: 'files', on: name, only: name }));
+  const steps = names.map((name) => ({ id: name, backup: 'files', on: name, only: name, ...fields }));
   bench.write(system, steps);
 }
 
@@ -315,6 +315,74 @@ it.each([
   await bench.cli.run('report', 'last', '--format', 'md', '-o', bench.at('report.md'));
   expect(sh('cat report.md')).toContain('into the folder: done.');
   expect(sh('cat report.md')).not.toContain('not finished');
+});
+
+/** Backs up folders that have other live data, and restores them all at once. */
+function writeTeams(count: number): string[] {
+  const names = Array.from({ length: count }, (_, index) => `team-${index}`);
+  for (const name of names)
+    sh(`mkdir -p old/${name} live/${name}; echo ${name} > old/${name}/file; echo live-${name} > live/${name}/file`);
+  if (!existsSync(bench.at('repo'))) resticInitStandIn(bench.at('repo'), KEY);
+  addSnapshot();
+  writeFolders(names, undefined, { needs: [] });
+  return names;
+}
+
+/** Runs these shell commands before the target moves the live files of a folder aside. */
+function interceptSwap(commands: string): void {
+  const mvStandIn = `#!/bin/sh\ncase $* in *.blackstart-before*) ${commands} ;; esac\nexec /usr/bin/mv "$@"`;
+  mkdirSync(bench.at('bin'));
+  writeFileSync(bench.at('bin/mv'), mvStandIn, { mode: 0o755 });
+  setOnTarget(`PATH=${bench.at('bin')}:$PATH`);
+}
+
+const statesOf = ({ steps }: RestoreRun): string[] => steps.map(({ state }) => state);
+
+it('stages and swaps twenty folders with as many SSH commands as two', async () => {
+  const countCommands = async (folders: number): Promise<number> => {
+    const names = writeTeams(folders);
+    const run = await bench.run('live', '--fetch-on-target');
+    expect(run.status, run.why).toBe(0);
+    const kept = new Map(run.events('backup.restored').map(({ step, kept }) => [step, kept]));
+    for (const name of names) expect(sh(`cat live/${name}/file ${kept.get(name)}/file`)).toBe(`${name}\nlive-${name}`);
+    return run.events('step.process').length;
+  };
+  const forTwo = await countCommands(2);
+  expect(await countCommands(20)).toBe(forTwo);
+  expect(sh(LIST_WORK)).toBe('');
+});
+
+it('fails only the step whose folder cannot be swapped, and retries it alone', async () => {
+  writeTeams(3);
+  interceptSwap('case $* in *team-1*) echo Device or resource busy >&2; exit 1 ;; esac');
+  const run = await bench.run('live', '--fetch-on-target');
+  expect(statesOf(run), run.why).toEqual(['succeeded', 'failed', 'succeeded']);
+  expect(run.events('step.result').filter(({ said }) => said !== undefined)).toMatchObject([
+    { step: 'team-1', said: 'Device or resource busy' },
+  ]);
+  expect(sh('cat live/team-?/file')).toBe('team-0\nlive-team-1\nteam-2');
+  sh('rm bin/mv');
+  const retried = await bench.retry();
+  expect(retried.events('step.intent'), retried.why).toMatchObject([{ step: 'team-1' }]);
+  expect(sh('cat live/team-?/file')).toBe('team-0\nteam-1\nteam-2');
+});
+
+it('knows which folders were swapped before the link was lost, and restores the others again', async () => {
+  writeTeams(3);
+  const begun = bench.at('begun');
+  const hang = `sleep 1; touch ${begun}; while [ -e ${begun} ]; do sleep 0.1; done; exit 1`;
+  interceptSwap(`mkdir ${bench.at('first')} 2> /dev/null || { ${hang}; }`);
+  const interrupted = bench.run('live', '--fetch-on-target');
+  await expect.poll(() => existsSync(begun), { timeout: DOWNLOAD_MS }).toBe(true);
+  host.dropConnections();
+  const states = statesOf(await interrupted);
+  expect(states.toSorted()).toEqual(['succeeded', 'unknown', 'unknown']);
+  const swapped = `team-${states.indexOf('succeeded')}`;
+  expect(sh('grep -hv live live/team-?/file')).toBe(swapped);
+  sh(`rm bin/mv ${begun}`);
+  const retried = await bench.retry();
+  expect(retried.status, retried.why).toBe(0);
+  expect(sh('cat live/team-?/file')).toBe('team-0\nteam-1\nteam-2');
 });
 
 it('names the work folder that an aborted run leaves', async () => {

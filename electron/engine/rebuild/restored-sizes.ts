@@ -9,7 +9,7 @@ import type { CheckResult } from '../../contract/readiness.ts';
 import { isRemoteLocation } from '../../contract/repository-address.ts';
 import type { Runbook, Step } from '../../contract/runbook.ts';
 import type { DataItem, Snapshot } from '../../contract/snapshot.ts';
-import type { StageRequest } from '../../contract/stage-request.ts';
+import { MAX_PARALLEL_RESTORES, type StageRequest } from '../../contract/stage-request.ts';
 import { actionsOf, stageRequestOf } from '../../contract/step.ts';
 import { checkIdOfBackup, type SystemFile } from '../../contract/system.ts';
 import { defaultsOf, fillValues } from '../runbooks/system-file/health-check-address.ts';
@@ -106,7 +106,7 @@ export function estimateSizes(facts: SizeFacts, images: ImageBytes): RecoverySiz
 const mayHaveBackupJob = ({ runtime }: Snapshot): boolean =>
   runtime.kind !== 'server' || runtime.jobs.some(({ backup }) => backup !== null);
 
-/** A step removes its staged data when it ends, so only the data of parallel steps adds up. */
+/** A step removes its staged data when it ends, so only the data of parallel steps adds up. A run reads few folders at a time. */
 function mostStaged({ steps }: Runbook, sizes: readonly StepSize[]): number {
   const lanes = new Map<string, number>();
   for (const { step, staged } of sizes.filter((one) => one.staged > 0)) {
@@ -114,7 +114,13 @@ function mostStaged({ steps }: Runbook, sizes: readonly StepSize[]): number {
     lanes.set(step.id, Math.max(staged, lanes.get(previous) ?? 0));
     lanes.delete(previous);
   }
-  return sum([...lanes.values()]);
+  const folders = new Set(
+    sizes.filter(({ step }) => stageRequestOf(step.block)?.into === 'folder').map(({ step }) => step.id),
+  );
+  const largestFirst = [...lanes].toSorted(([, a], [, b]) => b - a);
+  const ofFolders = largestFirst.filter(([id]) => folders.has(id)).slice(0, MAX_PARALLEL_RESTORES);
+  const ofOthers = largestFirst.filter(([id]) => !folders.has(id));
+  return sum([...ofFolders, ...ofOthers].map(([, staged]) => staged));
 }
 
 /** An engine holds the layers both as sent and unpacked: during the import, or for good in the containerd store. */

@@ -63,6 +63,19 @@ describe('the planned runbooks', () => {
     if (verb === 'rebuild') expect(stepOf(runbook, 'load-images').needs).toEqual(['overwrite']);
   });
 
+  it('start all folders of a rebuild at once', () => {
+    const [, , media = expect.fail()] = deployment.data;
+    const data = ['a', 'b', 'c', 'd', 'e'].map((name) => ({
+      ...media,
+      id: `folder:/srv/${name}`,
+      name,
+      path: `/srv/${name}`,
+    }));
+    const { steps } = sound(sampleShopFiles({ ...deployment, data }, {}, data));
+    const restores = steps.filter(({ written }) => written?.kind === 'restore');
+    expect(restores.map(({ needs }) => needs)).toEqual(data.map(() => ['install']));
+  });
+
   it.each(['rebuild', 'restore'])('take a further restore between the parallel ones and the start of a %s', (verb) => {
     const files = sampleShopFiles(deployment);
     const plan = new SystemPlan('shop', `shop-${verb}`, { owner: 'Kim', now: new Date(0) });

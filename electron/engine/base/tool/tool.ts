@@ -57,6 +57,8 @@ export interface ToolRequest {
    * Lock name for remote commands. The tool does not start while another with the same name is running on that host.
    */
   exclusive?: string;
+  /** Further lock names of the same kind. */
+  alsoExclusive?: readonly string[] | undefined;
   /** An SSH stage logs in again instead of sharing the open connection. Later commands share the new one. */
   isNewLogin?: boolean | undefined;
   /**

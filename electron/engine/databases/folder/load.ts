@@ -33,7 +33,7 @@ const COUNT_IN_FOLDER = [
 
 /**
  * Each action is one command, which costs several round trips. A folder that the target has restored needs only two:
- * the one that creates the staging folder, and the swap.
+ * the one that creates the staging folder, and the swap. A run sends each of them for all such folders at once.
  */
 export function intoFolder(target: LoadTarget): StepAction[] {
   const { name: path, named, fact, onMachine: there } = target;

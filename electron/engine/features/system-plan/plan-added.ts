@@ -341,10 +341,11 @@ function fillRebuild(plan: SystemPlan, { title, site }: Names, before: RebuildPl
     };
     return;
   }
-  const replaced =
-    replaceStages(plan.runbook, before.stages, after.stages) ??
-    replaceStages(plan.runbook, before.serialStages, after.stages);
-  if (replaced !== null) {
+  const { runbook } = plan;
+  const replaced = [before.stages, ...before.earlierStages]
+    .map((stages) => replaceStages(runbook, stages, after.stages))
+    .find((text) => text !== null);
+  if (replaced !== undefined) {
     plan.runbook = replaced;
   } else {
     // The user has edited the steps, so only the new restore steps are inserted.

@@ -4,6 +4,7 @@ import { HEALTH_CHECK } from '../../../contract/application.ts';
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import type { ListedStep, StandardStep } from '../../../contract/listed-step.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
+import { MAX_PARALLEL_RESTORES } from '../../../contract/stage-request.ts';
 import type { SystemFile, Target } from '../../../contract/system.ts';
 import { asTitle, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { contains, holdsDatabaseFiles, isOn, serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
@@ -11,7 +12,7 @@ import { CONFIRM_DATA } from '../../runbooks/system-file/rebuild/listed-steps.ts
 import { listSqlDatabases } from './health-check/plan-health-check.ts';
 import type { OutsideSettings } from '../../../contract/outside-server.ts';
 import { RebuildTargets } from './rebuild-targets.ts';
-import { arrangeInLanes, type GroupedStep, type Lanes, MAX_LANES, unlessImplied } from './restore-lanes.ts';
+import { arrangeInLanes, type GroupedStep, type Lanes, unlessImplied } from './restore-lanes.ts';
 import type { PlannedStep } from './system-plan.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { planImports, type PlannedRestore } from './plan-imports.ts';
@@ -44,8 +45,8 @@ export interface RebuildPlan {
   placeOfItem: Record<string, string>;
   /** The runbook SYSTEM-rebuild. */
   stages: PlannedStage[];
-  /** The same steps in the order of earlier releases, by which their unedited runbooks are recognised. */
-  serialStages: PlannedStage[];
+  /** The same steps in the orders of earlier releases, by which their unedited runbooks are recognised. */
+  earlierStages: PlannedStage[][];
   imports: SystemFile['imports'];
   /** The runbook SYSTEM-restore. */
   inPlace: PlannedStep[];
@@ -118,12 +119,12 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
   const loaded = { ...deployment, database_servers: servers };
   const isFilesFirst = servers.length > 0 && restores.some(({ item }) => holdsDatabaseFiles(loaded, item));
   const groups = new Map(restores.map(({ item, step }) => [step.id, groupOf(item, items, deployment)]));
-  const order = { databases, files, isFilesFirst, groups, lanes: MAX_LANES };
+  const order = { databases, files, isFilesFirst, groups, lanes: MAX_PARALLEL_RESTORES };
   const inPlace = withParallelRestores(planInPlace(request, places.application, restores, order), order);
-  const stagesWith = (lanes: number): PlannedStage[] => [
+  const stagesWith = (lanes: number, fileLanes = lanes): PlannedStage[] => [
     { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
     ...(isOnRds.includes(true) ? [{ title: 'Restore on RDS', steps: ['restore-rds' as const] }] : []),
-    ...buildStages(loaded, { ...order, lanes }, isOnRds.includes(false) ? ['provider-snapshot'] : []),
+    ...buildStages(loaded, { ...order, lanes }, fileLanes, isOnRds.includes(false) ? ['provider-snapshot'] : []),
     ...(places.needsUnsealing ? [{ title: 'Unseal', steps: ['unseal' as const] }] : []),
     ...importStages,
     { title: 'Start and health check', steps: ['start', ...listChecks(request)] },
@@ -133,8 +134,9 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
     places: places.added,
     secrets: places.secrets,
     placeOfItem: Object.fromEntries(restores.map(({ item, step }) => [item.id, step.on])),
-    stages: stagesWith(MAX_LANES),
-    serialStages: stagesWith(1),
+    // All folders start at once, so that they share their commands. The run limits how many are read at a time.
+    stages: stagesWith(MAX_PARALLEL_RESTORES, Infinity),
+    earlierStages: [stagesWith(MAX_PARALLEL_RESTORES), stagesWith(1)],
     imports,
     inPlace,
   };
@@ -170,12 +172,17 @@ function titleOf({ kind, name }: DataItem): string {
 }
 
 /** @param manual The steps in which a person restores a database server. */
-function buildStages(deployment: Deployment, order: RestoreOrder, manual: readonly StandardStep[]): PlannedStage[] {
+function buildStages(
+  deployment: Deployment,
+  order: RestoreOrder,
+  fileLaneCount: number,
+  manual: readonly StandardStep[],
+): PlannedStage[] {
   const { databases, files, isFilesFirst } = order;
   const hasDatabase = databases.length > 0 || isFilesFirst;
   const preparation = platformOf(deployment).planning.prepare(deployment, hasDatabase);
   const { title, steps: loads, install, beforeDatabase, beforeVerifying } = preparation;
-  const fileLanes = arrange(order, files, ['install']);
+  const fileLanes = arrange({ ...order, lanes: fileLaneCount }, files, ['install']);
   const databaseLanes = arrange(order, databases, ['start-database']);
   const start: ListedStep[] = hasDatabase
     ? [

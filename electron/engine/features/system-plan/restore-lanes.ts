@@ -1,8 +1,5 @@
 /** Decides which restore steps run in parallel. */
 
-/** More would only share the same link, and each needs memory on the laptop. */
-export const MAX_LANES = 3;
-
 export interface GroupedStep {
   id: string;
   /** The steps of a group depend on each other, so they keep their order. A step without one follows all others. */

@@ -217,11 +217,13 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
   it('has an unknown outcome after a lost connection, and is not restarted while it still runs', async () => {
     const words = ['sh', '-c', 'echo once >>~/copies; until [ -e ~/go ]; do sleep 0.1; done'];
     const exclusive = lab.folder;
-    const running = run(words, { exclusive });
+    const other = `${lab.folder}/other`;
+    const running = run(words, { exclusive, alsoExclusive: [other] });
     await appears('copies');
     host.dropConnections();
     expect(await running).toMatchObject({ ok: false, ssh: { kind: 'lost' } });
-    expect(await run(words, { exclusive })).toMatchObject({ how: 'not-started', ssh: { kind: 'busy' } });
+    for (const locks of [{ exclusive }, { exclusive: other }, { alsoExclusive: [exclusive] }])
+      expect(await run(words, locks)).toMatchObject({ how: 'not-started', ssh: { kind: 'busy' } });
     writeFileSync(inHome('go'), '');
     await vi.waitUntil(async () => (await run(words, { exclusive })).ok, 30_000);
     expect(readFileSync(inHome('copies'), 'utf8')).toBe('once\nonce\n');

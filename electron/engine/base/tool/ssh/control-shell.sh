@@ -29,13 +29,15 @@ report_host() {
 }
 
 # `claim KEY OWNER` cleans up after killed commands, and stops the transfer that OWNER has left with this key.
-# It prints `busy PID...` and fails if a command with this key is running.
+# It prints `busy PID...` and fails if a command with this key is running. A batch has a file for each of its other keys.
 claim() {
   for state in /tmp/blackstart.*.*.* /dev/shm/blackstart.*.*.* /var/tmp/blackstart.*.*.*; do
     is_own_folder "$state" || continue
     [ ! -h "$state" ] || continue
     [ ! -e "$state/255" ] || continue
-    case $state in
+    name=$state
+    [ ! -e "$state/$1" ] || name=/blackstart.$1.batch
+    case $name in
       */blackstart."$1"."$2"*) stop "$state" ;;
       */blackstart."$1".*) ;;
       # Reading the process table for each parallel command would delay every start.
@@ -43,7 +45,7 @@ claim() {
     esac
     known=
     look "$state"
-    case $found:$state in
+    case $found:$name in
       :*) clean "$state" ;;
       */blackstart."$1".*)
         echo "busy ${found# }"

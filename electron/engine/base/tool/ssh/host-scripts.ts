@@ -27,6 +27,8 @@ export interface HostCommand {
   file: string;
   /** Identifies the step. It is the same for every attempt. */
   key: string;
+  /** The keys of the other steps whose work the command does. Each is a file in the state folder. */
+  otherKeys: readonly string[];
   line: string;
   /** Shell commands that write and remove the command's secrets. */
   secrets: { write: string; remove: string };
@@ -56,11 +58,12 @@ const REQUIREMENTS: Partial<Record<CommandInput['kind'], string>> = {
 };
 
 /**
- * Uploads the command and prints `left`, unless another one with its key is running.
+ * Uploads the command and prints `left`, unless another one with any of its keys is running.
  * @param owner The prefix of the ids of the transfers that may be stopped to make room.
  */
 export function uploadScript(command: HostCommand, owner = 'nobody'): string {
-  return `claim ${command.key} ${owner} || return
+  const claims = [command.key, ...command.otherKeys].map((key) => `claim ${key} ${owner} || return`);
+  return `${claims.join('\n')}
 ${REQUIREMENTS[command.input.kind] ?? ''}
 umask 077; set -C; printf %s ${shellText(commandScript(command))} >${command.file} && echo left`;
 }
@@ -91,7 +94,7 @@ function runScript({ id, line, input }: HostCommand): string {
 
 /** Prints the command ID to stdout and stderr to mark the start. Any earlier output is from the login shell. */
 function commandScript(command: HostCommand): string {
-  const { id, file, key, line, secrets, input, stateIn } = command;
+  const { id, file, key, otherKeys, line, secrets, input, stateIn } = command;
   const isFed = input.kind === 'segments' || input.kind === 'marked';
   return `${PROCESSES}
 state=${stateIn}/blackstart.${key}.${id}.$$
@@ -100,6 +103,7 @@ mkdir -m 700 "$state" || exit
 trap 'status=$?; clean "$state"; [ $status != 255 ] || mkdir -p "$state/255"; exit $status' EXIT
 printf %s ${shellText(secrets.remove)} >"$state/clean" || exit
 ${/\bsudo /u.test(line) ? 'echo yes >"$state/sudo"' : ''}
+${otherKeys.map((other) => `true >"$state/${other}" || exit`).join('\n')}
 ${secrets.write}
 ${isFed ? 'mkfifo "$state/input" "$state/copy" || exit' : ''}
 rm ${file} || exit

@@ -16,7 +16,10 @@ export interface StageProblem {
   isAway?: boolean;
 }
 
-type Preparation = Pick<ToolRequest, 'exclusive' | 'owner'> & { input: HostCommand['input']; signal: AbortSignal };
+type Preparation = Pick<ToolRequest, 'exclusive' | 'alsoExclusive' | 'owner'> & {
+  input: HostCommand['input'];
+  signal: AbortSignal;
+};
 
 const digestOf = (text: string, length: number): string =>
   createHash('sha256').update(text).digest('hex').slice(0, length);
@@ -89,11 +92,12 @@ export class RemoteStage {
   static async prepare(
     stage: SshStage,
     connection: Connection,
-    { input, exclusive, owner, signal }: Preparation,
+    { input, exclusive, alsoExclusive = [], owner, signal }: Preparation,
   ): Promise<RemoteStage | StageProblem> {
     const ofOwner = digestOf(owner?.name ?? randomId(), 8);
     const id = owner?.isTransfer === true ? `${ofOwner}${randomId().slice(ofOwner.length)}` : randomId();
     const key = digestOf(exclusive ?? id, 16);
+    const otherKeys = alsoExclusive.map((name) => digestOf(name, 16));
     const { folders } = connection;
     if (folders === null) {
       connection.retire();
@@ -101,7 +105,15 @@ export class RemoteStage {
     }
     const { secretsIn, stateIn } = folders;
     const file = `${secretsIn}/blackstart-${connection.id}-${id}`;
-    const command = { id, file, key, input, stateIn, ...withHostSecrets(stage.line, `${secretsIn}/blackstart-${id}`) };
+    const command = {
+      id,
+      file,
+      key,
+      otherKeys,
+      input,
+      stateIn,
+      ...withHostSecrets(stage.line, `${secretsIn}/blackstart-${id}`),
+    };
     // The first upload stops nothing. On a stale connection it may arrive late, when the transfer has started again.
     let answer = await connection.ask(uploadScript(command), ANSWER_MS);
     if (BUSY.test(answer ?? '') && owner !== undefined && connection.isUsable && !signal.aborted)

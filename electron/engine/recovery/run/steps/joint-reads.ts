@@ -4,11 +4,17 @@ import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
 import { JointRead } from '../../../backups/core/joint-read.ts';
 import { willRestore } from '../rules/joint-restores.ts';
-import type { StepState } from '../state/state.ts';
+import { requireStep, type StepState } from '../state/state.ts';
 import { fillOrder } from './fill-order.ts';
 import type { RunContext } from './run-context.ts';
 
-const OF_RUN = new WeakMap<RunContext, Map<string, JointRead>>();
+interface SharedRead {
+  read: JointRead;
+  /** The attempt in which each step has used it, in their order. */
+  users: Map<string, number>;
+}
+
+const OF_RUN = new WeakMap<RunContext, Map<string, SharedRead>>();
 
 function backupOf({ plan }: StepState): string | undefined {
   const request = stageRequestOf(plan.block);
@@ -17,13 +23,22 @@ function backupOf({ plan }: StepState): string | undefined {
 
 /** A retry starts afresh, for itself and the later steps, because the operator may have repaired the backup. */
 export function jointReadOf(context: RunContext, step: StepState, attempt: number): JointRead {
-  const reads = OF_RUN.get(context) ?? new Map<string, JointRead>();
+  const reads = OF_RUN.get(context) ?? new Map<string, SharedRead>();
   OF_RUN.set(context, reads);
   const backup = backupOf(step) ?? '';
-  if (attempt > 1) reads.delete(backup);
-  const read = reads.get(backup) ?? new JointRead();
-  reads.set(backup, read);
-  return read;
+  const known = reads.get(backup);
+  const isCurrent = known !== undefined && (attempt === 1 || isOfSameRetry(context, step, known));
+  const shared = isCurrent ? known : { read: new JointRead(), users: new Map() };
+  reads.set(backup, shared);
+  shared.users.set(step.plan.path, attempt);
+  return shared.read;
+}
+
+/** A lost link interrupts all folders at once, and their retries must not each list the repository. */
+function isOfSameRetry({ runState }: RunContext, { plan }: StepState, { users }: SharedRead): boolean {
+  const [[path, attempt] = [plan.path, 0]] = users;
+  const first = requireStep(runState, path);
+  return attempt > 1 && first.state === 'running' && first.attempts === attempt && !users.has(plan.path);
 }
 
 /**

@@ -197,6 +197,8 @@ export interface ProgramOptions {
   /** A host runs one command of a step at a time in each lane. */
   lane?: number | undefined;
   isNewLogin?: ToolRequest['isNewLogin'];
+  /** The other steps whose work the command does. None of their commands starts on the host while it runs. */
+  alsoFor?: readonly StepState[];
   /** Adds a notice to the step's output. */
   print?: (text: string) => void;
   takeStdout?: ToolRequest['takeStdout'];
@@ -231,6 +233,7 @@ export async function runPreparedProgram(
       takeStdout: choices.takeStdout,
       isNewLogin: choices.isNewLogin,
       exclusive: `${exclusiveName(context, step)}${lane === 0 ? '' : `/${lane}`}`,
+      alsoExclusive: choices.alsoFor?.map((other) => exclusiveName(context, other)),
       ...patienceOf(context, path, isTransfer),
       hostWait: hostWaitOf(context, path, choices.print),
       okExitCodes: ('ok_exit_codes' in block ? block.ok_exit_codes : undefined) ?? [0],

@@ -4,7 +4,7 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StageRequest } from '../../../../contract/stage-request.ts';
+import { MAX_PARALLEL_RESTORES, type StageRequest } from '../../../../contract/stage-request.ts';
 import type { CheckVerdict } from '../../../backups/core/outcome.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { SentStream } from '../../../base/tool/sent-stream.ts';
@@ -14,11 +14,13 @@ import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { describeResumable, isTransferring, isUnopened, readsData } from '../rules/interrupted-transfer.ts';
 import { requireStep, type StepState } from '../state/state.ts';
 import { awaitsStore, WAITING_FOR_STORE } from './backup-read.ts';
+import { FolderTurn } from './folder-turn.ts';
 import { causeOf, openBackup, type Restored } from './restore-step.ts';
 import { type RowRunner, withOutcome } from './row-runner.ts';
 import type { RowStep } from './row-steps.ts';
 import { ConnectionLost } from './ssh-problems.ts';
 import { captureFacts, StepReceiver, type TargetFailure } from './step-receiver.ts';
+import { targetPolicyOf } from './target-policy.ts';
 
 const UNCHANGED = 'The live data is unchanged.';
 const DISK_FULL = /No space left on device|quota exceeded|Wrote only \d+ of \d+ bytes/iu;
@@ -41,13 +43,31 @@ export async function executeRestoreRows(
   const receiver = new StepReceiver(runner, request, rows, folder);
   const restore = { runner, request, receiver, folder };
   try {
+    if (request.into === 'folder') await awaitTurn(restore);
     return await runActions(restore, first);
   } catch (thrown) {
     const step = stateOf(restore);
     if (!(thrown instanceof ConnectionLost) || !isTransferring(step)) throw thrown;
     const cause = runner.context.redactor().text(thrown.event);
     throw new ConnectionLost(`${cause} ${UNCHANGED} ${runner.describe(describeResumable(step) ?? '')}`.trimEnd());
+  } finally {
+    runner.turn?.pause();
+    runner.turn?.leaveGroup();
+    runner.turn = null;
   }
+}
+
+/** @throws RestoreHeld */
+async function awaitTurn({ runner, request, receiver }: Restore): Promise<void> {
+  const { context, execution } = runner;
+  // A timeout limits each command of its step, which a batch cannot do.
+  const isShared = execution.step.plan.block.timeout === undefined;
+  const group = isShared ? targetPolicyOf(context, execution.step, request)?.name : undefined;
+  runner.turn = new FolderTurn(context, execution.signal, group);
+  const { mustWait } = runner.turn;
+  if (mustWait) runner.print(`Queued: at most ${MAX_PARALLEL_RESTORES} folders are read at a time.\n`);
+  await runner.turn.take();
+  if (mustWait) await receiver.gate.requireUnblocked();
 }
 
 const stateOf = ({ runner }: Restore): StepState =>

@@ -4,9 +4,10 @@ import type { BlobReference } from '../../../../contract/run/events.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import type { SentStream } from '../../../base/tool/sent-stream.ts';
-import type { OutputSink, ToolRequest } from '../../../base/tool/tool.ts';
+import type { OutputSink, ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillForDisplay } from '../rules/template-variables.ts';
+import type { FolderTurn } from './folder-turn.ts';
 import { type Attempt, judgeProgram, prepareProgram, type ProgramOptions, runPreparedProgram } from './program-step.ts';
 import { executeTaskAction, judgeHealthCommand } from './rebuild-task.ts';
 import { withoutRows } from './restore-step.ts';
@@ -49,6 +50,8 @@ export class RowRunner {
   readonly output: OutputSink;
   /** The streams that the rows have read, and how long that took. */
   readonly sent = { bytes: 0, ms: 0, until: 0 };
+  /** Set while a folder is restored. */
+  turn: FolderTurn | null = null;
   #size = 0;
 
   constructor(context: RunContext, execution: StepExecution, attempt: number) {
@@ -127,6 +130,7 @@ export class RowRunner {
     if (left === undefined) return null;
     const advice = this.describe(left);
     if (run === undefined) return advice;
+    await this.turn?.take();
     const removal = this.#run(commandRow(step, CLEAN_UP, run), AbortSignal.timeout(CLEAN_UP_MS));
     const result = await removal.catch(() => null);
     return result?.ok === true ? 'The incomplete data was removed.' : advice;
@@ -186,7 +190,8 @@ export class RowRunner {
       isBesideReader: streams !== undefined,
       takeStdout: streams?.takeStdout,
     };
-    const printed = await runPreparedProgram(context, execution, attempt, options);
+    const inBatch = action === undefined ? null : await this.turn?.runInBatch(execution, attempt, print);
+    const printed = inBatch ?? (await this.#runAlone(execution, attempt, options));
     if (streams?.stdin !== undefined && isData(streams.stdin, action) && printed.ok) {
       const { stream, isSelfChecking } = streams.stdin;
       const isPacked = isSelfChecking !== true && reachesHost(attempt.prepared.stages[0]);
@@ -200,6 +205,11 @@ export class RowRunner {
     return execution.step.plan.block.at?.verb === 'health-check'
       ? judgeHealthCommand(context, execution, outcome, { attempt, print })
       : judgeProgram(context, execution, attempt, outcome);
+  }
+
+  async #runAlone(execution: StepExecution, attempt: Attempt, options: ProgramOptions): Promise<ToolOutcome> {
+    await this.turn?.take();
+    return runPreparedProgram(this.context, execution, attempt, options);
   }
 
   async #verify({ step, signal }: StepExecution): Promise<Judged> {

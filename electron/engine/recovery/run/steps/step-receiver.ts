@@ -108,7 +108,10 @@ export class StepReceiver {
   async #open(facts: StageFacts): Promise<Record<string, string>> {
     const runner = this.#runner;
     // A folder that the target has restored replaces the empty staging folder.
-    if (facts.restored !== undefined) this.opened = null;
+    if (facts.restored !== undefined) {
+      this.opened = null;
+      runner.turn?.noteRestored();
+    }
     await this.reset();
     await runner.recordCaptures(OPENED_ROW, captureFacts(runner.context, this.#request, facts));
     for (const row of this.#rows) {
@@ -137,6 +140,7 @@ export class StepReceiver {
   #send(input: SentData): Promise<void> {
     if (this.opened === null) throw new Error('the receiver is not open');
     const { row } = this.opened;
+    this.#runner.turn?.leaveGroup();
     if (input.feeder !== undefined)
       return this.#execute(withFeeder(row, input.feeder), { input, onOutput: input.feeder.onOutput });
     if (!this.#isLoadedAgain()) return this.#execute(row, { input });

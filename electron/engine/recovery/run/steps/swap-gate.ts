@@ -4,8 +4,10 @@
  */
 import { nullIfRefused } from '../../../../contract/errors.ts';
 import { isStepOver } from '../../../../contract/run/final-status.ts';
+import { MAX_PARALLEL_RESTORES } from '../../../../contract/stage-request.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
 import type { CheckVerdict } from '../../../backups/core/outcome.ts';
+import { Slots } from '../../../base/platform/slots.ts';
 import {
   awaitsPreparation,
   findBlockingRestore,
@@ -33,6 +35,8 @@ interface Verifications {
   staged: Map<string, number>;
   /** The reads on behalf of other steps, by `keyOf`. */
   reads: Map<string, 'reading' | 'verified'>;
+  /** Only a few of the waiting steps poll the others and read their backups. */
+  watchers: Slots;
 }
 
 const OF_RUN = new WeakMap<RunContext, Verifications>();
@@ -77,7 +81,11 @@ export class SwapGate {
 
   constructor(runner: RowRunner) {
     this.#runner = runner;
-    this.#known = OF_RUN.get(runner.context) ?? { staged: new Map(), reads: new Map() };
+    this.#known = OF_RUN.get(runner.context) ?? {
+      staged: new Map(),
+      reads: new Map(),
+      watchers: new Slots(MAX_PARALLEL_RESTORES),
+    };
     OF_RUN.set(runner.context, this.#known);
   }
 
@@ -95,9 +103,23 @@ export class SwapGate {
     }
     // Without a staging area, the step has read its backup in full before its first action.
     this.#known.staged.set(step.plan.path, attempt);
+    this.#runner.turn?.noteStaged();
     const blocking = await this.#awaitOthers(step);
     this.#isOpen = blocking === undefined;
-    if (blocking === undefined) return;
+    if (blocking !== undefined) await this.#hold(blocking);
+  }
+
+  /**
+   * Call this after a wait, so that the step reads no backup that it could not swap in.
+   * @throws RestoreHeld
+   */
+  async requireUnblocked(): Promise<void> {
+    const { context, execution } = this.#runner;
+    const blocking = findBlockingRestore(context.runState, execution.step);
+    if (blocking !== undefined && !execution.signal.aborted) await this.#hold(blocking);
+  }
+
+  async #hold(blocking: StepState): Promise<never> {
     // The operator may now take hours, and replace any backup.
     this.#known.reads.clear();
     const left = this.#lastStaging && (await this.#runner.cleanUp(this.#lastStaging));
@@ -107,12 +129,25 @@ export class SwapGate {
 
   /** Returns the step that needs the operator, if there is one. */
   async #awaitOthers(step: StepState): Promise<StepState | undefined> {
-    const { context, execution, print } = this.#runner;
-    for (let isFirst = true; !execution.signal.aborted; isFirst = false) {
+    const { context, execution, print, turn } = this.#runner;
+    const blocking = findBlockingRestore(context.runState, step);
+    if (blocking !== undefined || this.#listOpen(step).length === 0) return blocking;
+    print('\nNo data is replaced until the other backups of this system are verified.\n');
+    turn?.pause();
+    const release = await this.#known.watchers.take(execution.signal);
+    return this.#watchOthers(step).finally(release);
+  }
+
+  #listOpen(step: StepState): StepState[] {
+    return listJointRestores(this.#runner.context.runState, step).filter((other) => !this.#isSettled(other));
+  }
+
+  async #watchOthers(step: StepState): Promise<StepState | undefined> {
+    const { context, execution } = this.#runner;
+    while (!execution.signal.aborted) {
       const blocking = findBlockingRestore(context.runState, step);
-      const open = listJointRestores(context.runState, step).filter((other) => !this.#isSettled(other));
+      const open = this.#listOpen(step);
       if (blocking !== undefined || open.length === 0) return blocking;
-      if (isFirst) print('\nNo data is replaced until the other backups of this system are verified.\n');
       const unread = open.find((other) => other.state !== 'running' && this.#readOf(other) === undefined);
       await (unread === undefined ? context.clock.sleep(POLL_MS, execution.signal) : this.#verify(unread));
     }
