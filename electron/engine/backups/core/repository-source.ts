@@ -77,6 +77,8 @@ export interface TargetPolicy {
   run: object;
   /** The prefix of the step's own request. */
   prefix: string;
+  /** False once the attempt of the step that has this policy has ended. */
+  isRunning(): boolean;
   /** Lists the other steps that will do so. */
   listNeighbours(): StageRequest[];
   /** True for a server's replacement, for a sandbox on this laptop, and with the operator's consent. */

@@ -31,8 +31,8 @@ const ROUTES = { direct: ', directly from the store', relay: ", through this lap
 
 /** What the first step has found out for the others, by the id of the folder. A retry starts afresh. */
 const inspections = new WeakMap<JointRead, Map<string, InspectedFolder | TargetUnable>>();
-/** The folders of each run that a step has got. It may still be running, but they must not be restored again. */
-const claims = new WeakMap<object, Set<string>>();
+/** The folders of each run that a step has got. They must not be restored again while its attempt runs. */
+const claims = new WeakMap<object, Map<string, TargetPolicy>>();
 
 /** Returns null if the backup must be streamed. */
 export async function restoreOnTarget(
@@ -81,19 +81,19 @@ async function claimFolder(
   const { joint } = context;
   const known = (joint && inspections.get(joint)) ?? new Map<string, InspectedFolder | TargetUnable>();
   if (joint !== undefined) inspections.set(joint, known);
-  const claimed = claims.get(policy.run) ?? new Set<string>();
+  const claimed = claims.get(policy.run) ?? new Map<string, TargetPolicy>();
   claims.set(policy.run, claimed);
   // Steps on several hosts can restore the same folder.
   const keyOf = (id: string): string => `${workNameOf(policy)} ${id}`;
   if (!known.has(keyOf(own.id))) {
     await requireConsent(source, policy);
     const others = selectOtherFolders(source, own, policy.listNeighbours(), rules.savedPaths);
-    const open = others.filter(({ id }) => !known.has(keyOf(id)) && !claimed.has(keyOf(id)));
+    const open = others.filter(({ id }) => !known.has(keyOf(id)) && claimed.get(keyOf(id))?.isRunning() !== true);
     for (const [id, result] of await inspect(source, [own, ...open], step, context)) known.set(keyOf(id), result);
   }
   const result = known.get(keyOf(own.id));
   known.delete(keyOf(own.id));
-  claimed.add(keyOf(own.id));
+  claimed.set(keyOf(own.id), policy);
   if (result === undefined) throw new Error("the step's own folder was not inspected");
   if (result instanceof TargetUnable) throw result;
   return result;

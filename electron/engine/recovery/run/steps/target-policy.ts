@@ -9,7 +9,7 @@ import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts'
 import { holdsSecret } from '../../../snapshots/store/holds-secret.ts';
 import { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { runbookOf } from '../state/plan.ts';
-import type { StepState } from '../state/state.ts';
+import { requireStep, type StepState } from '../state/state.ts';
 import { listNeighbourRequests } from './joint-reads.ts';
 import { entersLocalSandbox, reachesHost } from './reaches-host.ts';
 import type { RunContext } from './run-context.ts';
@@ -17,7 +17,8 @@ import type { RunContext } from './run-context.ts';
 /** Returns undefined unless the step restores a folder of an SSH host, or a dump that can be loaded on one. */
 export function targetPolicyOf(context: RunContext, step: StepState, request: StageRequest): TargetPolicy | undefined {
   const { runState } = context;
-  const { scope } = step.plan;
+  const { scope, path } = step.plan;
+  const { attempts } = requireStep(runState, path);
   const { front } = runbookOf(runState.plan, scope);
   const host = nameHost(context, step);
   if (host === null) return undefined;
@@ -28,6 +29,7 @@ export function targetPolicyOf(context: RunContext, step: StepState, request: St
     name: JSON.stringify([context.id, scope, request.name, host]),
     run: context,
     prefix: request.prefix,
+    isRunning: () => requireStep(runState, path).effect?.attempt === attempts,
     listNeighbours: () => listNeighbourRequests(context, step, (one) => nameHost(context, one)),
     isLive,
     // This builds the view of the whole run, and only the step that starts the program needs it.
