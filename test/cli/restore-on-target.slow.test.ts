@@ -343,7 +343,7 @@ it('stages and swaps twenty folders with as many SSH commands as two', async () 
     const names = writeTeams(folders);
     const run = await bench.run('live', '--fetch-on-target');
     expect(run.status, run.why).toBe(0);
-    const kept = new Map(run.events('backup.restored').map(({ step, kept }) => [step, kept]));
+    const kept = new Map(run.events('backup.restored').map((event) => [event['step'], String(event['kept'])]));
     for (const name of names) expect(sh(`cat live/${name}/file ${kept.get(name)}/file`)).toBe(`${name}\nlive-${name}`);
     return run.events('step.process').length;
   };

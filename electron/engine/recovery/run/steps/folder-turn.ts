@@ -39,7 +39,7 @@ export class FolderTurn {
 
   /** @param group Names the steps with the same backup and host. Without it, the step runs its commands alone. */
   constructor(context: RunContext, signal: AbortSignal, group: string | undefined) {
-    const turns = OF_RUN.get(context) ?? { slots: new Slots(MAX_PARALLEL_RESTORES), groups: new Map() };
+    const turns: Turns = OF_RUN.get(context) ?? { slots: new Slots(MAX_PARALLEL_RESTORES), groups: new Map() };
     OF_RUN.set(context, turns);
     this.#context = context;
     this.#signal = signal;
