@@ -95,7 +95,8 @@ function showFindingsBeforeCutover({ folder, terminal, questions }: TerminalProm
   const isFirstOrLast = (backup: unknown): boolean => {
     const isFirst = !backups.has(backup);
     backups.add(backup);
-    return isFirst || !live.runState.order.some((one) => one.state === 'pending' && stageRequestOf(one.plan.block));
+    const open = live.runState.order.filter(({ state }) => state === 'pending' || state === 'running');
+    return isFirst || !open.some(({ plan }) => stageRequestOf(plan.block));
   };
   show();
   return folder.runs.subscribe((news) => {

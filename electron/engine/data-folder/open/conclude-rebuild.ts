@@ -139,7 +139,7 @@ export function createRebuildRecords(
     listSuspicions: (system) => folder.suspicions().get(system) ?? [],
     isAttack() {
       const { incident } = folder.runs.stateOf(run).created;
-      return incident !== undefined && folder.incidents.show(incident.id).is_attack === true;
+      return incident !== undefined && findIncident(folder.journal, incident.id).is_attack === true;
     },
     catchUp: async (request) =>
       (await folder.options.catchUp?.({ ...request, runbook, by })) ?? { snapshot: request.snapshot },

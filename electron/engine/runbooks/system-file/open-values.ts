@@ -225,16 +225,10 @@ function exposeParams(runbook: Runbook, only?: readonly string[]): Runbook {
   return (only?.includes(RECOVERY_TIME) ?? true) ? withRecoveryTime(exposed) : exposed;
 }
 
-/** The start of a recovery asks many times, and each answer compiles all steps. */
-const liveRunbooks = new WeakMap<Runbook, Runbook>();
-
 /** A rehearsal has its own targets, but can also recover to a point in time. */
 export function withParamsOfMode(runbook: Runbook, mode: Mode): Runbook {
   if (mode === 'tabletop') return runbook;
-  if (mode !== 'live') return withRecoveryTime(runbook);
-  const exposed = liveRunbooks.get(runbook) ?? withExposedParams(runbook);
-  liveRunbooks.set(runbook, exposed);
-  return exposed;
+  return mode === 'live' ? withExposedParams(runbook) : withRecoveryTime(runbook);
 }
 
 /** The restore point selects the snapshot, so changing it must affect that step too. */

@@ -172,6 +172,8 @@ export function withValuesOfCalled(runbook: Runbook, find: (id: string) => Runbo
     }
   };
   visit(runbook, []);
+  // A copy would miss the cache of `withExposedParams`.
+  if (unasked.size === Object.keys(runbook.system.unasked).length) return runbook;
   return {
     ...runbook,
     front: { ...runbook.front, params },

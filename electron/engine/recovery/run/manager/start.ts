@@ -361,5 +361,6 @@ function withTemplates(runbook: Runbook, folder: string): Runbook {
       return step;
     return { ...step, block: { ...step.block, template: readTemplateFile(folder, step.block.template_file) } };
   });
-  return { ...runbook, steps };
+  // A copy would miss the cache of `withExposedParams`, which compiles every step.
+  return steps.every((step, index) => step === runbook.steps[index]) ? runbook : { ...runbook, steps };
 }

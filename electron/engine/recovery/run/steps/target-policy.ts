@@ -32,7 +32,7 @@ export function targetPolicyOf(context: RunContext, step: StepState, request: St
     isRunning: () => requireStep(runState, path).effect?.attempt === attempts,
     listNeighbours: () => listNeighbourRequests(context, step, (one) => nameHost(context, one)),
     isLive,
-    // This builds the view of the whole run, and only the step that starts the program needs it.
+    // This reads the audit log, and only the step that starts the program needs it.
     get isAttack() {
       return isLive && context.rebuildRecords(front.id)?.isAttack() === true;
     },

@@ -45,10 +45,18 @@ export async function verifyTarget(context: RunContext, execution: StepExecution
   });
   const task = { ...base, args: parseTaskArgs('check-target', base.args) };
   const findBreach = async (): Promise<Breach | null> => {
+    const before = markedConnections.get(check);
     if (!handsOver(step) && (await isStillConnected(context, execution, check, action))) return null;
-    const ofMark = await takeTurn(context.id, () => verifyMark(context, check, task), signal);
-    if (ofMark === null && connection !== undefined) markedConnections.set(check, connection);
-    else markedConnections.delete(check);
+    const verifyInTurn = async (): Promise<Breach | null> => {
+      // After a resume, all folder steps start at once, and the first reads the mark for the others.
+      const isMarkedMeanwhile = ![before, undefined].includes(markedConnections.get(check));
+      if (isMarkedMeanwhile && !handsOver(step)) return null;
+      const breach = await verifyMark(context, check, task);
+      if (breach === null && connection !== undefined) markedConnections.set(check, connection);
+      else markedConnections.delete(check);
+      return breach;
+    };
+    const ofMark = await takeTurn(context.id, verifyInTurn, signal);
     return ofMark ?? (handsOver(step) ? verifyServices(task) : null);
   };
   const breach = await findBreach().catch((thrown: unknown) => {
