@@ -70,6 +70,16 @@ export class FolderTurn {
     this.#isRestored = true;
   }
 
+  /**
+   * A step that starts over with another restore point waits for nobody, because the others may be waiting for it to
+   * restore their folders.
+   */
+  noteUnrestored(): void {
+    if (!this.#isRestored) return;
+    this.#release ??= () => {};
+    this.leaveGroup();
+  }
+
   /** The step's next command changes live data. */
   noteStaged(): void {
     this.#isStaged = true;

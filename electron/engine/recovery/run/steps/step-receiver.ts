@@ -111,6 +111,8 @@ export class StepReceiver {
     if (facts.restored !== undefined) {
       this.opened = null;
       runner.turn?.noteRestored();
+    } else {
+      runner.turn?.noteUnrestored();
     }
     await this.reset();
     await runner.recordCaptures(OPENED_ROW, captureFacts(runner.context, this.#request, facts));
