@@ -100,7 +100,9 @@ async function movingShop(tool: keyof typeof JOBS, stanza?: string) {
         const receiver = new FolderReceiver(live);
         const restore: StepRestore = {
           ...plainRestore(receiver),
-          onOpened: async ({ restored }) => restored?.files?.list.forEach(({ name }) => read.add(name.split('/')[0])),
+          onOpened: async ({ restored }) => {
+            for (const { name } of restored?.files?.list ?? []) read.add(name.split('/')[0]);
+          },
         };
         const staged = await stageForStep({ ...request, copy }, restore, context);
         if ('outcome' in staged) throw new Error(staged.summary);

@@ -68,7 +68,7 @@ it.each(['restic', 'borg'] as const)('passes one folder of %s with all its metad
     return pass(recording, context, isRepeated);
   };
   const { outcome, summary } = await restore(engine, { only: 'srv/media', tap }, ({ omitted }) =>
-    expect(omitted?.map(({ name }) => name)).toContain(NESTED),
+    expect(Array.from(omitted ?? [], ({ name }) => name)).toContain(NESTED),
   );
   expect(outcome, summary).toBe('pass');
   expect([...entries.keys()].filter((name) => name?.startsWith('srv/media') !== true)).toEqual(['srv']);

@@ -85,8 +85,8 @@ describe('a streamed restore test', () => {
       expect(files.sample().map(({ head }) => head)).toContainEqual(
         readFileSync(at('site/uploads/9.txt')).subarray(0, 1024),
       );
-      expect(Date.now() - (files.list[0]?.mtimeMs ?? 0)).toBeLessThan(600_000);
-      seen.push(digestsIn(await files.onDisk(files.list.map(({ name }) => name))));
+      expect(Date.now() - (files.list.at(0)?.mtimeMs ?? 0)).toBeLessThan(600_000);
+      seen.push(digestsIn(await files.onDisk(Array.from(files.list, ({ name }) => name))));
     });
     expect(found.outcome, found.summary).toBe('pass');
     expect(found.summary).toContain('is fully readable (not extracted).');
@@ -144,7 +144,7 @@ describe('a streamed restore test', () => {
     for (const streamsFiles of [true, false]) {
       let digests = {};
       const found = await prove({ at: 'odd.tar' }, { streamsFiles }, async (files) => {
-        digests = digestsIn(await files.onDisk(files.list.map(({ name }) => name)));
+        digests = digestsIn(await files.onDisk(Array.from(files.list, ({ name }) => name)));
       });
       ends.push({ outcome: found.outcome, fault: found.evidence['fault'], amount: found.amount, digests });
     }

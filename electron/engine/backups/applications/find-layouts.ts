@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { BackupFault } from '../../../contract/readiness.ts';
 import { countOf } from '../../../contract/wording.ts';
 import { readAt, withFile } from '../../base/files/file-access.ts';
+import { concatenate, filesWithPrefix, findFile, namesOfFiles } from '../core/file-list.ts';
 import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
 import type { Application } from '../../applications/application.ts';
 import type { Layout, Manifest } from '../../applications/backup-layout.ts';
@@ -54,8 +55,13 @@ export async function findLayouts(
   mayRead = EVERY_PATH,
 ): Promise<FoundLayout[]> {
   // Include folders, because an empty folder can still identify the application.
-  const names = [...files.list.map(({ name }) => name), ...Array.from(files.folders(), (name) => `${name}/`)];
-  const telling = names.filter((name) => ANY_LAYOUT_FILE.test(name));
+  const names = concatenate(
+    namesOfFiles(files.list),
+    Array.from(files.folders(), (name) => `${name}/`),
+  );
+  const telling = Iterator.from(names)
+    .filter((name) => ANY_LAYOUT_FILE.test(name))
+    .toArray();
   const common = commonFolder(files.list);
   const found: FoundLayout[] = [];
   for (const application of APPLICATIONS)
@@ -102,7 +108,7 @@ function findRoots({ file }: Layout, telling: readonly string[], common: string)
 }
 
 const hasFile = ({ list }: RestoredFiles, root: string, pattern: RegExp): boolean =>
-  list.some(({ name }) => name.startsWith(root) && pattern.test(name.slice(root.length)));
+  filesWithPrefix(list, root).some(({ name }) => pattern.test(name.slice(root.length)));
 
 async function readBeginning(files: RestoredFiles, name: string): Promise<string> {
   const path = join(await files.onDisk([name]), name);
@@ -118,10 +124,10 @@ async function checkAgainstManifest(
   if (manifest === undefined) return { findings: [], isLocked: false };
   const { file, names = [], admits = [], locks_parts: locksParts } = manifest;
   const failed = (fault: BackupFault, text: string): Finding => ({ outcome: 'fail', fault, text });
-  const inRoot = files.list.filter(({ name }) => name.startsWith(root));
-  if (!inRoot.some(({ name }) => name === root + file))
+  if (findFile(files.list, root + file) === undefined)
     return { findings: [failed('missing', `${file} is missing, and the restore requires it.`)], isLocked: false };
-  const present = new Set(inRoot.flatMap(({ name, size }) => (size === 0 ? [] : comparable(name.slice(root.length)))));
+  const filled = filesWithPrefix(files.list, root).filter(({ size }) => size > 0);
+  const present = new Set(filled.map(({ name }) => comparable(name.slice(root.length))));
   // A folder that is archived separately is named after its path, with slashes replaced by underscores.
   const isPresent = (pattern: string, value: string): boolean =>
     [value, value.replaceAll('/', '_')].some((one) => present.has(comparable(pattern.split('{}').join(one))));

@@ -1,4 +1,5 @@
 /** Estimates the number of encrypted files from a sample, and counts ransom notes. */
+import { concatenate, namesOfFiles } from '../core/file-list.ts';
 import { type SampledFile, SMALLEST_SAMPLED } from '../core/file-sample.ts';
 import { isBlank, looksLikeNoise } from '../core/looks-like-noise.ts';
 import type { RestoredFile, RestoredFiles } from '../core/restored-files.ts';
@@ -32,21 +33,36 @@ function isRansomNote({ name, head }: SampledFile): boolean {
   return hasDemand || (hasThreat && (CONTACT.test(text) || /\b(?:been|were)\b/iu.test(text)));
 }
 
+/** What the names and sizes of all files show. */
+export class ContentTally {
+  /** `large` counts the files that are large enough to be sampled. */
+  readonly groups = new Map<string, { files: number; large: number }>();
+  renamed = 0;
+
+  add({ name, size }: RestoredFile): void {
+    const key = groupOfFile(name);
+    const group = this.groups.get(key) ?? { files: 0, large: 0 };
+    if (group.files === 0) this.groups.set(key, group);
+    group.files += 1;
+    group.large += Number(size >= SMALLEST_SAMPLED);
+    this.renamed += Number(isRenamed(name));
+  }
+}
+
 export async function measureContent(
-  files: readonly RestoredFile[],
+  tally: ContentTally,
   sample: readonly SampledFile[],
 ): Promise<Pick<FileCounts, 'sampled' | 'noise' | 'blank' | 'content'>> {
   const sized = sample.filter(({ head }) => head.length >= SMALLEST_SAMPLED);
   const noise = new Set<SampledFile>();
   for (const file of sized) if (await looksLikeNoise(file.head)) noise.add(file);
   const sampledOf = Map.groupBy(sized, ({ name }) => groupOfFile(name));
-  const groups = [...Map.groupBy(files, ({ name }) => groupOfFile(name))].map(([name, all]) => {
+  const groups = [...tally.groups].map(([name, counts]) => {
     const sampled = sampledOf.get(name) ?? [];
     const share = (test: (file: SampledFile) => boolean): number => sampled.filter(test).length / (sampled.length || 1);
     return {
       name,
-      files: all.length,
-      large: all.reduce((count, { size }) => count + Number(size >= SMALLEST_SAMPLED), 0),
+      ...counts,
       sampled: sampled.length,
       noise: share((file) => noise.has(file)),
       blank: share(({ head }) => isBlank(head)),
@@ -58,7 +74,7 @@ export async function measureContent(
   const documents = sized.filter(({ name }) => isDocumentName(name));
   const content: ContentCounts = {
     groups: groups.map((group) => ({ name: group.name, files: group.files, ...boundsOfNoise(group) })),
-    renamed: files.reduce((count, { name }) => count + Number(isRenamed(name)), 0),
+    renamed: tally.renamed,
     locked: [...noise].filter(({ name }) => hasRansomSuffix(name)).length,
     notes: sample.filter(isRansomNote).length,
     documents: documents.length,
@@ -68,14 +84,14 @@ export async function measureContent(
 }
 
 /** Returns the names of the files that could contribute to a sign of ransomware. */
-export async function listSuspiciousFiles(files: RestoredFiles): Promise<string[]> {
-  const names = files.list.map(({ name }) => name).filter(isRenamed);
+export async function listSuspiciousFiles(files: RestoredFiles): Promise<Iterable<string>> {
+  const names: string[] = [];
   for (const file of files.sample()) {
     const isUnreadable =
       file.head.length >= SMALLEST_SAMPLED && (isBlank(file.head) || (await looksLikeNoise(file.head)));
     if (isUnreadable || isRansomNote(file)) names.push(file.name);
   }
-  return names;
+  return concatenate(namesOfFiles(files.list.filter(({ name }) => isRenamed(name))), names);
 }
 
 const isRenamed = (name: string): boolean => hasRansomSuffix(name) || hasCipherSuffix(name);

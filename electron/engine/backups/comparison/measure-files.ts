@@ -2,16 +2,19 @@
 import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type RestoredFile, type RestoredFiles, commonFolder, isAvailable } from '../core/restored-files.ts';
+import { type RestoredFiles, commonFolder, isAvailable } from '../core/restored-files.ts';
 import { findSettingsFiles } from '../core/settings-files.ts';
 import { seriesPattern } from '../names/series.ts';
 import { isInTransientFolder, isTransientFile } from '../names/transient-data.ts';
 import { parentOf } from '../streamed/entry-tree.ts';
 import type { FileCounts, FolderCount } from './counts.ts';
-import { measureContent } from './measure-content.ts';
+import { ContentTally, measureContent } from './measure-content.ts';
 
 const MAX_FOLDERS = 1000;
 const MAX_LEVELS = 4;
+
+/** The files directly in each folder. Null for a folder that is not counted. */
+type OwnFolders = Map<string, Omit<FolderCount, 'name'> | null>;
 
 /**
  * @param parts files and folders that are counted separately
@@ -24,7 +27,22 @@ export async function measureFiles(files: RestoredFiles, parts: readonly string[
   const folder = await files.onDisk(settings.map(({ name }) => name));
   const isOwn = ({ name }: { name: string }): boolean => !isTransientFile(name) && !isInPart(name);
   const folderOf = ({ name }: { name: string }): string => name.slice(common.length, name.lastIndexOf('/') + 1);
-  const own = [...Map.groupBy(files.list.filter(isOwn), folderOf)].filter(([path]) => !isInTransientFolder(path));
+  const own: OwnFolders = new Map();
+  const tally = new ContentTally();
+  for (const file of files.list) {
+    if (!isOwn(file)) continue;
+    const path = folderOf(file);
+    let count = own.get(path);
+    if (count === undefined) {
+      count = isInTransientFolder(path) ? null : { files: 0, bytes: 0, empty: 0 };
+      own.set(path, count);
+    }
+    if (count === null) continue;
+    count.files += 1;
+    count.bytes += file.size;
+    count.empty += Number(file.size === 0);
+    tally.add(file);
+  }
   const sample = files.sample().filter((file) => isOwn(file) && !isInTransientFolder(folderOf(file)));
   return {
     common,
@@ -36,10 +54,7 @@ export async function measureFiles(files: RestoredFiles, parts: readonly string[
         .update(readFileSync(join(folder, name)))
         .digest('hex'),
     })),
-    ...(await measureContent(
-      own.flatMap(([, all]) => all),
-      sample,
-    )),
+    ...(await measureContent(tally, sample)),
   };
 }
 
@@ -51,20 +66,17 @@ function insideOneOf(parts: readonly string[]): (name: string) => boolean {
 }
 
 /** Folders whose names differ only by date count as one. */
-function countFolders(
-  files: readonly [folder: string, files: RestoredFile[]][],
-  common: string,
-): Pick<FileCounts, 'levels' | 'folders'> {
+function countFolders(own: OwnFolders, common: string): Pick<FileCounts, 'levels' | 'folders'> {
   const byLevel = Array.from({ length: MAX_LEVELS + 1 }, () => new Map<string, FolderCount>());
-  for (const [path, all] of files) {
-    const bytes = all.reduce((sum, { size }) => sum + size, 0);
-    const empty = all.filter(({ size }) => size === 0).length;
+  for (const [path, count] of own) {
+    if (count === null) continue;
+    const { files, bytes, empty } = count;
     const steps = seriesPattern(path).match(/[^/]*\//gu) ?? [];
     for (const [level, folders] of byLevel.slice(0, steps.length + 1).entries()) {
       if (folders.size > MAX_FOLDERS) break;
       const name = `${common}${steps.slice(0, level).join('')}`;
       const sum = folders.get(name) ?? { files: 0, bytes: 0, empty: 0 };
-      folders.set(name, { name, files: sum.files + all.length, bytes: sum.bytes + bytes, empty: sum.empty + empty });
+      folders.set(name, { name, files: sum.files + files, bytes: sum.bytes + bytes, empty: sum.empty + empty });
     }
   }
   const tooFull = byLevel.findIndex(({ size }) => size > MAX_FOLDERS);

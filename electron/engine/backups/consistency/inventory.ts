@@ -2,7 +2,7 @@
  * Inventory of a backup and its parts, for consistency checks. It contains file names, values and keys, so it is never
  * persisted.
  */
-import type { RestoredFile } from '../core/restored-files.ts';
+import type { FileList } from '../core/file-list.ts';
 import type { Application } from '../../applications/application.ts';
 import type { FileRows } from '../../applications/backup-layout.ts';
 import type { FoundLayout } from '../applications/find-layouts.ts';
@@ -29,7 +29,7 @@ const MIN_PATHS = 1_000;
 
 /** Every `at` and `root` path in this class is relative to the backup's root directory. */
 export class Inventory {
-  readonly fileLists: (readonly RestoredFile[])[] = [];
+  readonly fileLists: FileList[] = [];
   /** True if the file lists are incomplete, so a file that is not found may still exist. */
   hasUnlistedFiles = false;
   readonly layouts: FoundLayout[] = [];

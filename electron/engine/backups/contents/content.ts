@@ -2,7 +2,8 @@
 import { z } from 'zod';
 import type { CountedTable, Units } from '../../../contract/prove.ts';
 import { countOf, formatBytes } from '../../../contract/wording.ts';
-import { type RestoredFiles, type RestoredFile, commonFolder } from '../core/restored-files.ts';
+import { type FileList, listChildren } from '../core/file-list.ts';
+import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
 import { WRITTEN } from '../../databases/core/row-dates.ts';
 import { escapePattern } from '../names/series.ts';
 import { countTables, type RestoredQuery, isScanned, toDisplayName } from './count-tables.ts';
@@ -122,19 +123,27 @@ interface CountedFiles {
 }
 
 /** Counts restored files by top-level folder. */
-function countFiles(files: readonly RestoredFile[], now: number): CountedFiles {
+function countFiles(files: FileList, now: number): CountedFiles {
   const common = commonFolder(files);
-  const topOf = ({ name }: { name: string }): string => /^[^/]+\//u.exec(name.slice(common.length))?.[0] ?? '';
-  const isWhole = new Set(files.map(topOf)).size > MAX_FOLDERS;
-  const folders = [...Map.groupBy(files, (file) => (isWhole ? '' : topOf(file)))].map(([top, all]): CountedTable => {
+  const topOf = (name: string): string => name.slice(common.length, name.indexOf('/', common.length) + 1);
+  const tops = new Set<string>();
+  const isWhole = listChildren(files, common).some((path) => tops.add(topOf(path)).size > MAX_FOLDERS);
+  const totals = new Map<string, { rows: number; newestMs: number }>();
+  let bytes = 0;
+  for (const { name, size, mtimeMs } of files) {
+    bytes += size;
+    const top = isWhole ? '' : topOf(name);
+    // Skip hidden files to match the query, whose glob does not include them.
+    if (/(?:^|\/)\./u.test(name.slice(common.length + top.length))) continue;
+    const { rows = 0, newestMs = 0 } = totals.get(top) ?? {};
+    totals.set(top, { rows: rows + 1, newestMs: Math.max(newestMs, mtimeMs) });
+  }
+  const folders = [...totals].map(([top, { rows, newestMs }]): CountedTable => {
     const path = `${common}${top}`;
     const pattern = `${escapePattern(path)}${top === '' && !isWhole ? '*' : '**'}`;
-    // Skip hidden files to match the query, whose glob does not include them.
-    const found = all.filter(({ name }) => !/(?:^|\/)\./u.test(name.slice(path.length)));
-    const newestMs = found.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0);
     return {
       name: toDisplayName(path.slice(0, -1)) || '.',
-      rows: found.length,
+      rows,
       query: `count ${pattern}`,
       newest:
         newestMs === 0 || newestMs > now
@@ -142,11 +151,7 @@ function countFiles(files: readonly RestoredFile[], now: number): CountedFiles {
           : { at: new Date(newestMs).toISOString(), column: 'modified', query: `newest ${pattern}` },
     };
   });
-  return {
-    folders: folders.filter(({ rows }) => rows > 0),
-    count: files.length,
-    bytes: files.reduce((sum, { size }) => sum + size, 0),
-  };
+  return { folders, count: files.length, bytes };
 }
 
 export const FILES: Content = {

@@ -17,6 +17,7 @@ import { join, posix } from 'node:path';
 import { resolveJsonPointer } from '../../base/assertion/json-pointer.ts';
 import { readChunks } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
+import { type FileList, findFile } from '../core/file-list.ts';
 import type { RestoredFile, RestoredFiles } from '../core/restored-files.ts';
 import { QueryFailed, NoSuchFile } from '../core/restored.ts';
 import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../base/files/nesting.ts';
@@ -33,9 +34,7 @@ export async function queryFolder(files: RestoredFiles, question: string): Promi
     case 'size':
       return String(matching(files, name).reduce((sum, file) => sum + file.size, 0));
     case 'files':
-      return matching(files, name)
-        .map((file) => `${file.name}\t${file.size}`)
-        .join('\n');
+      return Array.from(matching(files, name), (file) => `${file.name}\t${file.size}`).join('\n');
     case 'newest':
       return newest(matching(files, name), name);
     case 'read':
@@ -63,17 +62,17 @@ function readQuestion(question: string): { verb: string | undefined; name: strin
   return { verb, name: rest.replace(/^(?:\.?\/)+/u, '') };
 }
 
-function matching({ list }: RestoredFiles, pattern: string): RestoredFile[] {
+function matching({ list }: RestoredFiles, pattern: string): FileList {
   return list.filter((file) => file.name === pattern || posix.matchesGlob(file.name, pattern));
 }
 
 function only({ list }: RestoredFiles, name: string): RestoredFile {
-  const found = list.find((file) => file.name === name);
+  const found = findFile(list, name);
   if (found === undefined) throw new NoSuchFile(`the file ${name} was not found in the backup`);
   return found;
 }
 
-function newest(files: readonly RestoredFile[], pattern: string): string {
+function newest(files: FileList, pattern: string): string {
   if (files.length === 0) throw new NoSuchFile(`no file in the backup matches ${pattern}`);
   return new Date(files.reduce((latest, file) => Math.max(latest, file.mtimeMs), -Infinity)).toISOString();
 }
@@ -94,7 +93,7 @@ async function queryJsonPointer(all: RestoredFiles, words: string): Promise<stri
     throw new QueryFailed(
       'json requires a pattern and a pointer, for example: json resources/secrets/**/*.json /data/password',
     );
-  const files = matching(all, pattern);
+  const files = [...matching(all, pattern)];
   if (files.length === 0) throw new NoSuchFile(`no file in the backup matches ${pattern}`);
   const folder = await all.onDisk(files.map(({ name }) => name));
   return files

@@ -86,7 +86,7 @@ export interface BackupContext {
    * Lists files outside a git repository that may be its LFS objects. `isPart` is true if they belong to the enclosing
    * backup.
    */
-  lfsStore?: { isPart: boolean; list(): Promise<readonly { name: string; size: number }[]> } | undefined;
+  lfsStore?: { isPart: boolean; list(): Promise<Iterable<{ name: string; size: number }>> } | undefined;
   /** A recovered PostgreSQL data folder is copied to this path before the temporary server changes it. */
   dataFolderTo?: string | undefined;
   /** The WAL archive that was named for the outermost backup, if that is not a base backup. */

@@ -1,12 +1,15 @@
 /** A sequential pass over the files in a backup, in storage order. Every streamable format implements it. */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { BackupContext } from './context.ts';
-import type { FileOwner, Outline, RestoredFile } from './restored-files.ts';
+import type { FileOwner, Outline } from './restored-files.ts';
+import type { FileList } from './file-list.ts';
+
+export const ENTRY_TYPES = ['file', 'link', 'symlink', 'folder', 'special', 'other'] as const;
 
 export interface PassedEntry {
   name: string;
   /** `link` is a hard link to an earlier entry. `special` is a device or a pipe. */
-  type: 'file' | 'link' | 'symlink' | 'folder' | 'special' | 'other';
+  type: (typeof ENTRY_TYPES)[number];
   /** Target of a hard link or symlink. */
   target: string;
   /** The exact bytes of `name` and `target`, if they may not be valid UTF-8. */
@@ -55,7 +58,7 @@ export interface FilePass<Result = void> {
   /** Large dumps and archives that only `select` yields, so that they are read once, when they are opened. */
   deferred?: readonly string[];
   /** The files of the backup that the pass leaves out. */
-  omitted?: readonly RestoredFile[] | undefined;
+  omitted?: FileList | undefined;
 }
 
 /**

@@ -71,7 +71,7 @@ export interface ReadTask {
   sendDump?: SendDump | undefined;
   corruptFiles?: CorruptFilesPolicy | undefined;
   /** Receives the paths of a repository's snapshot, before a restore reads any of them. */
-  onListed?: ((names: readonly string[]) => void) | undefined;
+  onListed?: ((names: Iterable<string>) => void) | undefined;
   /** True if each pass fetches or decrypts the backup again. */
   isCostlyToRead?: boolean | undefined;
   /** Identifies a repository from one test to the next, even if this read uses a mirror. Absent for a nested one. */

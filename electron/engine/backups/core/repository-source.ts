@@ -2,6 +2,7 @@
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import type { FileOwner, RestoredFiles } from './restored-files.ts';
+import type { ReadonlyList } from './packed-list.ts';
 
 export interface ListedEntry {
   name: string;
@@ -49,7 +50,7 @@ export interface RepositorySource {
   point: string;
   /** Identifies the content. */
   id: string;
-  entries: readonly ListedEntry[];
+  entries: ReadonlyList<ListedEntry>;
   /** Null for a repository without one. */
   password: Uint8Array | null;
   /** Borg's key, if it is not in the repository. */

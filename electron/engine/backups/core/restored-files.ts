@@ -1,22 +1,19 @@
 /** Access to restored files. Always use this interface, because the files are not necessarily all on disk. */
 import { lstatSync, openSync, readdirSync, readlinkSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
-import { listFiles, readAt, withFile } from '../../base/files/file-access.ts';
+import { readAt, walkFiles, withFile } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { FileSample, type SampledFile } from './file-sample.ts';
 import type { FileScan } from './file-scan.ts';
 import type { FileAttributes } from './file-attributes.ts';
 import type { StoredFacts } from './backup-stream.ts';
 import type { FoundFault } from './fault.ts';
+import { concatenate, FILE_PACKING, type FileList, type Named, type RestoredFile, sortByName } from './file-list.ts';
+import type { ReadonlyList } from './packed-list.ts';
+
+export type { RestoredFile };
 
 export const HEAD_BYTES = 1024;
-
-export interface RestoredFile {
-  /** Slash-separated relative path. */
-  name: string;
-  size: number;
-  mtimeMs: number;
-}
 
 export interface FileOwner {
   uid: number;
@@ -68,12 +65,10 @@ export interface RestoredFiles {
   readonly streamed?: StreamedAccess;
   /** Returns the owners recorded in the backup, regardless of who ran the restore. May read the backup again. */
   owners?(): Promise<FileOwners>;
-  /** Regular files, sorted by name. Links, devices and pipes are excluded. */
-  readonly list: readonly RestoredFile[];
+  /** Regular files, sorted by name. Links, devices and pipes are excluded. There can be millions. */
+  readonly list: FileList;
   /** The other regular files of the backup, if only some were extracted. They have no content or time. */
-  readonly omitted?: readonly RestoredFile[] | undefined;
-  /** The restored files that `list` leaves out, because there are too many to hold in memory. */
-  readonly unlisted?: { bytes: number; files(): Iterable<RestoredFile> } | undefined;
+  readonly omitted?: FileList | undefined;
   /** The paths that were not restored, because only root can create them. */
   readonly needsRoot?: readonly string[];
   /** Maps each symlink to its target. */
@@ -96,18 +91,26 @@ export interface RestoredFiles {
   onDisk(names: readonly string[]): Promise<string>;
 }
 
+const wholeBackups = new WeakMap<RestoredFiles, FileList>();
+
 /** Includes the files that were not extracted. Sorted by name. */
-export function listWholeBackup({ list, omitted }: RestoredFiles): readonly RestoredFile[] {
-  return omitted === undefined ? list : [...list, ...omitted].sort((a, b) => (a.name < b.name ? -1 : 1));
+export function listWholeBackup(files: RestoredFiles): FileList {
+  if (files.omitted === undefined) return files.list;
+  const whole = wholeBackups.get(files) ?? sortByName(concatenate(files.list, files.omitted), FILE_PACKING);
+  wholeBackups.set(files, whole);
+  return whole;
 }
 
 export const readHead = (path: string): Buffer | null =>
   attempt(() => withFile(openSync(path, 'r'), (file) => readAt(file, 0, HEAD_BYTES)));
 
 export function filesInFolder(folder: string): RestoredFiles {
-  const list = listFiles(folder)
-    .map(({ path, size, mtimeMs }) => ({ name: relative(folder, path).split(sep).join('/'), size, mtimeMs }))
-    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const found = walkFiles(folder).map(({ path, size, mtimeMs }) => ({
+    name: relative(folder, path).split(sep).join('/'),
+    size,
+    mtimeMs,
+  }));
+  const list = sortByName(found, FILE_PACKING);
   const head = (name: string): Buffer | null => readHead(join(folder, name));
   return {
     list,
@@ -155,8 +158,8 @@ function* foldersBelow(root: string, folder: string): Generator<string> {
  * @param sorted files sorted by name
  * @returns the common folder with a trailing slash, or an empty string
  */
-export function commonFolder(sorted: readonly { name: string }[]): string {
-  const first = sorted[0]?.name ?? '';
+export function commonFolder(sorted: ReadonlyList<Named>): string {
+  const first = sorted.at(0)?.name ?? '';
   const last = sorted.at(-1)?.name ?? '';
   let length = 0;
   while (length < first.length && first[length] === last[length]) length += 1;

@@ -17,7 +17,7 @@ export function findLfsPointers(text: string): LfsPointer[] {
 }
 
 /** Returns object sizes by ID. git-lfs stores objects as ab/cd/abcd…, while Gitea and GitLab use ab/cd/…. */
-export function listLfsObjects(files: readonly { name: string; size: number }[]): Map<string, number> {
+export function listLfsObjects(files: Iterable<{ name: string; size: number }>): Map<string, number> {
   const objects = new Map<string, number>();
   for (const { name, size } of files) {
     const path = /(?:^|\/)([0-9a-f]{64}|[0-9a-f]{2}\/[0-9a-f]{2}\/[0-9a-f]{60})$/u.exec(name)?.[1];

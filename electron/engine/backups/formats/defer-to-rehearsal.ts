@@ -1,12 +1,13 @@
 /** Completes a read that has only taken samples, with the files that the addition's rehearsal has not restored. */
 import type { BackupContext } from '../core/context.ts';
 import type { DeferredRead } from '../core/deferred-read.ts';
-import type { EntryVisitor, FilePass } from '../core/file-pass.ts';
+import type { EntryVisitor, FilePass, PassedEntry } from '../core/file-pass.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { PathFilter } from '../core/restore-scope.ts';
 import type { RehearsedPart } from '../core/shared-reads.ts';
 import { matchesPath } from '../names/selection.ts';
 import { plainPath } from '../streamed/entry-tree.ts';
+import { ExpectedEntries } from '../streamed/expected-entries.ts';
 
 /** A smaller dump loads in seconds, and its rows then help with the proposal. */
 const MIN_DEFERRED_DUMP_BYTES = 16 * 1024 ** 2;
@@ -15,7 +16,9 @@ export interface SampledRead {
   /** The name of the restore point. */
   copy: string;
   /** Yields the files whose content has not been read. */
-  listUnread(): Iterable<string>;
+  listUnread(): Iterable<Pick<PassedEntry, 'name' | 'size'>>;
+  /** The number of entries in the snapshot. */
+  entryCount: number;
   /** The program must authenticate what it outputs. */
   passOf(isWanted: PathFilter): FilePass;
   /** Called once every file has been read, on this laptop or in the rehearsal. */
@@ -50,25 +53,25 @@ async function readRemaining(
   folders: readonly string[],
   context: BackupContext,
 ): Promise<boolean> {
-  const wanted = new Set<string>();
   let hasRehearsedFiles = false;
-  for (const name of sampled.listUnread()) {
-    if (folders.some((only) => isInFolder(name, only))) hasRehearsedFiles = true;
-    else wanted.add(name);
-  }
-  const missing = new Set(wanted);
-  const visit: EntryVisitor = ({ name }) => {
+  const remaining = Iterator.from(sampled.listUnread()).filter(({ name }) => {
+    const isRehearsed = folders.some((only) => isInFolder(name, only));
+    hasRehearsedFiles ||= isRehearsed;
+    return !isRehearsed;
+  });
+  const wanted = new ExpectedEntries(remaining, sampled.entryCount);
+  const visit: EntryVisitor = (entry) => {
     context.signal.throwIfAborted();
-    missing.delete(plainPath(name) ?? name);
+    wanted.receive(plainPath(entry.name) ?? entry.name, entry);
     return null;
   };
   try {
-    if (wanted.size > 0) await sampled.passOf((name) => wanted.has(name))(visit, context, false);
+    if (!wanted.isEmpty) await sampled.passOf((name) => wanted.has(name))(visit, context, false);
+    wanted.requireAll();
   } catch {
     // The usual test names the fault, and tells it from a problem of this laptop.
     return false;
   }
-  if (missing.size > 0) return false;
   sampled.onComplete(hasRehearsedFiles);
   return true;
 }

@@ -1,4 +1,6 @@
 /** Decides which paths a restore step extracts from a repository that may hold a whole server. No side effects. */
+import { PackedList, type ReadonlyList } from '../core/packed-list.ts';
+import { FILE_PACKING, selectNames, sortByName } from '../core/file-list.ts';
 import type { ListedEntry } from '../core/repository-source.ts';
 import { commonFolder, type RestoredFile } from '../core/restored-files.ts';
 import type { PathFilter } from '../core/restore-scope.ts';
@@ -21,18 +23,18 @@ export interface Extraction {
   /** Each is extracted with everything below it. */
   roots: string[];
   bytes: number;
-  omitted: RestoredFile[];
+  omitted: PackedList<RestoredFile>;
 }
 
 /** Returns null if everything must be extracted. */
-export function planExtraction(entries: readonly ListedEntry[], only: string): Extraction | null {
+export function planExtraction(entries: ReadonlyList<ListedEntry>, only: string): Extraction | null {
   const matches = findMatches(entries, only);
   if (matches.size === 0 || matches.size > MAX_ROOTS) return null;
   // An incremental backup may build on any other file or folder.
   if (mayBeIncremental(entries, matches)) return null;
   const roots = new Set([...matches, ...findCompanions(entries, matches)]);
   if (roots.size > MAX_ROOTS || [...roots].some((root) => NOT_LITERAL.test(root))) return null;
-  const extraction: Extraction = { roots: [...roots], bytes: 0, omitted: [] };
+  const extraction: Extraction = { roots: [...roots], bytes: 0, omitted: new PackedList(FILE_PACKING) };
   for (const { name, type, size } of entries) {
     if (type !== 'file') continue;
     if (isInRoots(name, extraction)) extraction.bytes += size;
@@ -60,33 +62,39 @@ export function pathsTo(name: string): string[] {
 }
 
 /** The folders above the one that was backed up, such as /mnt/l2, say nothing about a selected folder. */
-function mayBeIncremental(entries: readonly ListedEntry[], matches: ReadonlySet<string>): boolean {
+function mayBeIncremental(entries: ReadonlyList<ListedEntry>, matches: ReadonlySet<string>): boolean {
   const named = [...matches].filter((name) => LEVEL.test(name));
   if (named.length === 0) return false;
-  const files = entries.filter(({ type }) => type === 'file').sort((a, b) => (a.name < b.name ? -1 : 1));
-  const above = commonFolder(files).replace(/[^/]*\/$/u, '');
+  const files = Iterator.from(entries).filter(({ type }) => type === 'file');
+  const sorted = sortByName(
+    files.map(({ name, size }) => ({ name, size, mtimeMs: 0 })),
+    FILE_PACKING,
+  );
+  const above = commonFolder(sorted).replace(/[^/]*\/$/u, '');
   return named.some((name) => mayBeInChain(name) || LEVEL.test(name.slice(above.length)));
 }
 
-function findMatches(entries: readonly ListedEntry[], only: string): Set<string> {
+function findMatches(entries: ReadonlyList<ListedEntry>, only: string): Set<string> {
   // A step takes the outermost folder. Images and chroots have further ones, such as root and home.
   if (entries.some(({ name, type }) => name === only && type === 'folder')) return new Set([only]);
   const pattern = pathPattern(only);
-  const selected = entries.filter(({ name }) => pattern.test(name));
-  if (selected.length > 0)
-    return new Set(selected.flatMap(({ name }) => pathsTo(name).find((path) => pattern.test(path)) ?? []));
-  return new Set(entries.flatMap(({ name, type }) => (type === 'file' && leadsInto(only, name) ? name : [])));
+  const outermost = new Set<string>();
+  for (const { name } of entries)
+    if (pattern.test(name)) outermost.add(pathsTo(name).find((path) => pattern.test(path)) ?? name);
+  if (outermost.size > 0) return outermost;
+  return new Set(selectNames(entries, ({ name, type }) => type === 'file' && leadsInto(only, name)));
 }
 
 /** A dump needs its checksums, journal and other pieces, and the earlier links of its chain. */
-function findCompanions(entries: readonly ListedEntry[], matches: ReadonlySet<string>): string[] {
+function findCompanions(entries: ReadonlyList<ListedEntry>, matches: ReadonlySet<string>): string[] {
   const folders = new Set([...matches].map(parentOf));
   const siblings = entries.filter(({ name }) => folders.has(parentOf(name)));
   const files = siblings.filter(({ name, type }) => type === 'file' && matches.has(name));
-  const stems = files.map(({ name }) => name.replace(/(?<=[^/])\.[^./]*$/u, ''));
+  const stems = Array.from(files, ({ name }) => name.replace(/(?<=[^/])\.[^./]*$/u, ''));
   const series = new Set([...matches].map(seriesPattern));
   const belongsToFile = (name: string): boolean => stems.some((stem) => name.startsWith(stem) || isChecksumList(name));
-  return siblings
-    .filter(({ name, type }) => series.has(seriesPattern(name)) || (type === 'file' && belongsToFile(name)))
-    .map(({ name }) => name);
+  return selectNames(
+    siblings,
+    ({ name, type }) => series.has(seriesPattern(name)) || (type === 'file' && belongsToFile(name)),
+  );
 }

@@ -7,6 +7,7 @@ import { sum } from '../../../contract/sum.ts';
 import { listFiles } from '../../base/files/file-access.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import { queryFolder } from '../contents/folder-query.ts';
+import type { ReadonlyList } from '../core/packed-list.ts';
 import { FaultError } from '../core/fault.ts';
 import type { FilePass } from '../core/file-pass.ts';
 import { levelVerified } from '../core/ladder.ts';
@@ -35,7 +36,7 @@ const READ_IN_REHEARSAL = 'The rehearsal restored its data folders, and this lap
 export interface RotatedSnapshot {
   point: RepositoryRestorePoint;
   program: string;
-  entries: readonly VersionedEntry[];
+  entries: ReadonlyList<VersionedEntry>;
   /** The program must authenticate what it outputs. */
   pass(isWanted: PathFilter, isComplete: false): FilePass;
   /** Returns a value that stays the same, and that nobody knows who cannot read the repository's files. */
@@ -119,41 +120,61 @@ export async function readInRotation(given: ReadTask, snapshot: RotatedSnapshot,
   const { point } = snapshot;
   const series = JSON.stringify([point.series, point.host]);
   const history = new ReadHistory(context.dataDir, address, series, await snapshot.readSecret());
-  const stored = history.load();
-  const plan = planRead(task, snapshot, mode, stored);
-  const now = context.clock.now();
-  const partsMs = ALL_PARTS.map((part) => (plan.parts.includes(part) ? now : (stored?.partsMs[part] ?? now)));
   const pass = Object.assign(
     selectPass(snapshot, () => true),
     { select: (names: readonly string[]) => selectNames(snapshot, names) },
   );
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
     const files = new ListedFiles(pass, folder, task);
-    const versions = await readFiles(task, snapshot, plan, files);
-    if (versions === null) return false;
-    const opened = stored?.opened ?? [];
-    const onComplete = (hasRehearsedFiles: boolean): void => {
-      if (plan.isLatest) history.save({ madeMs: point.madeMs, partsMs, versions, notes: [...files.notes], opened });
-      recordRead(task, snapshot, plan, { bytes: files.bytesRead, sinceMs: Math.min(...partsMs) });
-      delete reading.facts.is_deferred;
-      if (hasRehearsedFiles) reading.note({ note: READ_IN_REHEARSAL });
-    };
-    const passOf = (isWanted: PathFilter): FilePass => selectPass(snapshot, isWanted);
-    const sampled = { copy: point.name, listUnread: () => listUnread(snapshot, plan, files), passOf, onComplete };
-    const deferred = plan.isDeferred === true ? deferToRehearsal(task, sampled) : undefined;
-    if (deferred === undefined) onComplete(false);
-    else recordSamples(task, snapshot);
+    const advanced = await advanceRotation(task, { snapshot, mode, history }, files);
+    if (advanced === null) return false;
+    const { isLatest, deferred } = advanced;
     await task.use({ input: null, restored: { query: (question) => queryFolder(files, question), files }, deferred });
-    if (plan.isLatest && !reading.isBroken) history.noteOpened([...files.opened].slice(0, MAX_OPENED));
+    if (isLatest && !reading.isBroken) history.saveOpened([...files.opened].slice(0, MAX_OPENED));
     return true;
   });
 }
 
+/** Returns null if the files cannot be streamed. Unless the read is deferred, the versions are freed before the checks. */
+async function advanceRotation(
+  task: ReadTask,
+  { snapshot, mode, history }: { snapshot: RotatedSnapshot; mode: ReadMode; history: ReadHistory },
+  files: ListedFiles,
+): Promise<{ isLatest: boolean; deferred: ReturnType<typeof deferToRehearsal> | undefined } | null> {
+  const stored = history.load();
+  const plan = planRead(task, snapshot, mode, stored);
+  const now = task.context.clock.now();
+  const partsMs = ALL_PARTS.map((part) => (plan.parts.includes(part) ? now : (stored?.partsMs[part] ?? now)));
+  const versions = new FileVersions(snapshot.entries.length, stored?.versions);
+  const read = describeRead(task, snapshot, plan, { versions, opened: history.loadOpened() });
+  if (!(await readFiles(task, snapshot, plan, () => files.readListed(read).then(() => files.requirePlain()))))
+    return null;
+  const { name: copy, madeMs } = snapshot.point;
+  const onComplete = (hasRehearsedFiles: boolean): void => {
+    if (plan.isLatest) history.save({ madeMs, partsMs, versions: versions.finish(), notes: [...files.notes] });
+    recordRead(task, snapshot, plan, { bytes: files.bytesRead, sinceMs: Math.min(...partsMs) });
+    delete task.reading.facts.is_deferred;
+    if (hasRehearsedFiles) task.reading.note({ note: READ_IN_REHEARSAL });
+  };
+  const passOf = (isWanted: PathFilter): FilePass => selectPass(snapshot, isWanted);
+  const sampled = {
+    copy,
+    entryCount: snapshot.entries.length,
+    listUnread: () => listUnread(snapshot, plan, files),
+    passOf,
+    onComplete,
+  };
+  const deferred = plan.isDeferred === true ? deferToRehearsal(task, sampled) : undefined;
+  if (deferred === undefined) onComplete(false);
+  else recordSamples(task, snapshot);
+  return { isLatest: plan.isLatest, deferred };
+}
+
 /** The first pass has read every file whose name is not literal. */
-function* listUnread({ entries }: RotatedSnapshot, plan: Plan, { notes }: ListedFiles): Generator<string> {
+function* listUnread(snapshot: RotatedSnapshot, plan: Plan, { notes }: ListedFiles): Generator<VersionedEntry> {
   if (plan.isSampled !== true) return;
-  for (const { name, type, linkedTo } of entries)
-    if (type === 'file' && linkedTo === undefined && !notes.has(name) && !NOT_LITERAL.test(name)) yield name;
+  for (const entry of listLiteral(snapshot))
+    if (entry.type === 'file' && entry.linkedTo === undefined && !notes.has(entry.name)) yield entry;
 }
 
 /** The listing may not have a name as it is stored, so the pass provides all such entries. */
@@ -166,48 +187,55 @@ function selectNames(snapshot: RotatedSnapshot, names: readonly string[]): FileP
   return names.some((name) => NOT_LITERAL.test(name)) ? selectPass(snapshot, isNamed) : snapshot.pass(isNamed, false);
 }
 
-/** Returns the versions of the files, or null if they cannot be streamed. The repository is checked meanwhile. */
+/** Returns false if the files cannot be streamed. The repository is checked meanwhile. */
 async function readFiles(
   task: ReadTask,
   snapshot: RotatedSnapshot,
   plan: Plan,
-  files: ListedFiles,
-): Promise<Buffer | null> {
-  const entries = snapshot.entries.filter(({ name }) => !NOT_LITERAL.test(name));
-  const versions = new FileVersions(entries, plan.earlier?.versions);
-  const read = describeRead(task, snapshot, plan, { entries, versions });
+  read: () => Promise<void>,
+): Promise<boolean> {
   task.reading.begin('restored');
   const results = await Promise.allSettled([
     checkOnce(task, snapshot, plan.parts),
-    withFreeSpace(task.context, 0, () => files.readListed(read).then(() => files.requirePlain())),
+    withFreeSpace(task.context, 0, read),
   ]);
   const errors = results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
-  if (errors.length === 0) return versions.bytes;
+  if (errors.length === 0) return true;
   const error = errors.find((one) => one instanceof FaultError) ?? errors[0];
-  if (error instanceof NotStreamable) return null;
+  if (error instanceof NotStreamable) return false;
   throw error;
 }
 
+function* listLiteral({ entries }: RotatedSnapshot): Generator<VersionedEntry> {
+  for (const entry of entries) if (!NOT_LITERAL.test(entry.name)) yield entry;
+}
+
+/** Adds the entries to `versions`. */
 function describeRead(
   { context, wantedFiles = new Set() }: ReadTask,
   snapshot: RotatedSnapshot,
   { earlier, parts, isWhole, isSampled = false }: Plan,
-  { entries, versions }: { entries: readonly VersionedEntry[]; versions: FileVersions },
+  { versions, opened }: { versions: FileVersions; opened: readonly string[] },
 ): ListedRead {
   const earlierNotes = new Map(isWhole ? [] : earlier?.notes);
-  for (const [index, { name }] of entries.entries())
-    if (earlierNotes.has(name) && !versions.isKnown(index)) earlierNotes.delete(name);
   const rotated = snapshot.checksAllData === true ? [] : parts;
+  const due = new Uint8Array(snapshot.entries.length);
+  const changed: string[] = [];
+  listLiteral(snapshot).forEach((entry, index) => {
+    const part = versions.addAndFindPart(entry, PARTS);
+    due[index] = Number(isWhole || part === null || rotated.includes(part));
+    if (part !== null || earlier === null) return;
+    earlierNotes.delete(entry.name);
+    if (changed.length <= MAX_DIGESTED_CHANGES) changed.push(entry.name);
+  });
   const selectors = [context.digestsFile, context.reads?.rotation?.digestsFile];
   // The read may start before the new baseline exists, which samples a changed file with its new size.
-  const changed = earlier === null ? [] : entries.filter((_, index) => !versions.isKnown(index));
-  const digested = new Set(changed.length > MAX_DIGESTED_CHANGES ? [] : changed.map(({ name }) => name));
+  const digested = new Set(changed.length > MAX_DIGESTED_CHANGES ? [] : changed);
   return {
-    entries,
+    entries: { [Symbol.iterator]: () => listLiteral(snapshot) },
     earlierNotes,
-    isDue: (index) =>
-      !isSampled && (isWhole || !versions.isKnown(index) || rotated.includes(versions.partOf(index, PARTS))),
-    opened: new Set([...(earlier?.opened ?? []), ...[...wantedFiles].filter((name) => name !== null)]),
+    isDue: (index) => !isSampled && due[index] === 1,
+    opened: new Set([...opened, ...[...wantedFiles].filter((name) => name !== null)]),
     isDigested: (name, size) => digested.has(name) || selectors.some((isSelected) => isSelected?.(name, size) === true),
     passOf: (isWanted) => selectPass(snapshot, isWanted),
   };

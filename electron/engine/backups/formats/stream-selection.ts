@@ -1,4 +1,6 @@
 /** Streams the paths that a restore needs from a repository's snapshot. */
+import type { ReadonlyList } from '../core/packed-list.ts';
+import { namesOfFiles, selectNames } from '../core/file-list.ts';
 import type { EntryVisitor, FilePass } from '../core/file-pass.ts';
 import { levelVerified } from '../core/ladder.ts';
 import type { ReadTask } from '../core/reading.ts';
@@ -16,7 +18,7 @@ const MIN_DEFERRED_BYTES = 16 * 1024 ** 2;
 const MAX_DEFERRED = 50;
 
 export interface SelectableSnapshot {
-  entries: readonly ListedEntry[];
+  entries: ReadonlyList<ListedEntry>;
   /** @param isComplete If false, attributes may be missing, and a hard link may be a file. */
   pass: (isWanted: PathFilter, isComplete: boolean) => FilePass;
   /** Set if a pass lacks the attributes. Resolves to null if they cannot be read. */
@@ -30,7 +32,7 @@ export interface SelectableSnapshot {
  */
 export async function streamSelection(task: ReadTask, snapshot: SelectableSnapshot, by: string): Promise<boolean> {
   const { reading } = task;
-  task.onListed?.(snapshot.entries.map(({ name }) => name));
+  task.onListed?.(namesOfFiles(snapshot.entries));
   reading.begin('restored');
   const extraction = task.only === undefined ? null : planExtraction(snapshot.entries, task.only);
   const isSelected = selectorOf(extraction);
@@ -79,7 +81,7 @@ async function planPass(task: ReadTask, snapshot: SelectableSnapshot, selection:
     select,
     deferred: [...deferred],
     omitted: extraction?.omitted,
-    listing: () => passed.map((entry) => withOwner(entry, owners)),
+    listing: () => Array.from(passed, (entry) => withOwner(entry, owners)),
     hasUnreadAttributes: owners === null,
   });
 }
@@ -98,16 +100,13 @@ function withOwners(pass: FilePass, owners: FileOwners | null | undefined): File
 }
 
 /** Returns the large dumps and archives that the restore may open, but does not send as files. */
-function chooseDeferred(selected: readonly ListedEntry[], { tap, only }: ReadTask): Set<string> {
+function chooseDeferred(selected: ReadonlyList<ListedEntry>, { tap, only }: ReadTask): Set<string> {
   const isSent = (name: string): boolean => tap !== undefined && (only === undefined || matchesPath(only, name));
-  const names = selected
-    .filter(({ name, size }) => size >= MIN_DEFERRED_BYTES && predictPart(name) !== null)
-    .map(({ name }) => name)
-    .filter((name) => !isSent(name) && !NOT_LITERAL.test(name));
-  return new Set(names.slice(-MAX_DEFERRED));
+  const names = selectNames(selected, ({ name, size }) => size >= MIN_DEFERRED_BYTES && predictPart(name) !== null);
+  return new Set(names.filter((name) => !isSent(name) && !NOT_LITERAL.test(name)).slice(-MAX_DEFERRED));
 }
 
-function withProgress(pass: FilePass, entries: readonly ListedEntry[], received: Set<string>): FilePass {
+function withProgress(pass: FilePass, entries: ReadonlyList<ListedEntry>, received: Set<string>): FilePass {
   const total = entries.reduce((sum, { size }) => sum + size, 0);
   return async (visit, context, isRepeated) => {
     let done = 0;

@@ -1,5 +1,6 @@
 /** Lets a restore step's target read a repository itself, in place of this laptop. */
 import { queryFolder } from '../contents/folder-query.ts';
+import { namesOfFiles } from '../core/file-list.ts';
 import { levelVerified } from '../core/ladder.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { RepositorySource } from '../core/repository-source.ts';
@@ -11,7 +12,7 @@ export async function useTargetRestore(task: ReadTask, describe?: () => Reposito
   // Only this laptop's read leaves out exactly the files that the operator has given up.
   if (task.corruptFiles?.areExpected === true) return false;
   const source = describe();
-  task.onListed?.(source.entries.map(({ name }) => name));
+  task.onListed?.(namesOfFiles(source.entries));
   reading.begin('restored');
   const restored = await restoreOnTarget(source, reading.facts);
   if (restored === null) return false;

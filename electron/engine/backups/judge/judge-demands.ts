@@ -5,6 +5,7 @@ import { countOf } from '../../../contract/wording.ts';
 import { listSome } from '../contents/list-some.ts';
 import { isTable, matchesPath, pathPattern } from '../names/selection.ts';
 import { foldersAround } from '../streamed/entry-tree.ts';
+import { type Named, namesOfFiles } from '../core/file-list.ts';
 
 type Demands = Pick<ProbeOf<'backup'>, 'rows' | 'only' | 'database'>;
 
@@ -17,14 +18,15 @@ export class WantedPaths {
   }
 
   /** @param above path of the enclosing archive, with a trailing slash */
-  see(files: readonly { name: string }[], above = ''): void {
+  see(files: Iterable<Named>, above = ''): void {
     if (this.#left.length === 0) return;
+    const names = namesOfFiles(files, above);
     // Most paths are folders, and a server's backup has too many files to match each with each.
-    const folders = foldersAround([files.map(({ name }) => `${above}${name}`)]);
+    const folders = foldersAround([names]);
     this.#left = this.#left.filter((path) => {
       if (folders.has(path)) return false;
       const pattern = pathPattern(path);
-      return !files.some(({ name }) => pattern.test(`${above}${name}`));
+      return !Iterator.from(names).some((name) => pattern.test(name));
     });
   }
 

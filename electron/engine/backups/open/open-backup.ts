@@ -10,6 +10,7 @@ import type { Tally } from '../comparison/tally.ts';
 import { SQLITE_TABLES } from '../contents/content.ts';
 import { toDisplayName, type RestoredQuery } from '../contents/count-tables.ts';
 import { fileReadBy } from '../contents/folder-query.ts';
+import { concatenate } from '../core/file-list.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { DeferredRead } from '../core/deferred-read.ts';
 import { isAtLeast } from '../core/ladder.ts';
@@ -272,7 +273,7 @@ async function openInner(opening: Opening, files: RestoredFiles, isJudged: PathF
       [...files.folders()].map((name) => ({ name })),
       above,
     );
-  const list = async () => [...files.list, ...((await context.lfsStore?.list()) ?? [])];
+  const list = async () => concatenate(files.list, (await context.lfsStore?.list()) ?? []);
   const known = OPENED_PARTS.get(files) ?? new Map<string, OpenedPart>();
   OPENED_PARTS.set(files, known);
   const isOfOthers = (name: string): boolean =>

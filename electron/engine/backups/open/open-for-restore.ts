@@ -1,4 +1,5 @@
 /** Opens a backup for a restore. Nothing is counted or queried, and the caller opens only the parts that it needs. */
+import { selectNames } from '../core/file-list.ts';
 import { asLoss, asWarning, type Caveats, joinCaveats } from '../core/caveats.ts';
 import { prefixFault, type FoundFault } from '../core/fault.ts';
 import { firstFailed } from '../core/ladder.ts';
@@ -88,7 +89,7 @@ async function examineFiles(
   isJudged: PathFilter,
   context: BackupContext,
 ): Promise<{ fault?: FoundFault | undefined; gaps?: Caveats[] }> {
-  const parts = files.list.flatMap(({ name }) => (predictPart(name) === 'content' ? [name] : []));
+  const parts = selectNames(files.list, ({ name }) => predictPart(name) === 'content');
   const isStillUseful = !replacesData || parts.length > 0;
   const ofFiles = judgeMainFiles(await checkMainFiles(files, parts, context, isJudged), isStillUseful);
   // The fingerprints are not stored, so their key does not matter.

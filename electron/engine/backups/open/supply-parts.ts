@@ -1,6 +1,7 @@
 /** Decides for each part of a streamed backup whether it is written to disk, opened as a stream, or left closed. */
 import { copyFile } from 'node:fs/promises';
 import { statSync } from 'node:fs';
+import { namesOfFiles } from '../core/file-list.ts';
 import type { StoredBytes } from '../core/backup-input.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
@@ -34,7 +35,7 @@ export async function supplyParts(
   const streams = new Map<FoundPart, StreamedPart>();
   const { streamed } = files;
   if (streamed === undefined || parts.length === 0) return { streams, absent: new Set() };
-  const names = files.list.map(({ name }) => name);
+  const names = namesOfFiles(files.list);
   const chained = await findChained(files, parts, needed, context);
   for (const part of needed.filter((one) => !chained.includes(one))) {
     const stream = await identifyLarge(part, files, context);
@@ -43,11 +44,12 @@ export async function supplyParts(
   const streamedNames = new Set([...streams.keys()].map(({ name }) => name));
   await files.onDisk(filesOfParts([...needed, ...chained], names).filter((name) => !streamedNames.has(name)));
   const others = parts.filter((part) => !needed.includes(part));
-  const missing = filesOfParts(others, names).filter((name) => !streamed.isOnDisk(name));
+  const ofOthers = filesOfParts(others, names);
+  const missing = ofOthers.filter((name) => !streamed.isOnDisk(name));
   const incomplete = new Set(missing.flatMap(possibleOwners));
   const absent = new Set(others.filter(({ name }) => incomplete.has(name)));
   // This only adds their empty folders and symlinks.
-  await files.onDisk(filesOfParts(others, names).filter((name) => streamed.isOnDisk(name)));
+  await files.onDisk(ofOthers.filter((name) => streamed.isOnDisk(name)));
   return { streams, absent };
 }
 
@@ -60,7 +62,7 @@ export async function selectAffordable(
 ): Promise<FoundPart[]> {
   const { streamed } = files;
   if (streamed === undefined) return [];
-  const names = files.list.map(({ name }) => name);
+  const names = namesOfFiles(files.list);
   const missing = filesOfParts(wanted, names).filter((name) => !streamed.isOnDisk(name));
   const incomplete = new Set(missing.flatMap(possibleOwners));
   const candidates = wanted.filter((part) => incomplete.has(part.name) && isEvident(part));

@@ -1,5 +1,6 @@
 /** Describes a copied data directory on which only a rehearsal can start a server. */
 import type { DatabaseId } from '../../../contract/databases.ts';
+import { filesWithPrefix, findFile } from '../core/file-list.ts';
 import type { BackupContext } from '../core/context.ts';
 import { levelUnverified, levelVerified } from '../core/ladder.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
@@ -18,7 +19,7 @@ export function isDirectoryOfSystem({ folder }: FoundPart, { productionImages }:
 /** Of an append-only directory, only the base is found as a part. The server reads the rest when it starts. */
 function isRedisLog({ name }: FoundPart, files: RestoredFiles, { productionImages }: BackupContext): boolean {
   const manifest = name.replace(/\.\d+\.base\.rdb$/u, '.manifest');
-  if (manifest === name || !files.list.some((file) => file.name === manifest)) return false;
+  if (manifest === name || findFile(files.list, manifest) === undefined) return false;
   return productionImages?.().some(({ engine }) => engine === 'redis') === true;
 }
 
@@ -28,7 +29,7 @@ export function describeDirectory(found: FoundPart, files: RestoredFiles, contex
   const { directory, advice = '' } = found.folder?.unopened ?? {};
   if (directory === undefined) return null;
   const prefix = found.name === '.' ? '' : `${found.name}/`;
-  const inside = files.list.filter(({ name }) => name.startsWith(prefix));
+  const inside = filesWithPrefix(files.list, prefix);
   const evidence = directory.findUnclean(new Map(inside.map(({ name, size }) => [name.slice(prefix.length), size])));
   const warning = evidence === null ? undefined : warnOfLiveCopy(evidence, directory.dumpCommand);
   if (isDirectoryOfSystem(found, context)) return unstarted(warning);

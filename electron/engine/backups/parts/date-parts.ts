@@ -37,6 +37,7 @@ export function dateParts<Part extends UndatedPart>(
   parts: readonly Part[],
   { list }: Pick<RestoredFiles, 'list'>,
 ): (Part & PartDates)[] {
+  if (parts.length === 0) return [];
   const now = Date.now();
   const newestMs = list.reduce((newest, { mtimeMs }) => (mtimeMs > now ? newest : Math.max(newest, mtimeMs)), 0);
   const common = commonFolder(list);

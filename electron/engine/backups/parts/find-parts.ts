@@ -5,13 +5,8 @@ import { type FoundLayout, isRebuilt, layoutOfPart } from '../applications/find-
 import type { FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import type { JoinedItem } from '../restore-points/join-folders.ts';
 import { possiblePieces } from '../restore-points/split-file.ts';
-import {
-  commonFolder,
-  isAvailable,
-  listWholeBackup,
-  type RestoredFile,
-  type RestoredFiles,
-} from '../core/restored-files.ts';
+import { type FileList, filesWithPrefix, findFile, namesOfFiles } from '../core/file-list.ts';
+import { commonFolder, isAvailable, listWholeBackup, type RestoredFiles } from '../core/restored-files.ts';
 import { FORMATS, repositoryOf } from '../formats/formats.ts';
 import { isOfWorkingCopy } from '../formats/git/scratch-repository.ts';
 import { endsIn, hasBackupName, kindOfEnding } from '../names/endings.ts';
@@ -59,23 +54,23 @@ export async function findParts(
   layouts: readonly FoundLayout[],
   mayReadAgain = true,
 ): Promise<FoundPart[]> {
-  const names = files.list.map(({ name }) => name);
   // Pieces of a split file can only be distinguished from numbered backups by their content.
-  const pieces = possiblePieces(names);
+  const pieces = possiblePieces(namesOfFiles(files.list));
   const readsPieces = mayReadAgain || pieces.every((name) => isAvailable(files, name));
   const root = toSlashes(await files.onDisk(readsPieces ? pieces : []));
   // The roles depend on the whole backup, which takes long to examine for each folder of a server.
   if (files.omitted !== undefined && !mayHaveParts(files, root, layouts)) return [];
-  const omittedPieces = possiblePieces(files.omitted?.map(({ name }) => name) ?? []);
+  const omittedPieces = possiblePieces(namesOfFiles(files.omitted ?? []));
   const found = chooseParts(files, root, layouts, new Set(omittedPieces.concat(readsPieces ? [] : pieces)));
-  const isExtracted = (part: UndatedPart): boolean => names.some((name) => `${name}/`.startsWith(`${part.name}/`));
+  const isExtracted = ({ name }: UndatedPart): boolean =>
+    findFile(files.list, name) !== undefined || filesWithPrefix(files.list, `${name}/`).some(() => true);
   const parts = files.omitted === undefined ? found : found.filter(isExtracted);
   // Only a limited number of parts is opened, and the latest of each series must be among them.
   return dateParts(parts, files).toSorted((a, b) => a.rank - b.rank);
 }
 
 /** Returns those of `names` that are read when the parts are opened. */
-export function filesOfParts(parts: readonly FoundPart[], names: readonly string[]): string[] {
+export function filesOfParts(parts: readonly FoundPart[], names: Iterable<string>): string[] {
   if (parts.length === 0) return [];
   const chosen = new Set(parts.map(({ name }) => name));
   const folders = new Set(parts.map(({ name }) => posix.dirname(name)));
@@ -83,12 +78,13 @@ export function filesOfParts(parts: readonly FoundPart[], names: readonly string
   const isOwnedBy = (name: string, length: number): boolean =>
     (length === name.length || SEPARATORS.includes(name[length] ?? ' ')) && chosen.has(name.slice(0, length));
   const belongs = (name: string): boolean => chosen.has('.') || lengths.some((length) => isOwnedBy(name, length));
-  return names.filter((name) => belongs(name) || (isChecksumList(name) && folders.has(posix.dirname(name))));
+  const isRead = (name: string): boolean => belongs(name) || (isChecksumList(name) && folders.has(posix.dirname(name)));
+  return Iterator.from(names).filter(isRead).toArray();
 }
 
 /** Includes every item at the top, because their number decides the roles. */
 function listCandidates(
-  list: readonly RestoredFile[],
+  list: FileList,
   common: string,
   { root, layouts }: { root: string; layouts: readonly FoundLayout[] },
 ): JoinedItem[] {
@@ -129,7 +125,8 @@ function chooseParts(
   unreadable: ReadonlySet<string>,
 ): UndatedPart[] {
   // A part's role depends on its share of the whole backup, and must be the same in a restore as in the test.
-  const list = listWholeBackup(restored).filter(({ name }) => !unreadable.has(name));
+  const whole = listWholeBackup(restored);
+  const list = unreadable.size === 0 ? whole : whole.filter(({ name }) => !unreadable.has(name));
   const common = commonFolder(list);
   const all = listCandidates(list, common, { root, layouts });
   const items = sniffItems(all, common, { restored, root, layouts });
@@ -171,7 +168,7 @@ function isVolumeIndex(name: string, files: RestoredFiles): boolean {
   if (`/${name}`.endsWith('/docker/volumes/metadata.db')) return true;
   const isVolume = (folder: string): boolean =>
     folder.endsWith('/_data') && posix.join(folder, '../..') === posix.dirname(name);
-  return [...files.folders(), ...files.list.map((file) => posix.dirname(file.name))].some(isVolume);
+  return [...files.folders()].some(isVolume) || files.list.some((file) => isVolume(posix.dirname(file.name)));
 }
 
 const isDoubtful = ({ folder }: Item): boolean => folder?.unopened?.isDoubtful === true;
@@ -210,7 +207,7 @@ interface SourceTrees {
   withCode: Set<string>;
 }
 
-function findSourceTrees(list: readonly RestoredFile[]): SourceTrees {
+function findSourceTrees(list: FileList): SourceTrees {
   const trees: SourceTrees = { projects: new Set(), withCode: new Set() };
   for (const { name } of list) {
     const start = name.lastIndexOf('/') + 1;

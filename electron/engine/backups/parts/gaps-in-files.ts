@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
+import { selectNames } from '../core/file-list.ts';
 import { asLoss, asWarning, type Caveats } from '../core/caveats.ts';
 import { isLog } from '../names/transient-data.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -70,7 +71,7 @@ function findUnrestored({ needsRoot = [] }: RestoredFiles, isJudged: PathFilter)
 
 /** Vault's file storage keeps each entry in a file whose name starts with an underscore. */
 function findLockedVaults(files: RestoredFiles, isJudged: PathFilter): string[] {
-  const core = files.list.filter(({ name, size }) => size > 0 && VAULT_CORE.test(name)).map(({ name }) => name);
+  const core = selectNames(files.list, ({ name, size }) => size > 0 && VAULT_CORE.test(name));
   return [...Map.groupBy(core.filter(isJudged), (name) => posix.dirname(name))].flatMap(([folder, names]) => {
     const absent = ['_keyring', '_seal-config'].filter((needed) => !names.includes(`${folder}/${needed}`));
     if (absent.length === 0 || names.length < MIN_OF_VAULT) return [];
@@ -103,17 +104,23 @@ async function verifyChecksumLists(
   { signal, keepsFiles }: BackupContext,
   isJudged: PathFilter,
 ): Promise<Caveats[]> {
-  const lists = files.list.filter(
+  const lists = selectNames(
+    files.list,
     ({ name }) => !name.includes('/', common.length) && isChecksumList(name) && isAvailable(files, name),
   );
   if (lists.length === 0) return [];
-  const folder = await files.onDisk(lists.map(({ name }) => name));
-  const byName = new Map(files.list.map((file) => [file.name, file]));
+  const folder = await files.onDisk(lists);
   const caveats: Caveats[] = [];
-  for (const { name } of lists) {
+  for (const name of lists) {
     const entries = (attempt(() => readChecksumFile(join(folder, name))) ?? []).filter(({ path }) => path !== null);
+    const pathsOf = (listed: string): string[] => [posix.join(common, listed), `${common}${posix.basename(listed)}`];
+    const wanted = new Set(entries.flatMap((entry) => pathsOf(entry.name)));
+    const byName = Map.groupBy(
+      files.list.filter((file) => wanted.has(file.name)),
+      (file) => file.name,
+    );
     const held = entries.flatMap((entry) => {
-      const file = byName.get(posix.join(common, entry.name)) ?? byName.get(`${common}${posix.basename(entry.name)}`);
+      const [file] = pathsOf(entry.name).flatMap((path) => byName.get(path) ?? []);
       return file === undefined ? [] : [{ entry, file }];
     });
     if (held.length === 0) continue;

@@ -1,5 +1,5 @@
 /** Lists the items of a backup that the search for parts can tell apart. A server has too many files to join and sort all. */
-import type { RestoredFile } from '../core/restored-files.ts';
+import type { FileList } from '../core/file-list.ts';
 import { filterJoinable, type JoinedItem, joinFolders } from '../restore-points/join-folders.ts';
 
 interface Selection {
@@ -12,14 +12,19 @@ interface Selection {
 }
 
 /** Returns the items by size, largest first. It leaves out the single files that are neither named nor large. */
-export function listItems(list: readonly RestoredFile[], { root, isNamed, largest }: Selection): JoinedItem[] {
+export function listItems(list: FileList, { root, isNamed, largest }: Selection): JoinedItem[] {
   const isJoinable = filterJoinable(list, root);
-  const sizesOfRest = Float64Array.from(list, ({ name, size }) => (isNamed(name) || isJoinable(name) ? -1 : size));
-  const smallest = sizesOfRest.toSorted().at(-largest) ?? -1;
+  const isNeeded = new Uint8Array(list.length);
+  const sizesOfRest = new Float64Array(list.length);
+  Iterator.from(list).forEach(({ name, size }, index) => {
+    isNeeded[index] = Number(isNamed(name) || isJoinable(name));
+    sizesOfRest[index] = isNeeded[index] === 1 ? -1 : size;
+  });
+  const smallest = sizesOfRest.sort().at(-largest) ?? -1;
   let tiesLeft = largest;
   const selected = list.filter(
-    ({ size }, index) => sizesOfRest[index] === -1 || size > smallest || (size === smallest && tiesLeft-- > 0),
+    ({ size }, index) => isNeeded[index] === 1 || size > smallest || (size === smallest && tiesLeft-- > 0),
   );
-  const placed = selected.map(({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
+  const placed = Array.from(selected, ({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
   return joinFolders(placed, root, { isInsideBackup: true }).toSorted((a, b) => b.size - a.size);
 }

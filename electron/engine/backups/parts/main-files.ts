@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
+import { type FileList, findFile } from '../core/file-list.ts';
 import type { BackupContext } from '../core/context.ts';
 import { faultCorrupt, type FoundFault } from '../core/fault.ts';
 import { hasKnownSignature } from '../core/looks-like-noise.ts';
@@ -46,7 +47,9 @@ const TERRAFORM = /\.(?:tf|tfvars|hcl|tfstate(?:\.backup)?)$/u;
 const SOURCE_CODE = new RegExp(String.raw`(?:${anyEnding('source')}|\.html|\.css)$`, 'u');
 
 interface Backup {
-  list: readonly RestoredFile[];
+  list: FileList;
+  /** Caches the results of `isMainFamily`, which each take a pass over the list. */
+  mainFamilies: Map<string, boolean>;
   /** Files excluding dependencies, caches and fixtures. Null for large backups. */
   few: readonly RestoredFile[] | null;
   bytes: number;
@@ -78,31 +81,40 @@ export async function checkMainFiles(
   return { findings: [...pointers, ...findings], onlyRead: await findOnlyRead(typed, backup) };
 }
 
-function describeBackup({ list, unlisted }: RestoredFiles): Backup {
+function describeBackup({ list }: RestoredFiles): Backup {
   const common = commonFolder(list);
   const few: RestoredFile[] = [];
   for (const file of list) if (isOwnData(file.name, { common }) && few.push(file) > MAX_IN_SMALL_BACKUP) break;
   return {
     list,
+    mainFamilies: new Map(),
     few: few.length > MAX_IN_SMALL_BACKUP ? null : few,
-    bytes: bytesOf(list) + (unlisted?.bytes ?? 0),
+    bytes: bytesOf(list),
     common,
   };
 }
 
 const isOwnData = (name: string, { common }: Pick<Backup, 'common'>): boolean =>
   !NOT_OWN_DATA.test(name.slice(common.length));
-const bytesOf = (files: readonly RestoredFile[]): number => files.reduce((sum, { size }) => sum + size, 0);
+const bytesOf = (files: FileList): number => files.reduce((sum, { size }) => sum + size, 0);
 const isSourceTree = ({ few }: Backup): boolean => few?.some(({ name }) => SOURCE_CODE.test(name)) ?? true;
 const isDiskImage = ({ type, checkedAs }: ScannedFile): boolean => (checkedAs ?? type?.family) === 'disk-image';
 
 /** Returns true if this file family makes up at least half of the backup, by count or by size. */
-function isMainFamily({ type }: ScannedFile, { list, bytes }: Backup): boolean {
-  const family = list.filter(
-    ({ name }) =>
-      claimedType(withoutWrapping(name))?.family === type?.family || claimedType(name)?.family === type?.family,
-  );
-  return type !== undefined && (family.length * 2 >= list.length || bytesOf(family) * 2 > bytes);
+function isMainFamily({ type }: ScannedFile, { list, bytes, mainFamilies }: Backup): boolean {
+  if (type === undefined) return false;
+  const known = mainFamilies.get(type.family);
+  if (known !== undefined) return known;
+  const family = { files: 0, bytes: 0 };
+  for (const { name, size } of list) {
+    if (claimedType(withoutWrapping(name))?.family !== type.family && claimedType(name)?.family !== type.family)
+      continue;
+    family.files += 1;
+    family.bytes += size;
+  }
+  const isMain = family.files * 2 >= list.length || family.bytes * 2 > bytes;
+  mainFamilies.set(type.family, isMain);
+  return isMain;
 }
 
 function chooseCompressed(scanned: readonly ScannedFile[], backup: Backup): ScannedFile[] {
@@ -137,7 +149,7 @@ function isBrokenExport({ name, flaw, type }: ScannedFile, { common }: Backup): 
 /** Terraform leaves an empty local state file after migrating the state to a remote backend. */
 function isMovedState({ name, size }: ScannedFile, { list }: Backup): boolean {
   const backend = posix.join(posix.dirname(name), '.terraform/terraform.tfstate');
-  return size === 0 && name.endsWith('.tfstate') && list.some((one) => one.name === backend);
+  return size === 0 && name.endsWith('.tfstate') && findFile(list, backend) !== undefined;
 }
 
 function isMainState({ name }: ScannedFile, { list, common }: Backup): boolean {

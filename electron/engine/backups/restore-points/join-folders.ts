@@ -73,13 +73,15 @@ export function joinFolders(all: readonly ListedFile[], at: string, options: Joi
  * Accepts at least those files of a backup that `joinFolders` may merge with others.
  * @param at the folder that their names are relative to
  */
-export function filterJoinable(files: readonly { name: string }[], at: string): (name: string) => boolean {
+export function filterJoinable(files: Iterable<{ name: string }>, at: string): (name: string) => boolean {
   const marks = [...FOLDER_KINDS, ...KINDS_INSIDE].map(({ mark }) => mark);
+  // Most paths have no mark, and one combined pattern is faster than testing each.
+  const anyMark = new RegExp(marks.map(({ source }) => source).join('|'), 'u');
   const top = at.slice(at.lastIndexOf('/'));
   const roots = new Set<string>();
   for (const { name } of files) {
     const path = `${top}/${name}`;
-    const mark = marks.find((one) => one.test(path));
+    const mark = anyMark.test(path) ? marks.find((one) => one.test(path)) : undefined;
     if (mark !== undefined) roots.add(`${at}/${name}`.replace(mark, '').slice(at.length + 1));
   }
   const isInRoot = (name: string): boolean => roots.has(name) || (name !== '' && isInRoot(parentOf(name)));

@@ -61,7 +61,8 @@ const mayBePiece = (path: string): boolean => readPieceName(basename(path)) !== 
 export const mayBeJoined = (path: string): boolean => mayBePiece(path) || /\.zip$/iu.test(path);
 
 /** Returns the paths that have a first piece next to them. shop.sql.gz on its own is not a piece. */
-export function possiblePieces(paths: readonly string[]): string[] {
+export function possiblePieces(all: Iterable<string>): string[] {
+  const paths = Iterator.from(all).filter(mayBeJoined).toArray();
   const named = paths.flatMap((path) => {
     const piece = readPieceName(basename(path));
     return piece === null ? [] : [{ ...piece, path }];

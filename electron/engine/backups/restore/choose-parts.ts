@@ -4,6 +4,7 @@ import { findLayouts } from '../applications/find-layouts.ts';
 import { FILES } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
+import { concatenate, namesOfFiles } from '../core/file-list.ts';
 import type { BackupContext } from '../core/context.ts';
 import { unknown } from '../core/outcome.ts';
 import { isAvailable, type RestoredFiles } from '../core/restored-files.ts';
@@ -56,7 +57,9 @@ function restoresFiles(files: RestoredFiles, above: string, { target, only }: Ba
   if (target.kind !== 'folder') return false;
   if (only === null) return true;
   const pattern = pathPattern(only);
-  return [...files.folders(), ...files.list.map(({ name }) => name)].some((name) => pattern.test(above + name));
+  return Iterator.from(concatenate(files.folders(), namesOfFiles(files.list))).some((name) =>
+    pattern.test(above + name),
+  );
 }
 
 /** Whether a part that is restored as a file must be intact. It can be corrupt even if the enclosing archive is not. */

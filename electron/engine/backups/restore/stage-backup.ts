@@ -7,6 +7,7 @@ import { readdirSync } from 'node:fs';
 import { isFolder } from '../../base/files/file-access.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
+import { concatenate, namesOfFiles } from '../core/file-list.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { RestoreOnTarget } from '../core/repository-source.ts';
 import type { RestoredFiles, FileOwner } from '../core/restored-files.ts';
@@ -212,7 +213,7 @@ const localDestination: CreateDestination = ({ folder, isWanted }, context) => {
     async takeExtracted(files) {
       // A pass may have been given up halfway.
       staging.remove(readdirSync(folder));
-      const extracted = await files.onDisk(files.list.map(({ name }) => name));
+      const extracted = await files.onDisk([...namesOfFiles(files.list)]);
       return { paths: moveTree(extracted, folder, isWanted) };
     },
   };
@@ -250,7 +251,7 @@ async function stageFiles(
   const above = way.length > 1 ? `${partOf(way)}/` : '';
   work.isPartial ||= files.omitted !== undefined;
   const parts = await listParts(files, way, order, context);
-  order.step?.wanted.see(files.list.concat(files.omitted ?? []), above);
+  order.step?.wanted.see(concatenate(files.list, files.omitted ?? []), above);
   work.archivesLeft += parts.filter(mayBeArchive).length;
   work.archivesLeft += files.omitted?.filter(({ name }) => kindOfEnding(name) === 'archive').length ?? 0;
   if (way.length > 1) work.archivesLeft -= 1;

@@ -3,6 +3,8 @@
  * targets.
  */
 import { posix } from 'node:path';
+import { PackedList, type Packing, type ReadonlyList } from '../core/packed-list.ts';
+import { concatenate, findFile, sortByName } from '../core/file-list.ts';
 import type { RestoredFile } from '../core/restored-files.ts';
 import type { PassedEntry } from '../core/file-pass.ts';
 
@@ -22,12 +24,39 @@ export class NotStreamable extends Error {
   override readonly name = 'NotStreamable';
 }
 
+const PACKING: Packing<StreamedFile> = {
+  write({ name, storedAs, size, mtimeMs, place, stored }, texts, numbers) {
+    texts.push(name, storedAs === name ? '' : storedAs);
+    numbers.push(size, mtimeMs, place, size - stored);
+  },
+  read(fields) {
+    const name = fields.text();
+    const storedAs = fields.text() || name;
+    const size = fields.number();
+    return { name, size, mtimeMs: fields.number(), place: fields.number(), storedAs, stored: size - fields.number() };
+  },
+};
+
+interface HardLink {
+  name: string;
+  target: string;
+  place: number;
+}
+
 export class EntryTree {
-  readonly files = new Map<string, StreamedFile>();
+  /** Sorted by name, as of the last `settle`. */
+  files: ReadonlyList<StreamedFile> = [];
+  /** The folders that have one of `files` below them. */
+  filled = new Set<string>();
   /** Maps each symlink to its target. */
   readonly symlinks = new Map<string, string>();
   /** Maps each folder to its mtime. */
   readonly folders = new Map<string, number>();
+  #added = new PackedList(PACKING);
+  #hardLinks: HardLink[] = [];
+  /** The names whose last entry is one of `#hardLinks`. */
+  readonly #linked = new Set<string>();
+  #isSettled = true;
   #isOdd = false;
 
   /** Returns the entry's path in the folder, or null if it would escape the folder. */
@@ -39,19 +68,36 @@ export class EntryTree {
       return null;
     }
     if (type === 'special' || type === 'other') return name;
-    const file = this.files.get(linked);
-    const symlink = this.symlinks.get(linked);
-    this.files.delete(name);
-    this.symlinks.delete(name);
+    const symlink = type === 'symlink' ? target : this.symlinks.get(linked);
+    const wasSymlink = this.symlinks.delete(name);
+    this.#isSettled &&= wasSymlink && type === 'symlink';
     this.folders.delete(name);
-    if (type === 'file') this.files.set(name, { name, size, mtimeMs, place, storedAs: name, stored });
+    this.#linked.delete(name);
+    if (type === 'file') this.#added.push({ name, size, mtimeMs, place, storedAs: name, stored });
     else if (type === 'folder') this.folders.set(name, mtimeMs);
-    else if (type === 'symlink') this.symlinks.set(name, target);
-    else if (file !== undefined) this.files.set(name, { ...file, name });
-    else if (symlink === undefined) this.#isOdd = true;
-    else this.symlinks.set(name, symlink);
+    else if (symlink !== undefined) this.symlinks.set(name, symlink);
+    else this.#addHardLink({ name, target: linked, place });
     if (hasTooLongPart(name) || (type === 'file' && Number.isNaN(new Date(mtimeMs).getTime()))) this.#isOdd = true;
     return name;
+  }
+
+  /** Sorts the entries that have been added into `files`. */
+  settle(): void {
+    if (this.#isSettled) return;
+    const sorted = sortByName(this.#listVersions(), PACKING);
+    let previous = '';
+    let hasRepeatedName = false;
+    this.filled = new Set();
+    for (const { name } of sorted) {
+      hasRepeatedName ||= name === previous;
+      previous = name;
+      addFoldersAround(name, this.filled);
+    }
+    this.files = hasRepeatedName ? sorted.filter(({ name }, index) => sorted.at(index + 1)?.name !== name) : sorted;
+    this.#added = new PackedList(PACKING);
+    this.#hardLinks = [];
+    this.#linked.clear();
+    this.#isSettled = true;
   }
 
   /**
@@ -59,9 +105,41 @@ export class EntryTree {
    * hard link, or an entry below a file or link
    */
   requirePlain(): void {
-    const parents = foldersAround([this.files.keys(), this.symlinks.keys(), this.folders.keys()]);
-    if (this.#isOdd || [...parents].some((parent) => this.files.has(parent) || this.symlinks.has(parent)))
+    this.settle();
+    const parents = concatenate(this.filled, foldersAround([this.symlinks.keys(), this.folders.keys()]));
+    const implied = Iterator.from(parents).filter((parent) => !this.folders.has(parent));
+    const isNoFolder = (path: string): boolean => this.symlinks.has(path) || findFile(this.files, path) !== undefined;
+    if (this.#isOdd || implied.toArray().sort().some(isNoFolder))
       throw new NotStreamable('The archive entries do not form a regular file tree.');
+  }
+
+  #addHardLink(link: HardLink): void {
+    if (this.folders.has(link.target)) this.#isOdd = true;
+    this.#hardLinks.push(link);
+    this.#linked.add(link.name);
+  }
+
+  /** Of the files with the same name, the last one counts. */
+  *#listVersions(): Generator<StreamedFile> {
+    const targets = new Set(this.#hardLinks.map(({ target }) => target));
+    const ofTargets: StreamedFile[] = [];
+    for (const file of concatenate(this.files, this.#added)) {
+      if (targets.has(file.name)) ofTargets.push(file);
+      if (!this.folders.has(file.name) && !this.symlinks.has(file.name)) yield file;
+    }
+    ofTargets.sort((a, b) => b.place - a.place);
+    // Each link gets what its target was at the link's place in the pass.
+    const current = new Map<string, StreamedFile>();
+    for (const { name, target, place } of this.#hardLinks) {
+      for (let next = ofTargets.at(-1); next !== undefined && next.place < place; next = ofTargets.at(-1)) {
+        current.set(next.name, next);
+        ofTargets.pop();
+      }
+      const file = current.get(target);
+      if (file === undefined) this.#isOdd = true;
+      else if (targets.has(name)) current.set(name, file);
+      if (file !== undefined && this.#linked.has(name)) yield { ...file, name };
+    }
   }
 }
 
@@ -71,9 +149,12 @@ export const parentOf = (name: string): string => name.slice(0, Math.max(0, name
 /** Returns all ancestor folders, including the top-level folder as an empty string. */
 export function foldersAround(lists: readonly Iterable<string>[]): Set<string> {
   const folders = new Set<string>();
-  for (const names of lists)
-    for (const name of names) for (let at = parentOf(name); !folders.has(at); at = parentOf(at)) folders.add(at);
+  for (const names of lists) for (const name of names) addFoldersAround(name, folders);
   return folders;
+}
+
+function addFoldersAround(name: string, folders: Set<string>): void {
+  for (let at = parentOf(name); !folders.has(at); at = parentOf(at)) folders.add(at);
 }
 
 /** Strips leading and trailing slashes and `.` segments. Returns null if the path contains `..`. */

@@ -1,6 +1,7 @@
 /** Tells which entries of a snapshot an earlier one had too. It takes eight bytes for each entry. */
 import { hash } from 'node:crypto';
 import type { PassedEntry } from '../core/file-pass.ts';
+import { DigestSet } from './digest-set.ts';
 
 export interface VersionedEntry extends Pick<PassedEntry, 'name' | 'type' | 'size' | 'mtimeMs'> {
   /** The earlier entry that has the content of a hard link. */
@@ -15,37 +16,28 @@ export const shortDigestOf = (text: string): number => Number.parseInt(hash('sha
 const digestOf = ({ name, type, size, identity }: VersionedEntry): number =>
   shortDigestOf(`${type} ${size} ${identity} ${name}`);
 
-function includes(sorted: Float64Array, wanted: number): boolean {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] ?? 0) < wanted) low = middle + 1;
-    else high = middle;
-  }
-  return sorted[low] === wanted;
-}
-
 export class FileVersions {
   readonly #digests: Float64Array;
-  readonly #earlier: Float64Array;
+  readonly #earlier: DigestSet;
+  #count = 0;
 
-  /** @param earlier The `bytes` of the earlier snapshot. */
-  constructor(entries: readonly VersionedEntry[], earlier: Uint8Array = new Uint8Array()) {
-    this.#digests = Float64Array.from(entries, digestOf);
-    this.#earlier = new Float64Array(Uint8Array.from(earlier).buffer);
+  /**
+   * @param most An upper bound for the number of entries.
+   * @param earlier What `finish` has returned for the earlier snapshot.
+   */
+  constructor(most: number, earlier: Float64Array = new Float64Array()) {
+    this.#digests = new Float64Array(most);
+    this.#earlier = new DigestSet(earlier);
   }
 
-  isKnown(index: number): boolean {
-    return includes(this.#earlier, this.#digests[index] ?? -1);
+  /** Returns null for a new or changed entry. Any other stays in its part for as long as it does not change. */
+  addAndFindPart(entry: VersionedEntry, parts: number): number | null {
+    const digest = digestOf(entry);
+    this.#digests[this.#count++] = digest;
+    return this.#earlier.has(digest) ? digest % parts : null;
   }
 
-  /** An entry stays in its part for as long as it does not change. */
-  partOf(index: number, parts: number): number {
-    return (this.#digests[index] ?? 0) % parts;
-  }
-
-  get bytes(): Buffer {
-    return Buffer.from(this.#digests.toSorted().buffer);
+  finish(): Float64Array {
+    return this.#digests.subarray(0, this.#count).sort();
   }
 }

@@ -1,5 +1,6 @@
 /** Caches the first bytes of files that may be needed later. The cache size does not grow with the backup. */
 import { FileSample, type SampledFile } from '../core/file-sample.ts';
+import { LargestFiles } from '../core/largest-files.ts';
 import { HEAD_BYTES } from '../core/restored-files.ts';
 
 /** Well above the number of files that part detection inspects. */
@@ -11,24 +12,9 @@ interface Head {
   bytes: Buffer;
 }
 
-class LargestFiles {
-  heads: Head[] = [];
-  #smallest = 0;
-
-  wants(size: number): boolean {
-    return size > this.#smallest;
-  }
-
-  add(head: Head): void {
-    if (this.heads.push(head) < 2 * MAX_LARGEST) return;
-    this.heads = this.heads.toSorted((a, b) => b.size - a.size).slice(0, MAX_LARGEST);
-    this.#smallest = this.heads.at(-1)?.size ?? 0;
-  }
-}
-
 export class KeptHeads {
-  readonly #any = new LargestFiles();
-  readonly #named = new LargestFiles();
+  readonly #any = new LargestFiles<Head>(MAX_LARGEST);
+  readonly #named = new LargestFiles<Head>(MAX_LARGEST);
   readonly #sample = new FileSample<SampledFile>();
 
   /**
@@ -42,12 +28,12 @@ export class KeptHeads {
     if (sampled === null && !largest.wants(size)) return null;
     const head = { place, size, bytes: Buffer.alloc(Math.min(size, HEAD_BYTES)) };
     sampled?.push({ name, head: head.bytes });
-    if (largest.wants(size)) largest.add(head);
+    largest.offer(head);
     return head.bytes;
   }
 
   byPlace(): Map<number, Buffer> {
-    return new Map([...this.#any.heads, ...this.#named.heads].map(({ place, bytes }) => [place, bytes]));
+    return new Map([...this.#any.files, ...this.#named.files].map(({ place, bytes }) => [place, bytes]));
   }
 
   sample(): SampledFile[] {

@@ -2,6 +2,7 @@
  * The files of a repository's snapshot, of which only some are read. The listing gives their names and sizes. The checks
  * sample the same files as in a full read, and the notes of an earlier test answer for those that have not changed.
  */
+import { findFile } from '../core/file-list.ts';
 import { ContentDigest } from '../core/content-digest.ts';
 import type { ContentSink, FilePass, PassedEntry } from '../core/file-pass.ts';
 import type { PathFilter } from '../core/restore-scope.ts';
@@ -10,7 +11,8 @@ import { claimedType } from '../file-types/file-types.ts';
 import { StreamScan } from '../file-types/run-scan.ts';
 import { ScanSample } from '../file-types/scan-sample.ts';
 import { predictPart } from '../names/part-names.ts';
-import { NotStreamable, plainPath, type StreamedFile } from './entry-tree.ts';
+import { plainPath, type StreamedFile } from './entry-tree.ts';
+import { ExpectedEntries } from './expected-entries.ts';
 import type { VersionedEntry } from './file-versions.ts';
 import { isManifestOrList, LARGEST_SPARE } from './keep-policy.ts';
 import { MAX_DECOMPRESSED } from './pass-decompression.ts';
@@ -19,7 +21,7 @@ import { StreamedFiles } from './streamed-files.ts';
 
 export interface ListedRead {
   /** In storage order. The pass may yield further entries, which are read too. */
-  entries: readonly VersionedEntry[];
+  entries: Iterable<VersionedEntry>;
   /** Whether the entry at this index must be read, whatever the checks need. */
   isDue(index: number): boolean;
   /** Only of entries that have not changed. */
@@ -37,11 +39,13 @@ interface Needs {
   scan?: true;
   decompressed?: true;
   digest?: true;
-  /** The name under which it is written to disk. It differs for a hard link. */
-  keptAs?: string;
+  /** The file that is written to disk, which can be a hard link to this one. */
+  kept?: StreamedFile;
 }
 
 const NOTED = ['head', 'scan', 'decompressed', 'digest'] as const;
+/** Most heads leave the sample again, and their buffers are freed after this many entries. */
+const EVICT_EVERY = 32_768;
 
 export class ListedFiles extends StreamedFiles {
   /** Complete once `readListed` has returned. */
@@ -49,8 +53,7 @@ export class ListedFiles extends StreamedFiles {
   readonly opened = new Set<string>();
   bytesRead = 0;
   readonly #needs = new Map<string, Needs>();
-  /** The listed entries that the pass has still to yield. */
-  readonly #unread = new Set<string>();
+  #expected = new ExpectedEntries([], 0);
   readonly #scanSample = new ScanSample();
   #isDigested: ListedRead['isDigested'] = () => false;
   #finishFile = (): void => {};
@@ -59,14 +62,16 @@ export class ListedFiles extends StreamedFiles {
   async readListed(read: ListedRead): Promise<void> {
     this.#isDigested = read.isDigested;
     this.#list(read);
-    this.#dropEvictedHeads();
-    this.#chooseKept(read.opened);
+    this.tree.settle();
+    this.#chooseKeptAndDigested(read.opened);
     this.#chooseDecompressed();
-    this.#recall(read.earlierNotes);
-    const wanted = new Set(this.#unread);
-    await this.read(read.passOf((name) => wanted.has(name)));
+    this.#expected = new ExpectedEntries(this.#listUnread(read, this.#recall(read.earlierNotes)), this.places);
+    await this.read(read.passOf((name) => this.#expected.has(name)));
     this.#finishFile();
-    if (this.#unread.size > 0) throw new NotStreamable('The program did not output the files that it has listed.');
+    this.#expected.requireAll();
+    // The files can stay open for the whole night, and these two refer to data for every entry.
+    this.#isDigested = () => false;
+    this.#expected = new ExpectedEntries([], 0);
     this.#publishNotes();
   }
 
@@ -75,25 +80,34 @@ export class ListedFiles extends StreamedFiles {
     return super.onDisk(names);
   }
 
-  #list({ entries, isDue, earlierNotes }: ListedRead): void {
-    for (const [index, { name, type, size, mtimeMs, linkedTo }] of entries.entries()) {
+  #list({ entries, earlierNotes }: ListedRead): void {
+    for (const { name, type, size, mtimeMs, linkedTo } of entries) {
       const knownTarget = type === 'symlink' ? earlierNotes.get(name)?.target : undefined;
       const target = linkedTo ?? knownTarget ?? '';
       this.#add({ name, type: linkedTo === undefined ? type : 'link', target, size, stored: size, mtimeMs });
       if (knownTarget !== undefined) this.notes.set(name, { target });
-      else if (type === 'symlink' || (type === 'file' && linkedTo === undefined && isDue(index)))
-        this.#unread.add(name);
+      if (this.places % EVICT_EVERY === 0) this.#dropEvictedHeads();
+    }
+    this.#dropEvictedHeads();
+  }
+
+  /** @param needed The files whose content a check needs. */
+  *#listUnread({ entries, isDue }: ListedRead, needed: ReadonlySet<string>): Generator<VersionedEntry> {
+    let index = 0;
+    for (const entry of entries) {
+      const { name, type, linkedTo } = entry;
+      const hasContent = type === 'file' && linkedTo === undefined;
+      if (type === 'symlink' ? !this.notes.has(name) : hasContent && (isDue(index) || needed.has(name))) yield entry;
+      index += 1;
     }
   }
 
   #add(entry: PassedEntry): void {
-    const file = this.tree.files.get(this.tree.add(entry, this.places++) ?? '');
-    if (file === undefined) return;
-    const { name, size, place, storedAs } = file;
-    if (this.#isDigested(name, size)) this.#need(storedAs, { digest: true });
-    if (name !== storedAs) return;
-    if (this.#scanSample.takes(name, size)) this.#need(name, { scan: true });
-    const head = this.keptHeads.offer(place, name, size, predictPart(name) !== null);
+    const place = this.places++;
+    const name = this.tree.add(entry, place);
+    if (name === null || entry.type !== 'file') return;
+    if (this.#scanSample.takes(name, entry.size)) this.#need(name, { scan: true });
+    const head = this.keptHeads.offer(place, name, entry.size, predictPart(name) !== null);
     if (head !== null) this.#need(name, { head });
   }
 
@@ -104,63 +118,70 @@ export class ListedFiles extends StreamedFiles {
   #dropEvictedHeads(): void {
     const sampled = this.keptHeads.sample().map(({ head }) => head);
     const kept = new Set([...this.keptHeads.byPlace().values(), ...sampled]);
-    for (const needs of this.#needs.values()) if (needs.head && !kept.has(needs.head)) needs.head = undefined;
+    for (const [name, needs] of this.#needs) {
+      if (needs.head === undefined || kept.has(needs.head)) continue;
+      needs.head = undefined;
+      if (needs.scan === undefined) this.#needs.delete(name);
+    }
   }
 
-  #chooseKept(opened: ReadonlySet<string>): void {
-    const files = [...this.tree.files.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
-    const settings = new Set(findSettingsFiles(files));
-    for (const file of files) {
+  #chooseKeptAndDigested(opened: ReadonlySet<string>): void {
+    const settings = new Set(findSettingsFiles(this.tree.files).map(({ name }) => name));
+    for (const file of this.tree.files) {
       const { name, size, storedAs } = file;
-      if (opened.has(name) || settings.has(file) || predictPart(name) === 'content' || isManifestOrList(name, size))
-        this.#need(storedAs, { keptAs: name });
+      if (this.#isDigested(name, size)) this.#need(storedAs, { digest: true });
+      if (opened.has(name) || settings.has(name) || predictPart(name) === 'content' || isManifestOrList(name, size))
+        this.#need(storedAs, { kept: file });
     }
   }
 
   #chooseDecompressed(): void {
     const compressed: StreamedFile[] = [];
-    for (const [name, { scan, keptAs }] of this.#needs) {
-      const file = scan && keptAs === undefined ? this.tree.files.get(name) : undefined;
-      if (file !== undefined && file.size > 0 && claimedType(name)?.family === 'compressed') compressed.push(file);
+    for (const [name, { scan, kept }] of this.#needs) {
+      const isCandidate = scan && kept === undefined && claimedType(name)?.family === 'compressed';
+      const file = isCandidate === true ? findFile(this.tree.files, name) : undefined;
+      if (file !== undefined && file.size > 0) compressed.push(file);
     }
     const largest = compressed.sort((a, b) => b.size - a.size).slice(0, MAX_DECOMPRESSED);
     for (const { name } of largest) this.#need(name, { decompressed: true });
   }
 
-  /** A file is read unless the notes have all that is needed. */
-  #recall(earlierNotes: ListedRead['earlierNotes']): void {
+  /** Returns the files that must be read, because the notes do not have all that is needed. */
+  #recall(earlierNotes: ListedRead['earlierNotes']): Set<string> {
+    const unread = new Set<string>();
     for (const [name, needs] of this.#needs) {
       const notes = earlierNotes.get(name);
       const needed = NOTED.filter((kind) => needs[kind] !== undefined);
-      if (needs.keptAs !== undefined || needed.some((kind) => notes?.[kind] === undefined)) this.#unread.add(name);
-      if (notes === undefined || needed.length === 0 || this.#unread.has(name)) continue;
+      if (needs.kept !== undefined || needed.some((kind) => notes?.[kind] === undefined)) unread.add(name);
+      if (notes === undefined || needed.length === 0 || unread.has(name)) continue;
       if (needs.head !== undefined) notes.head?.copy(needs.head);
       this.notes.set(name, notes);
     }
+    return unread;
   }
 
   protected override visit(entry: PassedEntry): ContentSink | null {
     this.#finishFile();
     const name = plainPath(entry.name) ?? entry.name;
-    const isListed = this.#unread.delete(name);
+    const isListed = this.#expected.receive(name, entry);
     if (!isListed || entry.type !== 'file') this.#add(entry);
     if (entry.type === 'symlink') this.notes.set(name, { target: entry.target });
-    const file = entry.type === 'file' ? this.tree.files.get(name) : undefined;
-    if (file === undefined) return null;
-    if (file.size !== entry.size) throw new NotStreamable('The program did not output the file that it has listed.');
-    this.bytesRead += file.size;
+    if (entry.type !== 'file') return null;
+    if (!isListed && this.#isDigested(name, entry.size)) this.#need(name, { digest: true });
+    this.bytesRead += entry.size;
     const needs = this.#needs.get(name);
-    return needs === undefined ? null : this.#inspect(file, entry, needs);
+    return needs === undefined ? null : this.#inspect(name, entry, needs);
   }
 
-  #inspect({ name, size, place }: StreamedFile, entry: PassedEntry, needs: Needs): ContentSink {
-    const { head, keptAs } = needs;
+  #inspect(name: string, entry: PassedEntry, needs: Needs): ContentSink {
+    const { size } = entry;
+    const { head, kept } = needs;
     const scan = needs.scan && new StreamScan(name, size);
     const digest = needs.digest && new ContentDigest(size);
     const decompress = needs.decompressed && this.decompression.begin(name, entry);
-    const isPart = size > LARGEST_SPARE || predictPart(keptAs ?? name) === 'content';
+    const isPart = size > LARGEST_SPARE || predictPart(kept?.name ?? name) === 'content';
     const store =
-      keptAs === undefined ? null : (this.kept.offer(keptAs, entry, isPart) ?? this.large.begin(place, entry));
+      kept === undefined ? null : (this.kept.offer(kept.name, entry, isPart) ?? this.large.begin(kept.place, entry));
     this.#finishFile = () => {
       this.notes.set(name, { head, scan: scan?.finish(), digest: digest?.finish() });
       this.#finishFile = () => {};

@@ -14,6 +14,7 @@ import { FILE_FLAWS, SCAN_KINDS } from '../core/file-scan.ts';
 
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
+const OPENED = '.opened';
 
 const Bytes = z.codec(z.string(), z.instanceof(Buffer), {
   decode: (text) => Buffer.from(text, 'base64'),
@@ -38,18 +39,17 @@ const FileNotes = z.object({
 });
 export type FileNotes = z.infer<typeof FileNotes>;
 
-const ReadRecord = z.object({
+const StoredRecord = z.object({
   /** When the snapshot was created. */
   madeMs: z.number(),
   /** When each part of the rotation was last read. */
   partsMs: z.array(z.number()),
-  /** The `FileVersions` of the snapshot. */
-  versions: Bytes,
   notes: z.array(z.tuple([z.string(), FileNotes])),
-  /** The files that the checks have opened. */
-  opened: z.array(z.string()),
 });
-export type ReadRecord = z.infer<typeof ReadRecord>;
+export type ReadRecord = z.infer<typeof StoredRecord> & {
+  /** The `FileVersions` of the snapshot. They follow the JSON and a newline, because a text would be copied often. */
+  versions: Float64Array;
+};
 
 const folderOf = (dataDir: string, address: string): string =>
   join(dataDir, 'reads', hash('sha256', address).slice(0, 32));
@@ -73,28 +73,46 @@ export class ReadHistory {
 
   load(): ReadRecord | null {
     return attempt(() => {
-      const stored = readFileSync(this.#path);
-      const decipher = createDecipheriv('aes-256-gcm', this.#key, stored.subarray(0, NONCE_BYTES));
-      decipher.setAuthTag(stored.subarray(-TAG_BYTES));
-      const plain = Buffer.concat([decipher.update(stored.subarray(NONCE_BYTES, -TAG_BYTES)), decipher.final()]);
-      return ReadRecord.parse(JSON.parse(plain.toString()));
+      const plain = this.#decrypt(this.#path);
+      const end = plain.indexOf('\n');
+      const versions = new Float64Array(new Uint8Array(plain.subarray(end + 1)).buffer);
+      return { ...StoredRecord.parse(JSON.parse(plain.toString('utf8', 0, end))), versions };
     });
   }
 
   /** If the data folder cannot be written, the next test only reads more. */
-  save(record: ReadRecord): void {
+  save({ versions, ...record }: ReadRecord): void {
     attempt(() => {
-      const nonce = randomBytes(NONCE_BYTES);
-      const cipher = createCipheriv('aes-256-gcm', this.#key, nonce);
-      const sealed = [cipher.update(JSON.stringify(ReadRecord.encode(record))), cipher.final()];
       createPrivateFolder(this.#folder);
-      writeFileDurably(this.#path, Buffer.concat([nonce, ...sealed, cipher.getAuthTag()]));
+      this.#encrypt(this.#path, [`${JSON.stringify(StoredRecord.encode(record))}\n`, versions]);
     });
   }
 
-  /** Does not bring back a history that a fault has removed meanwhile. */
-  noteOpened(opened: readonly string[]): void {
-    const record = this.load();
-    if (record !== null) this.save({ ...record, opened: [...opened] });
+  /** Returns the files that the checks have opened. */
+  loadOpened(): string[] {
+    const load = () => z.array(z.string()).parse(JSON.parse(this.#decrypt(this.#path + OPENED).toString()));
+    return attempt(load) ?? [];
+  }
+
+  /** Does not bring back a folder that a fault has removed meanwhile. */
+  saveOpened(opened: readonly string[]): void {
+    attempt(() => this.#encrypt(this.#path + OPENED, [JSON.stringify(opened)]));
+  }
+
+  #decrypt(path: string): Buffer {
+    const stored = readFileSync(path);
+    const decipher = createDecipheriv('aes-256-gcm', this.#key, stored.subarray(0, NONCE_BYTES));
+    decipher.setAuthTag(stored.subarray(-TAG_BYTES));
+    const plain = decipher.update(stored.subarray(NONCE_BYTES, -TAG_BYTES));
+    // In GCM, this only verifies the tag.
+    decipher.final();
+    return plain;
+  }
+
+  #encrypt(path: string, pieces: readonly (string | Float64Array)[]): void {
+    const nonce = randomBytes(NONCE_BYTES);
+    const cipher = createCipheriv('aes-256-gcm', this.#key, nonce);
+    const sealed = [...pieces.map((piece) => cipher.update(piece)), cipher.final()];
+    writeFileDurably(path, Buffer.concat([nonce, ...sealed, cipher.getAuthTag()]));
   }
 }

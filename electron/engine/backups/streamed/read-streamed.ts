@@ -34,7 +34,7 @@ export function shouldStream(task: ReadTask, bytes?: number): boolean {
 
 /** The first pass uses only half of the free space, so an extraction may still give the restore time. */
 function needsExtraction(task: ReadTask, { list, streamed }: StreamedFiles): boolean {
-  if (!extractsOnTheWay(task) || list.every(({ name }) => streamed.isOnDisk(name))) return false;
+  if (!extractsOnTheWay(task) || !list.some(({ name }) => !streamed.isOnDisk(name))) return false;
   const bytes = list.reduce((sum, { stored }) => sum + stored, 0);
   return task.spec.full_size !== undefined || (!readsOnce(task) && hasRoom(task.context, bytes));
 }
@@ -80,7 +80,7 @@ export async function useStreamed(task: ReadTask, files: StreamedFiles, by: stri
   const { reading } = task;
   const { list, streamed, startedAt } = files;
   const count = countOf(list.length, 'file', 'files');
-  if (extractsOnTheWay(task) && list.every(({ name }) => streamed.isOnDisk(name))) {
+  if (extractsOnTheWay(task) && !list.some(({ name }) => !streamed.isOnDisk(name))) {
     const bytes = list.reduce((sum, { name, storedAs, stored }) => sum + (name === storedAs ? stored : 0), 0);
     reading.noteRestoreRate(startedAt + fetchMs, bytes);
     reading.set('restored', levelVerified('restore', `${count} (${formatBytes(bytes)}) into a folder`));

@@ -2,6 +2,8 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { attempt } from '../../base/platform/attempt.ts';
+import type { ReadonlyList } from '../core/packed-list.ts';
+import { findFile } from '../core/file-list.ts';
 import { type Outline, readHead, type RestoredFiles, type StreamedAccess } from '../core/restored-files.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import type { ContentSink, EntryVisitor, FilePass, PassedEntry } from '../core/file-pass.ts';
@@ -77,7 +79,7 @@ class PassDigests {
 }
 
 export class StreamedFiles implements RestoredFiles {
-  list: readonly StreamedFile[] = [];
+  list: ReadonlyList<StreamedFile> = [];
   readonly #scans = new PassScans();
   readonly scanned = this.#scans.results;
   readonly #digests = new PassDigests();
@@ -96,7 +98,7 @@ export class StreamedFiles implements RestoredFiles {
   protected readonly large: LargeParts;
   protected readonly decompression: PassDecompression;
   protected places = 0;
-  #heads = new Map<number, Buffer>();
+  readonly #heads = new Map<string, Buffer>();
   /** Symlinks and empty folders, keyed by the nearest ancestor folder that contains a file. */
   #fileless = new Map<string, string[]>();
   #fetching: Promise<unknown> = Promise.resolve();
@@ -119,7 +121,7 @@ export class StreamedFiles implements RestoredFiles {
       isOnDisk,
       // The margin is for the restores that run in parallel.
       canFetch: (names) => this.kept.policy.fits(2 * bytesOf(this.#missing(names))),
-      largePart: (name) => (isOnDisk(name) ? undefined : this.large.find(this.tree.files.get(name))),
+      largePart: (name) => (isOnDisk(name) ? undefined : this.large.find(findFile(this.list, name))),
       decompressed: this.decompression.results,
       diskBytes: () => this.kept.policy.bytes,
       trim: () => this.kept.trim(),
@@ -160,7 +162,7 @@ export class StreamedFiles implements RestoredFiles {
 
   head(name: string): Buffer | null {
     if (this.#writer.written.has(name)) return readHead(join(this.#folder, name));
-    return this.#heads.get(this.tree.files.get(name)?.place ?? -1) ?? null;
+    return this.#heads.get(name) ?? null;
   }
 
   links(): ReadonlyMap<string, string> {
@@ -237,10 +239,14 @@ export class StreamedFiles implements RestoredFiles {
   }
 
   #settle(): void {
-    const { files, folders, symlinks } = this.tree;
-    this.list = [...files.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1));
-    this.#heads = this.keptHeads.byPlace();
-    const filled = foldersAround([files.keys()]);
+    this.tree.settle();
+    const { files, filled, folders, symlinks } = this.tree;
+    this.list = files;
+    const heads = this.keptHeads.byPlace();
+    for (const { name, place } of files) {
+      const head = heads.get(place);
+      if (head !== undefined) this.#heads.set(name, head);
+    }
     const nearestFilled = (name: string): string =>
       name === '' || filled.has(name) ? name : nearestFilled(parentOf(name));
     // Names that are not UTF-8 can coincide here, so a symlink may have the name of another entry's folder.
@@ -254,7 +260,8 @@ export class StreamedFiles implements RestoredFiles {
 
   #missing(names: readonly string[]): StreamedFile[] {
     const missing = [...new Set(names)].filter((name) => !this.#writer.written.has(name));
-    return missing.flatMap((name) => this.tree.files.get(name) ?? []);
+    // In this order, each block of the list is unpacked once.
+    return missing.sort().flatMap((name) => findFile(this.list, name) ?? []);
   }
 
   async #fetch(missing: readonly StreamedFile[]): Promise<void> {

@@ -62,7 +62,7 @@ export class TargetDump {
     this.#file = await restoreFileOnTarget(source, dump.name, this.#request, this.#context);
     this.#context.progress('inspecting the dump on the target');
     const folder = this.#store(dump, await readOutline({ path: this.#file.path, server, run }));
-    if (wanted.missing.length > 0) wanted.see([...source.entries].filter(({ type }) => type === 'file'));
+    if (wanted.missing.length > 0) wanted.see(source.entries.filter(({ type }) => type === 'file'));
     this.state = 'outlined';
     const note = `The target restored the dump with ${source.program}. This laptop inspected its statements, but did not receive its rows.`;
     return { files: filesInFolder(folder), describe: () => note };

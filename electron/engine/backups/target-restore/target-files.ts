@@ -2,25 +2,19 @@
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { BackupContext } from '../core/context.ts';
+import { FILE_PACKING, type FileList, selectNames, sortByName } from '../core/file-list.ts';
 import type { SampledFile } from '../core/file-sample.ts';
 import type { FileScan } from '../core/file-scan.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import type { Outline, RestoredFile, RestoredFiles, StreamedAccess } from '../core/restored-files.ts';
-import { createFileFilter, type ExaminedTree, examineTree, isThinned } from './examined-files.ts';
 import { isOpened, type TargetSamples } from './target-samples.ts';
-import type { TargetTree } from './target-tree.ts';
 
-/** Returns what stands for the backup's other files, given the folder's symlinks and the bytes that its list lacks. */
-export type ListOmitted = (
-  links: ReadonlyMap<string, string>,
-  unlistedBytes: number | null,
-) => RestoredFiles['omitted'];
+/** Returns what stands for the backup's other files, given the folder's symlinks. */
+export type ListOmitted = (links: ReadonlyMap<string, string>) => RestoredFiles['omitted'];
 
 export class TargetFiles implements RestoredFiles {
-  readonly list: ExaminedTree['list'];
+  readonly list: FileList;
   readonly omitted: RestoredFiles['omitted'];
-  readonly unlisted: RestoredFiles['unlisted'];
   readonly streamed: StreamedAccess = {
     isRestore: true,
     isOnDisk: (name) => this.#copied.has(name),
@@ -32,42 +26,45 @@ export class TargetFiles implements RestoredFiles {
   };
   readonly digests: ReadonlyMap<string, string>;
   readonly scanned: ReadonlyMap<string, FileScan>;
-  readonly #examined: ExaminedTree;
+  /** Maps each folder to its mtime. */
+  readonly #folders = new Map<string, number>();
+  readonly #links = new Map<string, string>();
   readonly #samples: TargetSamples;
   readonly #folder: string;
   readonly #copied = new Set<string>();
 
   /** @param folder An empty, private folder on this laptop. */
-  constructor(samples: TargetSamples, listOmitted: ListOmitted, folder: string, { digestsFile }: BackupContext) {
-    const { tree } = samples;
+  constructor(samples: TargetSamples, listOmitted: ListOmitted, folder: string) {
     this.#samples = samples;
     this.#folder = folder;
-    this.#examined = examineTree(tree, digestsFile);
-    this.list = this.#examined.list;
+    // The samples of all folders wait for their steps, so they do not keep a list each.
+    const files = samples.tree.regularFiles().map(({ name, size, mtimeMs }) => ({ name, size, mtimeMs }));
+    this.list = sortByName(files, FILE_PACKING);
     this.digests = samples.digests;
     this.scanned = samples.scanned;
-    const bytes = this.list.reduce((left, { size }) => left - size, tree.folder.bytes);
-    this.unlisted = isThinned(tree) ? { bytes, files: () => listUnlisted(tree, digestsFile) } : undefined;
-    this.omitted = listOmitted(this.#examined.links, this.unlisted?.bytes ?? null);
+    for (const { type, name, mtimeMs, target } of samples.tree.entries())
+      if (type === 'folder') this.#folders.set(name, mtimeMs);
+      else if (type === 'symlink') this.#links.set(name, target);
+    this.omitted = listOmitted(this.#links);
     for (const [file, content] of samples.copies) attempt(() => this.#write(file, content));
   }
 
   /** Lists the files of which a check wanted more than the samples have. */
   listUnchecked(): string[] {
-    const unopened = this.list.filter((file) => isOpened(file) && !this.#copied.has(file.name));
-    return [...new Set([...this.#samples.unscanned, ...unopened.map(({ name }) => name)])];
+    const unopened = selectNames(this.list, (file) => isOpened(file) && !this.#copied.has(file.name));
+    return [...new Set([...this.#samples.unscanned, ...unopened])];
   }
 
   links(): ReadonlyMap<string, string> {
-    return this.#examined.links;
+    return this.#links;
   }
 
   folders(): Iterable<string> {
-    return [...this.#examined.folders.keys()].filter((name) => name !== '');
+    return [...this.#folders.keys()].filter((name) => name !== '');
   }
 
   outline(): Outline {
-    return { folders: this.#examined.folders, links: [...this.#examined.links.keys()] };
+    return { folders: this.#folders, links: [...this.#links.keys()] };
   }
 
   head(name: string): Buffer | null {
@@ -92,9 +89,4 @@ export class TargetFiles implements RestoredFiles {
     utimesSync(path, mtimeMs / 1000, mtimeMs / 1000);
     this.#copied.add(name);
   }
-}
-
-function* listUnlisted(tree: TargetTree, digestsFile: BackupContext['digestsFile']): Generator<RestoredFile> {
-  const isExamined = createFileFilter(tree, digestsFile);
-  for (const entry of tree.entries()) if (entry.type === 'file' && !isExamined(entry)) yield entry;
 }

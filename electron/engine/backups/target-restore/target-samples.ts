@@ -1,10 +1,14 @@
 /** Collects what a pass over a streamed backup would, from a small share of the bytes. All folders share the commands. */
 import { isStorableName } from '../../base/platform/paths.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
+import { sortList } from '../core/sort-list.ts';
+import type { ReadonlyList } from '../core/packed-list.ts';
+import { type Named, namesOfFiles, sortByName } from '../core/file-list.ts';
 import { END_BYTES } from '../core/content-digest.ts';
 import type { BackupContext } from '../core/context.ts';
 import { FileSample } from '../core/file-sample.ts';
 import type { FileScan } from '../core/file-scan.ts';
+import { LargestFiles } from '../core/largest-files.ts';
 import { HEAD_BYTES } from '../core/restored-files.ts';
 import { findSettingsFiles } from '../core/settings-files.ts';
 import { isChecksumList } from '../core/sums-beside.ts';
@@ -12,10 +16,9 @@ import { claimedType, scanFile } from '../file-types/file-types.ts';
 import { ScanSample } from '../file-types/scan-sample.ts';
 import type { ByteRange, RangeReader } from '../file-types/structure.ts';
 import { predictPart } from '../names/part-names.ts';
-import { type ExaminedFile, examineTree, isThinned } from './examined-files.ts';
 import type { BackupFolder } from './restore-folders.ts';
 import { type TargetCommands, TargetUnable } from './target-commands.ts';
-import type { TargetTree } from './target-tree.ts';
+import { TARGET_PACKING, type TargetEntry, type TargetTree } from './target-tree.ts';
 
 const READ_SAMPLES = scriptFile(new URL('./read-samples.pl', import.meta.url));
 /** The scans and the whole files each get this share of a folder's data, within the limits. */
@@ -29,7 +32,7 @@ const MAX_COPIED = 500;
 const DIGEST = { length: 64, printed: 68 };
 
 interface FileRange extends ByteRange {
-  file: ExaminedFile;
+  file: TargetEntry;
 }
 
 interface Request extends FileRange {
@@ -45,12 +48,12 @@ export class TargetSamples {
   readonly digests = new Map<string, string>();
   readonly scanned = new Map<string, FileScan>();
   readonly heads = new Map<string, Buffer>();
-  readonly copies = new Map<ExaminedFile, Buffer>();
+  readonly copies = new Map<TargetEntry, Buffer>();
   /** The files whose scan wanted more than the budget allows. */
   readonly unscanned = new Set<string>();
   /** An evenly spaced sample of each type of file. */
-  readonly sample: readonly ExaminedFile[];
-  readonly #wantedHeads: ReadonlySet<ExaminedFile>;
+  readonly sample: readonly TargetEntry[];
+  readonly #wantedHeads: ReadonlyMap<string, TargetEntry>;
   readonly #left: { scans: number; copies: number };
   #requests: Request[] = [];
 
@@ -59,22 +62,31 @@ export class TargetSamples {
     this.tree = tree;
     const budget = Math.min(BUDGET.most, Math.max(BUDGET.least, tree.folder.bytes * BUDGET.share));
     this.#left = { scans: budget, copies: budget };
-    const { list } = examineTree(tree, digestsFile);
-    const bySize = list.toSorted((a, b) => b.size - a.size);
-    const sample = new FileSample<ExaminedFile>();
-    for (const file of list) sample.offer(file.name, file.size)?.push(file);
-    this.sample = sample.items();
-    const named = bySize.filter(({ name }) => predictPart(name) !== null);
-    this.#wantedHeads = new Set([...this.sample, ...bySize.slice(0, MAX_LARGEST), ...named.slice(0, MAX_LARGEST)]);
-
+    const list = sortByName(tree.regularFiles(), TARGET_PACKING);
+    const sample = new FileSample<TargetEntry>();
     const scans = new ScanSample();
-    for (const file of bySize.filter(({ name, size }) => scans.takes(name, size))) {
+    const scanned: TargetEntry[] = [];
+    const largest = {
+      any: new LargestFiles<TargetEntry>(MAX_LARGEST),
+      named: new LargestFiles<TargetEntry>(MAX_LARGEST),
+    };
+    for (const file of list) {
+      sample.offer(file.name, file.size)?.push(file);
+      if (scans.takes(file.name, file.size)) scanned.push(file);
+      largest.any.offer(file);
+      if (largest.named.wants(file.size) && predictPart(file.name) !== null) largest.named.offer(file);
+    }
+    this.sample = sample.items();
+    const withHeads = [...this.sample, ...largest.any.largest(), ...largest.named.largest()];
+    this.#wantedHeads = new Map(withHeads.map((file) => [file.name, file]));
+
+    for (const file of scanned.sort((a, b) => b.size - a.size)) {
       this.unscanned.add(file.name);
       this.#scan(file, scanFile(file.name, file.size), null, SCAN_ROUNDS);
     }
-    const scanning = new Set(this.#requests.map(({ file }) => file));
-    for (const file of this.#wantedHeads) if (!scanning.has(file)) this.#requestHead(file);
-    this.#requestCopies(list, bySize.reverse());
+    const scanning = new Set(this.#requests.map(({ file }) => file.name));
+    for (const file of this.#wantedHeads.values()) if (!scanning.has(file.name)) this.#requestHead(file);
+    this.#requestCopies(list);
     for (const file of list) if (digestsFile?.(file.name, file.size) === true) this.#requestDigest(file);
   }
 
@@ -83,7 +95,7 @@ export class TargetSamples {
     return this.#requests.splice(0);
   }
 
-  #scan(file: ExaminedFile, reader: RangeReader<FileScan>, bytes: Buffer | null, rounds: number): void {
+  #scan(file: TargetEntry, reader: RangeReader<FileScan>, bytes: Buffer | null, rounds: number): void {
     const step = reader.next(bytes);
     if (step.done === true) {
       this.scanned.set(file.name, step.value);
@@ -97,24 +109,24 @@ export class TargetSamples {
     else if (rounds < SCAN_ROUNDS) this.#requestHead(file);
   }
 
-  #requestHead(file: ExaminedFile): void {
-    if (!this.#wantedHeads.has(file) || this.heads.has(file.name)) return;
+  #requestHead(file: TargetEntry): void {
+    if (!this.#wantedHeads.has(file.name) || this.heads.has(file.name)) return;
     this.#requests.push({ file, at: 0, length: HEAD_BYTES, take: (head) => void this.heads.set(file.name, head) });
   }
 
-  #requestDigest(file: ExaminedFile): void {
+  #requestDigest(file: TargetEntry): void {
     const take = (printed: Buffer): void =>
       void this.digests.set(file.name, printed.toString('latin1', 0, DIGEST.length));
     this.#requests.push({ file, at: 0, length: END_BYTES, isDigest: true, take });
   }
 
-  #requestCopies(list: readonly ExaminedFile[], smallestFirst: readonly ExaminedFile[]): void {
-    const settings = new Set(findSettingsFiles(list));
-    // A checksum list would name files that a thinned list leaves out.
-    const isWanted = (file: ExaminedFile): boolean =>
-      isOpened(file) || settings.has(file) || (isChecksumList(file.name) && !isThinned(this.tree));
-    const wanted = smallestFirst.filter((file) => isWanted(file) && isStorableName(file.name));
-    for (const file of wanted.slice(0, MAX_COPIED)) {
+  #requestCopies(list: ReadonlyList<TargetEntry>): void {
+    const settings = new Set(namesOfFiles(findSettingsFiles(list)));
+    const isWanted = (file: TargetEntry): boolean =>
+      isOpened(file) || settings.has(file.name) || isChecksumList(file.name);
+    const wanted = list.filter((file) => isWanted(file) && isStorableName(file.name));
+    const smallestFirst = sortList(wanted, TARGET_PACKING, (a, b) => a.size - b.size);
+    for (const file of Iterator.from(smallestFirst).take(MAX_COPIED)) {
       const range = { file, at: 0, length: file.size };
       const take = (content: Buffer): void => void this.copies.set(file, content);
       if (this.#affords('copies', range)) this.#requests.push({ ...range, take });
@@ -128,7 +140,7 @@ export class TargetSamples {
   }
 }
 
-export const isOpened = ({ name }: ExaminedFile): boolean =>
+export const isOpened = ({ name }: Named): boolean =>
   predictPart(name) === 'content' || claimedType(name)?.family === 'compressed';
 
 /** @throws TargetUnable */

@@ -1,8 +1,9 @@
 /** Lists the folders that the target has restored, after it has removed what a restore must not create. */
 import { Readable } from 'node:stream';
-import { createGunzip, deflateRawSync, inflateRawSync } from 'node:zlib';
+import { createGunzip } from 'node:zlib';
 import { REFUSED_ATTRIBUTES } from '../../base/files/attribute-rules.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
+import { PackedList, type Packing } from '../core/packed-list.ts';
 import type { FileOwner, RestoredFile } from '../core/restored-files.ts';
 import { plainPath } from '../streamed/entry-tree.ts';
 import { nameOfBytes } from '../transfer/exact-names.ts';
@@ -15,18 +16,36 @@ const RECORD = /^([fdls]) (\d+) (\d+) ([0-7]+) (\d+) (-?\d+) (.*)$/su;
 const ENTRY = /^[fdls] /u;
 const NOT_ASCII = /[^\0-\x7f]/u;
 const TYPES: Readonly<Record<string, TargetEntry['type']>> = { f: 'file', d: 'folder', l: 'symlink' };
-const BLOCK_RECORDS = 4096;
+const ALL_TYPES = ['file', 'folder', 'symlink', 'special'] as const;
 
 export interface TargetEntry extends RestoredFile {
   /** A special file has been removed. */
-  type: 'file' | 'folder' | 'symlink' | 'special';
+  type: (typeof ALL_TYPES)[number];
   /** The name with its exact bytes, which need not be UTF-8. */
   path: string;
   target: string;
   owner: FileOwner;
 }
 
-/** A folder can have millions of entries, so they stay compressed until they are iterated. */
+export const TARGET_PACKING: Packing<TargetEntry> = {
+  write({ type, name, path, target, size, mtimeMs, owner }, texts, numbers) {
+    texts.push(name, path === name ? '' : path, target);
+    numbers.push(ALL_TYPES.indexOf(type), size, mtimeMs, owner.uid, owner.gid, owner.mode);
+  },
+  read(fields) {
+    const name = fields.text();
+    return {
+      type: ALL_TYPES[fields.number()] ?? 'special',
+      name,
+      path: fields.text() || name,
+      target: fields.text(),
+      size: fields.number(),
+      mtimeMs: fields.number(),
+      owner: { uid: fields.number(), gid: fields.number(), mode: fields.number() },
+    };
+  },
+};
+
 export class TargetTree {
   readonly folder: BackupFolder;
   files = 0;
@@ -37,8 +56,8 @@ export class TargetTree {
   readonly linkedIds = new Set<string>();
   /** Each kind of attribute that was removed, with the first path that had it. */
   readonly removed = new Map<string, string>();
-  readonly #blocks: Buffer[] = [];
-  #fields: string[] = [];
+  readonly #entries = new PackedList(TARGET_PACKING);
+  #fault: TargetUnable | undefined;
 
   constructor(folder: BackupFolder) {
     this.folder = folder;
@@ -46,7 +65,7 @@ export class TargetTree {
 
   /** Takes a record of `list-tree.pl`. Its fields have one character for each byte. */
   add(record: string, detail: string): void {
-    if (ENTRY.test(record)) this.#fields.push(record, detail);
+    if (ENTRY.test(record)) this.#addEntry(record, detail);
     if (record.startsWith('f ')) this.files += 1;
     else if (record === 'end') this.isComplete = true;
     else if (record === 'kept any') this.hasAttributes = true;
@@ -54,25 +73,30 @@ export class TargetTree {
     else if (record.startsWith('linked ')) this.linkedIds.add(record.slice('linked '.length));
     else if (record.startsWith('removed '))
       this.removed.set(record.slice('removed '.length), inFolder(this.folder.path, decode(detail).slice(2)));
-    if (this.isComplete || this.#fields.length === 2 * BLOCK_RECORDS) this.#compress();
   }
 
   /**
    * Paths are those in the backup, whose top has the empty name.
    * @throws TargetUnable
    */
-  *entries(): Generator<TargetEntry> {
-    for (const block of this.#blocks) {
-      const fields = inflateRawSync(block).toString('latin1').split('\0');
-      for (let index = 0; index + 1 < fields.length; index += 2)
-        yield parseEntry(fields[index] ?? '', decode(fields[index + 1] ?? ''), this.folder.path);
-    }
+  entries(): Iterable<TargetEntry> {
+    if (this.#fault !== undefined) throw this.#fault;
+    return this.#entries;
   }
 
-  #compress(): void {
-    // The result of zlib refers to a larger buffer.
-    this.#blocks.push(Buffer.from(deflateRawSync(Buffer.from(this.#fields.join('\0'), 'latin1'), { level: 1 })));
-    this.#fields = [];
+  /** @throws TargetUnable */
+  *regularFiles(): Generator<TargetEntry> {
+    for (const entry of this.entries()) if (entry.type === 'file') yield entry;
+  }
+
+  /** An invalid entry must not stop the listing of the other folders. */
+  #addEntry(record: string, target: string): void {
+    try {
+      this.#entries.push(parseEntry(record, decode(target), this.folder.path));
+    } catch (thrown) {
+      if (!(thrown instanceof TargetUnable)) throw thrown;
+      this.#fault = thrown;
+    }
   }
 }
 

@@ -40,13 +40,13 @@ export class RestoreSizes {
       const { into, only = '' } = restore;
       if (into !== 'folder' || restored?.files === undefined) continue;
       const pattern = ['', '.'].includes(only) ? null : pathPattern(only);
-      const files = restored.files.list.filter((file) => pattern?.test(`${above}${file.name}`) ?? true);
-      if (files.length === 0 && (isPart || this.#selections.has(restore))) continue;
-      this.#selections.set(restore, {
-        part: isPart ? name : '',
-        sent: sum(files.map(({ size }) => TAR_BLOCK + roundUp(size, TAR_BLOCK))),
-        restored: sum(files.map(({ size }) => roundUp(size, DISK_BLOCK))),
-      });
+      const selection = { part: isPart ? name : '', sent: 0, restored: 0 };
+      for (const file of restored.files.list) {
+        if (pattern?.test(above + file.name) === false) continue;
+        selection.sent += TAR_BLOCK + roundUp(file.size, TAR_BLOCK);
+        selection.restored += roundUp(file.size, DISK_BLOCK);
+      }
+      if (selection.sent > 0 || !(isPart || this.#selections.has(restore))) this.#selections.set(restore, selection);
     }
   }
 

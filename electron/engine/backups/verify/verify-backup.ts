@@ -173,15 +173,16 @@ interface SystemComparison {
 function compareForSystems(
   compare: (own?: Partial<ComparisonOptions>) => Comparison | null,
   { witnesses = [] }: BackupContext,
-  suspicious: readonly string[],
+  suspicious: Iterable<string>,
   wanted: string | undefined,
 ): SystemComparison {
   const all = witnesses.map((witness): SystemComparison => {
     const { scope } = witness;
     const isInScope = scope === undefined ? EVERY_PATH : filterOf(scope.paths);
     const isOfOthers = filterOfOthers(scope);
-    const ofOthers = suspicious.filter(isOfOthers).length;
-    const system = { witness, isOfOthers, suspicious: { own: suspicious.length - ofOthers, ofOthers } };
+    const counts = { own: 0, ofOthers: 0 };
+    for (const name of suspicious) counts[isOfOthers(name) ? 'ofOthers' : 'own'] += 1;
+    const system = { witness, isOfOthers, suspicious: counts };
     return { system: scope?.system, comparison: compare({ system, isInScope }) };
   });
   if (all[0] === undefined) return { comparison: compare() };
@@ -205,7 +206,7 @@ async function openAndJudge(
   context: BackupContext,
   request: VerifyRequest,
   tally: Tally | undefined,
-): Promise<{ tree: BackupNode; verdict: NodeVerdict; isInScope: PathFilter; suspicious: string[] }> {
+): Promise<{ tree: BackupNode; verdict: NodeVerdict; isInScope: PathFilter; suspicious: Iterable<string> }> {
   const { isCheck, onInventory } = request;
   const claims = (given.restores ?? []).map(({ only }) => only).filter(isVeleroPath);
   // A claim is not among the files of its backup.
@@ -216,7 +217,7 @@ async function openAndJudge(
   const isOneOfSeveral = onInventory !== undefined;
   const sizes = new RestoreSizes(spec);
   const isShared = context.witnesses?.some(({ scope }) => (scope?.ofOthers ?? []).length > 0) === true;
-  let suspicious: string[] = [];
+  let suspicious: Iterable<string> = [];
   const onOpened: BackupContext['onOpened'] = async (content) => {
     sizes.see(content);
     listing ??= content.restored?.velero;

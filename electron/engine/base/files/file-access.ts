@@ -85,8 +85,7 @@ export interface FoundFile {
  * Lists regular files recursively without following symlinks. Node's recursive listing follows them and stats every
  * file to do so.
  */
-export function listFiles(folder: string): FoundFile[] {
-  const files: FoundFile[] = [];
+export function* walkFiles(folder: string): Generator<FoundFile> {
   const folders = [resolve(folder)];
   for (const parent of folders) {
     const prefix = join(parent, sep);
@@ -95,11 +94,12 @@ export function listFiles(folder: string): FoundFile[] {
       if (entry.isDirectory()) folders.push(path);
       if (!entry.isFile()) continue;
       const { size, mtimeMs } = lstatSync(path);
-      files.push({ path, size, mtimeMs });
+      yield { path, size, mtimeMs };
     }
   }
-  return files;
 }
+
+export const listFiles = (folder: string): FoundFile[] => [...walkFiles(folder)];
 
 /** Returns the latest mtime. Spreading into `Math.max` would exceed the argument limit for a large folder. */
 export function latestTime(files: readonly FoundFile[]): number {

@@ -1,6 +1,7 @@
 /** Finds the folder of a backup that holds a volume or folder. Whether it is complete is for the comparison to say. */
 import type { DataItem } from '../../../contract/snapshot.ts';
 import { countOf } from '../../../contract/wording.ts';
+import { concatenate, type FileList, filesWithPrefix, type Named } from '../../backups/core/file-list.ts';
 import type { RestoredFile, RestoredFiles } from '../../backups/core/restored-files.ts';
 import type { BackupPeriod } from '../occasion.ts';
 import { digestBackupFiles, keyIdOf } from './digests.ts';
@@ -36,8 +37,6 @@ interface Evidence {
   /** The shared files that should not have changed since the backup. */
   old: { original: TreeEntry; copy: RestoredFile }[];
 }
-
-type Named = Pick<RestoredFile, 'name'>;
 
 const MAX_CANDIDATES = 20;
 
@@ -85,24 +84,26 @@ function locateWithoutContent(request: LocateRequest, tree: MeasuredTree | undef
   const why = isEmpty ? 'it is empty in production' : 'production was not listed';
   const folders = [...files.folders()].map((name) => ({ name: `${name}/` }));
   // A backup job that skips a mount still records its empty folder.
-  const entries = isEmpty ? [...files.list, ...folders] : files.list;
+  const entries = isEmpty ? concatenate<Named>(files.list, folders) : files.list;
   const atPath = findAtOwnPath(entries, item);
   if (atPath !== null) return [{ folder: atPath, isMatch: true, isEmpty, evidence: `has ${item.path ?? ''} (${why})` }];
   const unconfirmed = { isMatch: false, isEmpty, evidence: `was not compared, because ${why}` };
   const named = findByName(entries, item);
   if (named !== null) return [{ ...unconfirmed, folder: named }];
   const root = examineRoot({ ...request, tree });
-  const isOfServer = [...files.list, ...folders].some(({ name }) => root.serverPathOf(name) !== undefined);
+  const isOfServer = Iterator.from(concatenate<Named>(files.list, folders)).some(
+    ({ name }) => root.serverPathOf(name) !== undefined,
+  );
   return root.isUnrelated || isOfServer ? [] : [{ ...unconfirmed, folder: '' }];
 }
 
 /** A path such as /data is only a name, which any backup may contain. */
-function findAtOwnPath(files: readonly Named[], { path }: DataItem): string | null {
+function findAtOwnPath(files: Iterable<Named>, { path }: DataItem): string | null {
   return path?.includes('/', 1) === true ? findByPath(files, path) : null;
 }
 
 function collectEvidence(
-  files: readonly RestoredFile[],
+  files: FileList,
   folder: string,
   production: TreeIndex,
   { startedMs, endedMs }: BackupPeriod,
@@ -110,7 +111,7 @@ function collectEvidence(
   const evidence: Evidence = { folder, inside: 0, shared: 0, old: [] };
   const { groups, thinning } = production.tree;
   const prefixLength = below(folder, '').length;
-  for (const copy of files) {
+  for (const copy of filesWithPrefix(files, folder)) {
     if (!isWithin(copy.name, folder)) continue;
     evidence.inside += 1;
     const path = copy.name.slice(prefixLength);
@@ -129,7 +130,7 @@ function collectEvidence(
 }
 
 /** A volume's path ends in NAME/_data wherever the engine stores it. A copy of a folder is deeper than the original. */
-function findByPath(files: readonly Named[], path: string): string | null {
+function findByPath(files: Iterable<Named>, path: string): string | null {
   const ending = `${/\/[^/]+\/_data$/u.exec(path)?.[0] ?? path}/`;
   let shortest: string | null = null;
   for (const { name } of files) {
@@ -140,7 +141,7 @@ function findByPath(files: readonly Named[], path: string): string | null {
   return shortest;
 }
 
-function findByName(files: readonly Named[], { path }: DataItem): string | null {
+function findByName(files: Iterable<Named>, { path }: DataItem): string | null {
   return path === null ? null : findByPath(files, `/${ownNameOf(path)}`);
 }
 
@@ -149,7 +150,7 @@ function isNamedAfter(folder: string, { name, path }: DataItem): boolean {
 }
 
 /** Returns the folders under which the most of production's files appear. */
-function findByContent(files: readonly RestoredFile[], production: TreeIndex, item: DataItem): string[] {
+function findByContent(files: FileList, production: TreeIndex, item: DataItem): string[] {
   const votes = new Map<string, number>();
   for (const { name, size } of files)
     for (let at = 0; at >= 0; at = name.indexOf('/', at) + 1 || -1) {

@@ -1,5 +1,6 @@
 /** Measures the folder of a backup that restores a data item. */
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
+import { filesWithPrefix } from '../../backups/core/file-list.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
 import type { BackupPeriod } from '../occasion.ts';
 import { digestBackupFiles, keyIdOf, sampleOf } from './digests.ts';
@@ -62,8 +63,7 @@ function listTree(
     builder.add({ path, type, size, mtime, ctime: 0, since: 0, uid: 0, gid: 0, mode: 0 });
   };
   const { folders, links } = files.outline();
-  for (const { name, size, mtimeMs } of files.list) add(name, 'file', size, mtimeMs);
-  for (const { name, size, mtimeMs } of files.unlisted?.files() ?? []) add(name, 'file', size, mtimeMs);
+  for (const { name, size, mtimeMs } of filesWithPrefix(files.list, folder)) add(name, 'file', size, mtimeMs);
   for (const name of links) add(name, 'link', 0, 0);
   for (const [name, mtimeMs] of folders) add(name, 'folder', 0, mtimeMs);
   return builder.finish();

@@ -6,6 +6,7 @@ import { isSameHost } from '../../snapshots/links/provides.ts';
 import { describeFolders } from '../../snapshots/store/unrestored-files.ts';
 import type { TestedBackup } from '../system-plan/backup-contents.ts';
 import { isSelected, type Row } from './server-rows.ts';
+import { namesOfFiles } from '../../backups/core/file-list.ts';
 
 /** The proposal is derived again after every edit, and a backup can have millions of files. */
 const cache = new WeakMap<TestedBackup['proof'], { key: string; notes: string[] }>();
@@ -26,7 +27,7 @@ export function describeUnrestoredFiles(rows: readonly Row[], stored: readonly L
     const key = JSON.stringify([restored, read.map(({ files, data }) => [files.map(({ path }) => path), data])]);
     const cached = cache.get(proof);
     if (cached?.key === key) return cached.notes;
-    const names = own[0]?.tested.folders.find(({ part }) => part === '')?.files.map(({ name }) => name) ?? [];
+    const names = namesOfFiles(own[0]?.tested.folders.find(({ part }) => part === '')?.files ?? []);
     const folders = findUnrestoredFiles(names, restored, [...read, ...earlier]);
     const note = `Backup ${proof.backup.name} has files that no system restores: ${describeFolders(folders)}. After a rebuild, copy those that you need from the backup.`;
     const notes = folders.length === 0 ? [] : [note];

@@ -1,6 +1,8 @@
 /** Lists a restore point's files. Of a repository, only /etc is read for that. */
 import { EngineError } from '../../../contract/errors.ts';
 import { FILES } from '../../backups/contents/content.ts';
+import { PackedList } from '../../backups/core/packed-list.ts';
+import { FILE_PACKING, type FileList } from '../../backups/core/file-list.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { listWholeBackup, type RestoredFile } from '../../backups/core/restored-files.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';
@@ -15,17 +17,17 @@ import type { BackupListing } from './newer-files.ts';
 const SETTINGS = 'etc';
 
 /** @throws EngineError `bad` if the backup cannot be read */
-async function listFiles(spec: BackupSpec, given: BackupContext): Promise<readonly RestoredFile[]> {
+async function listFiles(spec: BackupSpec, given: BackupContext): Promise<FileList> {
   const withoutSettings = new AbortController();
   const context: BackupContext = {
     ...given,
     passwordSecret: spec.cipher?.secret ?? given.passwordSecret,
     signal: AbortSignal.any([given.signal, withoutSettings.signal]),
   };
-  const onListed = (names: readonly string[]): void => {
-    if (!names.some((name) => name.startsWith(`${SETTINGS}/`))) withoutSettings.abort();
+  const onListed = (names: Iterable<string>): void => {
+    if (!Iterator.from(names).some((name) => name.startsWith(`${SETTINGS}/`))) withoutSettings.abort();
   };
-  let files: readonly RestoredFile[] | undefined;
+  let files: FileList | undefined;
   const opening = { spec: { ...spec, level: 'restored' }, context, isPart: false, enclosure: undefined } as const;
   const node = await openForRestore(
     { ...opening, only: SETTINGS, paths: [SETTINGS], onListed },
@@ -43,10 +45,10 @@ export function listBackup(folder: DataFolder, request: RootRequest): Promise<Ba
   return restoreToSandbox(folder, request, SETTINGS, async (spec, context) => {
     if (FORMATS[spec.engine].content !== FILES) return null;
     const files = await withStoredCredentials(spec, context, (withKeys) => listFiles(spec, withKeys));
-    const all = files.map((file) => ({ ...file, name: `/${file.name}` }));
-    const { settings, others = [] } = Object.groupBy(all, ({ name }) =>
-      name.startsWith('/etc/') ? 'settings' : 'others',
-    );
-    return settings === undefined ? null : { settings, others };
+    const settings: RestoredFile[] = [];
+    const others = new PackedList(FILE_PACKING);
+    for (const { name, size, mtimeMs } of files)
+      (name.startsWith(`${SETTINGS}/`) ? settings : others).push({ name: `/${name}`, size, mtimeMs });
+    return settings.length === 0 ? null : { settings, others };
   });
 }

@@ -1,6 +1,7 @@
 /** Finds the settings, software and folders that a backup has and an older snapshot lacks. No side effects. */
 import { posix } from 'node:path';
 import type { Snapshot } from '../../../contract/snapshot.ts';
+import { type FileList, selectNames } from '../../backups/core/file-list.ts';
 import type { RestoredFile } from '../../backups/core/restored-files.ts';
 import type { ListedPath } from '../../baselines/host/disk-listing.ts';
 import { pathMatcher } from '../../platforms/server/name-patterns.ts';
@@ -12,7 +13,7 @@ export interface BackupListing {
   /** The files in /etc, by their path on the server. */
   settings: readonly RestoredFile[];
   /** All other files. Their times are unknown. */
-  others: readonly RestoredFile[];
+  others: FileList;
 }
 
 export interface KnownServer {
@@ -40,8 +41,8 @@ function matchStored({ storage }: Snapshot): (name: string) => boolean {
 }
 
 /** Returns, for each file, the topmost folder above it that production did not have. */
-function listUnlistedFolders(files: readonly RestoredFile[], listed: ReadonlyMap<string, ListedPath>): string[] {
-  return [...new Set(files.map(({ name }) => posix.dirname(name)))].flatMap((parent) => {
+function listUnlistedFolders(files: Iterable<RestoredFile>, listed: ReadonlyMap<string, ListedPath>): string[] {
+  return [...new Set(Iterator.from(files).map(({ name }) => posix.dirname(name)))].flatMap((parent) => {
     const above = parent.split('/').map((_, index, parts) => parts.slice(0, index + 1).join('/'));
     return above.find((folder) => folder !== '' && !listed.has(folder)) ?? [];
   });
@@ -71,7 +72,7 @@ export function findNewerFiles({ settings, others }: BackupListing, known: Known
   const deleted = snapshot.files.filter(
     ({ kind, path }) => kind === 'file' && isInside(path, '/etc') && !present.has(path),
   );
-  const names = others.map(({ name }) => name.slice(1));
+  const names = { [Symbol.iterator]: () => Iterator.from(others).map(({ name }) => name.slice(1)) };
   const unknown = findUnrestoredFiles(names, [], [snapshot, ...neighbours]).map(({ path }) => `/${path}`);
   const isNew = (folder: string): boolean =>
     disk !== undefined && folder !== '/' && !listed.has(folder) && counts(folder);
@@ -93,6 +94,6 @@ export function findNewerFiles({ settings, others }: BackupListing, known: Known
       .filter(counts),
     ...(isWhole ? deleted.map(({ path }) => path).filter(counts) : []),
     ...new Set(newFolders.filter(isNew)),
-    ...others.filter((file) => isOtherSoftware(file) || isOtherState(file)).map(({ name }) => name),
+    ...selectNames(others, (file) => isOtherSoftware(file) || isOtherState(file)),
   ];
 }

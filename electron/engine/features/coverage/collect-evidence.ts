@@ -13,6 +13,7 @@ import { splitNote } from '../../base/signed-note/note.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { withProofContext } from '../../checks/restore-test/proof-context.ts';
 import { readTar } from '../../backups/formats/tar/read-tar.ts';
+import { selectNames } from '../../backups/core/file-list.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { runProbe } from '../../checks/readiness/run-probe.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
@@ -148,7 +149,7 @@ async function listByRestoring(
   const members = new Map<string, { size: number; sha256: string }>();
   const proof = await restore(backup.proof, async (_query, _tables, restored) => {
     if (restored === undefined) return;
-    const folder = await restored.onDisk(restored.list.filter(({ size }) => sizes.has(size)).map(({ name }) => name));
+    const folder = await restored.onDisk(selectNames(restored.list, ({ size }) => sizes.has(size)));
     for (const { name, size } of restored.list)
       members.set(name, sizes.has(size) ? await hashFile(join(folder, name)) : { size, sha256: '' });
   });

@@ -6,6 +6,7 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { RestoreRequest } from '../../checks/restore-test/restore-to-target.ts';
 import type { DatedRestorePoint } from '../../../contract/prove.ts';
 import { DATA_DISK } from '../../sandbox/scripts/disk-folders.ts';
+import { namesOfFiles } from '../../backups/core/file-list.ts';
 import type { FileOwner } from '../../backups/core/restored-files.ts';
 import type { CopyHost } from './copy-host.ts';
 import { type DataReceiver, type SentData, ReceiverFailed } from '../../backups/core/data-receiver.ts';
@@ -91,7 +92,7 @@ function destinationOf(host: CopyHost, onListed: (paths: RestoredRoot['paths']) 
     return {
       start,
       async takeExtracted(files) {
-        const top = await files.onDisk(files.list.map(({ name }) => name));
+        const top = await files.onDisk([...namesOfFiles(files.list)]);
         return deliverAll(start(passOverExtracted(top, await files.owners?.())), () => true, context);
       },
     };

@@ -2,8 +2,8 @@
 import { Readable } from 'node:stream';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { DatabaseId } from '../../../contract/databases.ts';
+import type { FileList } from '../../backups/core/file-list.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
-import type { RestoredFile } from '../../backups/core/restored-files.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { ArchiveBytes } from '../../backups/formats/postgres-dump/archive-bytes.ts';
 import { readArchiveHead } from '../../backups/formats/postgres-dump/archive-head.ts';
@@ -25,7 +25,7 @@ export interface BackupContents {
   exports?: ApplicationExport[];
   velero?: VeleroListing;
   /** `part` is the path of a nested archive or dump, and is empty for the backup itself. */
-  folders: { part: string; files: readonly RestoredFile[]; texts: string[]; matches: MatchedFolder[] }[];
+  folders: { part: string; files: FileList; texts: string[]; matches: MatchedFolder[] }[];
   databases: {
     part: string;
     kind: DatabaseId | null;

@@ -19,6 +19,7 @@ import type { Production } from './match-contents.ts';
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import { isSameHost } from '../../backups/names/host-stays.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
+import { filesWithPrefix, findFile } from '../../backups/core/file-list.ts';
 
 export interface OfferedBackup extends BackupChoice, Pick<DataMatch, 'distance'> {
   /** What it lacks, compared with production. */
@@ -188,13 +189,13 @@ function inHolders(item: DataItem, production: Production, tested: TestedBackup)
     inFiles(holder, tested).flatMap((found): Found[] => {
       const start = found.folder === '' ? '' : `${found.folder}/`;
       const { files = [] } = tested.folders.find(({ part }) => part === found.part) ?? {};
-      const names = files.flatMap(({ name }) => (name.startsWith(start) ? name.slice(start.length) : []));
       // A dump is consistent, and a copy of an open file may not be.
       const offer = { ...found, holder: holder.id, isShared: true, rank: -1 };
       if (server === undefined)
-        return names.includes(item.file?.path ?? '')
-          ? [{ ...offer, evidence: `has it among the files of ${holder.name}` }]
-          : [];
+        return findFile(files, start + (item.file?.path ?? '')) === undefined
+          ? []
+          : [{ ...offer, evidence: `has it among the files of ${holder.name}` }];
+      const names = Array.from(filesWithPrefix(files, start), ({ name }) => name.slice(start.length));
       const rating = engineOfServer(server).server.copy.rate(server, names);
       return rating === null ? [] : [{ ...offer, rank: rating === 'better' ? 1 : -1 }];
     }),

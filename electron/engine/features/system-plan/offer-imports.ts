@@ -12,6 +12,7 @@ import type { ApplicationExport, TestedBackup } from './backup-contents.ts';
 import { locatePart, offerBackups, type OfferedBackup, titleOfBackup } from './offer-backups.ts';
 import { toOnly } from './offer-parts.ts';
 import type { Production } from './match-contents.ts';
+import { filesWithPrefix } from '../../backups/core/file-list.ts';
 
 /** A server may also hold the databases of other applications, which the import does not bring back. */
 function findOwnDatabase(deployment: Deployment, { default_database: usualName }: Application): DataItem[] {
@@ -47,8 +48,11 @@ function unpacksExport({ tested, part, folder }: OfferedBackup): boolean {
   const roots = (tested.exports ?? []).map((found) => prefixOf(found.part, found.root));
   if (roots.length === 0) return false;
   const { files = [] } = tested.folders.find((listed) => listed.part === part) ?? {};
-  const paths = files.map(({ name }) => prefixOf(part, name)).filter((path) => path.startsWith(prefixOf(part, folder)));
-  return paths.length > 0 && paths.every((path) => roots.some((root) => path.startsWith(root)));
+  const listPaths = () =>
+    filesWithPrefix(files, folder)
+      .map(({ name }) => prefixOf(part, name))
+      .filter((path) => path.startsWith(prefixOf(part, folder)));
+  return listPaths().some(() => true) && listPaths().every((path) => roots.some((root) => path.startsWith(root)));
 }
 
 function offerExport(

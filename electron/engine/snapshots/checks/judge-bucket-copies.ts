@@ -5,6 +5,7 @@ import type { BucketCopy, ProbeOf } from '../../../contract/check.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import { HOUR_MS, pluralize } from '../../../contract/wording.ts';
+import { concatenate, type FileList } from '../../backups/core/file-list.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 import type { RestoredFile } from '../../backups/core/restored-files.ts';
@@ -58,11 +59,11 @@ async function listPlainCopy(copy: Location, context: ProbeContext): Promise<Fil
 }
 
 /** An encrypted backup is opened with the keys of the system's own. */
-async function listBackup(copy: Location, { probe, context }: Request): Promise<Files> {
+async function listBackup(copy: Location, { probe, context }: Request): Promise<Iterable<RestoredFile>> {
   const secrets = new Set(probe.restores?.map(({ backup }) => backup.cipher?.secret));
   let problem = '';
   for (const secret of secrets.add(undefined)) {
-    const trees: Files[] = [];
+    const trees: FileList[] = [];
     const { outcome, summary } = await runBackupProbe(
       { ...copy, kind: 'backup', level: 'restored', cipher: secret === undefined ? undefined : { secret } },
       {
@@ -74,14 +75,14 @@ async function listBackup(copy: Location, { probe, context }: Request): Promise<
         },
       },
     );
-    if (isVerified(outcome)) return trees.flat();
+    if (isVerified(outcome)) return concatenate(...trees);
     problem = summary;
   }
   throw new InconclusiveError('refused', problem);
 }
 
 /** Returns the copy of each object, from the one folder that has the most of them. */
-function matchObjects(objects: Files, files: Files): Map<RestoredFile, RestoredFile> {
+function matchObjects(objects: Files, files: Iterable<RestoredFile>): Map<RestoredFile, RestoredFile> {
   const byName = new Map(objects.map((object) => [posix.join('/', object.name), object]));
   const byFolder = new Map<string, Map<RestoredFile, RestoredFile>>();
   for (const file of files) {
@@ -101,10 +102,7 @@ async function findCopies(objects: Files, copy: Location | undefined, request: R
   if (copy === undefined) {
     const trees: BackupListing['trees'] = [];
     for (const restore of request.probe.restores ?? []) trees.push(...(await request.list(restore)).trees);
-    return matchObjects(
-      objects,
-      [...new Set(trees)].flatMap(({ files = [] }) => files),
-    );
+    return matchObjects(objects, concatenate(...[...new Set(trees)].map(({ files = [] }) => files)));
   }
   const plain = matchObjects(objects, await listPlainCopy(copy, request.context));
   return plain.size > 0 ? plain : matchObjects(objects, await listBackup(copy, request));

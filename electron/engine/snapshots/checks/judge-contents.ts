@@ -26,7 +26,7 @@ function contains({ into, backup }: Restore, { databases, trees }: BackupListing
       `/${only ?? ''}`.endsWith(root) ||
       posix.basename(root) === posix.basename(into.name) ||
       (only !== undefined && matchesPath(only, root) && !matchesPath(only, posix.dirname(root)));
-    return paths.some((path) => {
+    return Iterator.from(paths).some((path) => {
       const whole = `/${path}/`;
       for (let at = whole.indexOf(inside); at >= 0; at = whole.indexOf(inside, at + 1))
         if (isTarget(whole.slice(0, at))) return true;

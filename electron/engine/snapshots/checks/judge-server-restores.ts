@@ -64,12 +64,17 @@ function judgeObstacle(snapshot: Deployment, { into }: Restore): Statement[] {
 const isSelected = ({ backup: { only = '' } }: Restore, path: string): boolean =>
   path === '' || /^[./]*$/u.test(only) || matchesPath(only, path);
 
-/** Returns the paths that a restore takes from its backup, or null if they are unknown. */
-function selectedPaths(restore: Restore, { trees, dumps = [] }: BackupListing): string[] | null {
+/** Returns those paths that a restore takes from its backup and that contain `inside`, or null if they are unknown. */
+function selectedPaths(restore: Restore, { trees, dumps = [] }: BackupListing, inside: string): string[] | null {
   if (dumps.some(({ part }) => part === '')) return [];
-  const all = trees.flatMap(({ part = '', paths }) => paths.map((path) => posix.join(part, path)));
-  const selected = all.filter((path) => isSelected(restore, path));
-  return selected.length === 0 ? null : selected;
+  let found: string[] | null = null;
+  for (const { part = '', paths } of trees)
+    for (const path of Iterator.from(paths).map((one) => posix.join(part, one))) {
+      if (!isSelected(restore, path)) continue;
+      found ??= [];
+      if (`/${path}`.includes(inside)) found.push(path);
+    }
+  return found;
 }
 
 function locateFiles(snapshot: Deployment, server: DatabaseServer) {
@@ -96,9 +101,8 @@ async function judgeFiles(
     const { kind, name } = restore.into;
     const below = kind === 'folder' ? posix.relative(name, holder.path ?? name) : '';
     const inside = posix.join('/', below, stored.path, '/');
-    const paths = selectedPaths(restore, await list(restore));
-    const files = paths?.filter((path) => `/${path}`.includes(inside));
-    if (files === undefined) isListed = false;
+    const files = selectedPaths(restore, await list(restore), inside);
+    if (files === null) isListed = false;
     else if (copy.rate(server, files) !== null) return [];
   }
   const backup = `The latest backup of the ${holder.kind} ${holder.name}`;

@@ -1,5 +1,7 @@
 /** Lists a Borg archive, which reads no file contents. */
+import { PackedList, type Packing } from '../../core/packed-list.ts';
 import { FaultError } from '../../core/fault.ts';
+import { ENTRY_TYPES } from '../../core/file-pass.ts';
 import { plainPath } from '../../streamed/entry-tree.ts';
 import { shortDigestOf, type VersionedEntry } from '../../streamed/file-versions.ts';
 import { pathsTo } from '../plan-extraction.ts';
@@ -7,7 +9,7 @@ import { splitOutput } from '../split-output.ts';
 import type { BorgRunner } from './run-borg.ts';
 
 export interface BorgListing {
-  entries: VersionedEntry[];
+  entries: PackedList<VersionedEntry>;
   /** The devices and FIFOs, which are never extracted. */
   specials: string[];
   size: number;
@@ -19,10 +21,24 @@ const FORMAT = '{source}{NUL}{type} {size} {health} {csize} {isoctime} {isomtime
 const PIECES_PER_ITEM = 3;
 const DETAILS = /^(\S) (\d+) (\w*) (\d+ \S+ (\S+))$/u;
 const TYPES: Record<string, VersionedEntry['type']> = { '-': 'file', h: 'file', d: 'folder', l: 'symlink' };
+const PACKING: Packing<VersionedEntry> = {
+  write({ name, type, size, mtimeMs, identity, linkedTo = '' }, texts, numbers) {
+    texts.push(name, linkedTo);
+    numbers.push(ENTRY_TYPES.indexOf(type), size, mtimeMs, identity);
+  },
+  read: (fields) => ({
+    name: fields.text(),
+    type: ENTRY_TYPES[fields.number()] ?? 'other',
+    size: fields.number(),
+    mtimeMs: fields.number(),
+    identity: fields.number(),
+    linkedTo: fields.text() || undefined,
+  }),
+};
 
 /** @throws FaultError if the archive cannot be restored safely */
 export async function listArchive(print: BorgRunner['print'], archive: string): Promise<BorgListing> {
-  const listing: BorgListing = { entries: [], specials: [], size: 0 };
+  const listing: BorgListing = { entries: new PackedList(PACKING), specials: [], size: 0 };
   const links = new Set<string>();
   const add = ([source = '', details = '', path = '']: readonly string[]): void => {
     const [, letter, bytes, health, identity = '', mtime = ''] = DETAILS.exec(details) ?? [];

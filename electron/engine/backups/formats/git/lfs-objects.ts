@@ -50,7 +50,7 @@ export async function checkLfsObjects(
   const missing = all.filter(isMissing).length;
   if (missing === 0) return null;
   // GitLab stores LFS objects in a separate archive, which is checked against its database.
-  if (around.some(({ name }) => PACKED_STORE.test(name)))
+  if (Iterator.from(around).some(({ name }) => PACKED_STORE.test(name)))
     return isPart ? null : 'The Git LFS objects were not checked because they are in a separate archive';
   const objects = (count: number): string => countOf(count, 'Git LFS object', 'Git LFS objects');
   if (needed === 0) return `The backup is missing ${objects(missing)} referenced by tags or older commits. ${REMEDY}`;

@@ -6,6 +6,7 @@ import { createReadStream, lstatSync, readFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
+import { namesOfFiles } from '../../core/file-list.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { FaultError } from '../../core/fault.ts';
 import type { EntryVisitor, FilePass, PassedEntry } from '../../core/file-pass.ts';
@@ -13,7 +14,7 @@ import type { PathFilter } from '../../core/restore-scope.ts';
 import { foldersAround } from '../../streamed/entry-tree.ts';
 import { bytesOfName, namesOf } from '../../transfer/exact-names.ts';
 import type { CachedTrees } from './cached-trees.ts';
-import { notAsListed, type ResticNode } from './list-nodes.ts';
+import { notAsListed, type ResticNode, type ResticNodes } from './list-nodes.ts';
 import { type Batch, hasContent, isStreamed, planBatches } from './plan-batches.ts';
 import type { Repository } from './repository.ts';
 import { maxBatchBytes, restoreBatch } from './restore-batch.ts';
@@ -27,7 +28,7 @@ const CHUNK_BYTES = 1024 ** 2;
 interface OpenSnapshot {
   repository: Repository;
   snapshot: Snapshot;
-  nodes: readonly ResticNode[];
+  nodes: ResticNodes;
   trees: CachedTrees;
 }
 
@@ -36,16 +37,17 @@ export function batchedPass(open: OpenSnapshot, isWanted: PathFilter, keepsLinks
   const { snapshot, nodes, trees } = open;
   return async (visit, context) => {
     context.progress('reading the files');
-    const wanted = new Set(nodes.filter(({ name, type }) => type !== 'special' && isWanted(name)));
-    const folders = foldersAround([Array.from(wanted, ({ name }) => name)]);
-    const contents = new BatchQueue(open, [...wanted].filter(hasContent), context);
+    const isPassed = ({ name, type }: ResticNode): boolean => type !== 'special' && isWanted(name);
+    const wanted = nodes.filter(isPassed);
+    const folders = foldersAround([namesOfFiles(wanted)]);
+    const contents = new BatchQueue(open, Iterator.from(wanted).filter(hasContent), context);
     const firstNames = new Map<string, string>();
     const pause = createPause(context);
     try {
       // restic has then cached the trees of the first batch.
       await Promise.all([contents.waitForBatch(), trees.read(snapshot.tree)]);
       for await (const { listed, stored, path } of walkTrees(snapshot.tree, nodes, trees, folders)) {
-        if (!wanted.has(listed)) continue;
+        if (!isPassed(listed)) continue;
         const entry: PassedEntry = { ...listed, ...namesOf(path, ''), ...detailsOfNode(stored), stored: listed.size };
         const isLinked = keepsLinks && listed.type === 'file' && stored.links > 1;
         const key = isLinked ? [stored.device_id, stored.inode, listed.identity, stored.content].join() : '';
@@ -95,8 +97,8 @@ export async function passFile(
 interface StartedBatch {
   files: readonly ResticNode[];
   folder: string;
-  /** Resolves to the files that can be taken from the folder. */
-  restored: Promise<ReadonlySet<ResticNode>>;
+  /** Resolves to the names of the files that can be taken from the folder. */
+  restored: Promise<ReadonlySet<string>>;
 }
 
 /** Restores the next batch while the current one is being read. */
@@ -104,11 +106,11 @@ class BatchQueue {
   readonly #open: OpenSnapshot;
   readonly #stop = new AbortController();
   readonly #context: BackupContext;
-  readonly #planned: Batch<ResticNode>[];
+  readonly #planned: Iterator<Batch<ResticNode>, void>;
   readonly #started: StartedBatch[] = [];
   #taken = 0;
 
-  constructor(open: OpenSnapshot, files: readonly ResticNode[], context: BackupContext) {
+  constructor(open: OpenSnapshot, files: Iterable<ResticNode>, context: BackupContext) {
     this.#open = open;
     this.#context = { ...context, signal: AbortSignal.any([context.signal, this.#stop.signal]) };
     this.#planned = planBatches(open.nodes, files, maxBatchBytes(open.repository));
@@ -127,12 +129,12 @@ class BatchQueue {
       this.#taken = 0;
     }
     const [batch] = this.#started;
-    if (batch?.files[this.#taken] !== file) throw notAsListed();
+    if (batch?.files[this.#taken]?.name !== file.name) throw notAsListed();
     const restored = await batch.restored;
     if (this.#taken === 0) this.#startNext();
     this.#taken += 1;
     const onDisk = bytesOfName(`${batch.folder}/${path}`);
-    const state = restored.has(file) ? attempt(() => lstatSync(onDisk)) : undefined;
+    const state = restored.has(file.name) ? attempt(() => lstatSync(onDisk)) : undefined;
     if (state?.isFile() === true && state.size === file.size) return readContent(onDisk, file.size);
     // A name that is not UTF-8 cannot be passed as an argument.
     if (!path.isWellFormed()) throw notAsListed();
@@ -148,20 +150,20 @@ class BatchQueue {
   }
 
   #startNext(): void {
-    const batch = this.#planned.shift();
-    if (batch === undefined) return;
+    const { done, value: batch } = this.#planned.next();
+    if (done === true) return;
     const folder = createTemporaryFolder(this.#open.repository.scratch);
     const restored = this.#restore(batch, folder);
     restored.catch(() => {}); // Awaited when its first file is taken.
     this.#started.push({ files: batch.files, folder, restored });
   }
 
-  async #restore(batch: Batch<ResticNode>, folder: string): Promise<ReadonlySet<ResticNode>> {
+  async #restore(batch: Batch<ResticNode>, folder: string): Promise<ReadonlySet<string>> {
     const { repository, snapshot } = this.#open;
     if (isStreamed(batch)) return new Set();
     const found = await restoreBatch(repository, { snapshot: snapshot.id, batch, folder }, this.#context);
     if (found !== null) throw new FaultError(found.detail, found.fault);
-    return new Set(withoutTwins(batch.files));
+    return new Set(namesOfFiles(withoutTwins(batch.files)));
   }
 }
 

@@ -37,7 +37,7 @@ const CORRUPT_DATA =
 
 async function listedOwners(repository: Repository, { id }: Snapshot): Promise<FileOwners> {
   const nodes = await listNodes(repository, id);
-  return Object.assign(new Map(nodes.map(({ name, owner }) => [name, owner])), { hasUnreadAttributes: true });
+  return Object.assign(new Map(Array.from(nodes, ({ name, owner }) => [name, owner])), { hasUnreadAttributes: true });
 }
 
 async function listCorrupt(repository: Repository, { id }: Snapshot, outcome: ToolOutcome): Promise<string[]> {

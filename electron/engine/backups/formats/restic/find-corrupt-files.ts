@@ -3,16 +3,12 @@ import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary
 import type { BackupContext } from '../../core/context.ts';
 import { FaultError } from '../../core/fault.ts';
 import type { FindCorruptFiles } from '../corrupt-files.ts';
-import type { ResticNode } from './list-nodes.ts';
+import type { ResticNode, ResticNodes } from './list-nodes.ts';
 import { type Batch, hasContent, isStreamed, planBatches } from './plan-batches.ts';
 import type { Repository } from './repository.ts';
 import { maxBatchBytes, restoreBatch } from './restore-batch.ts';
 
-export function corruptFileFinder(
-  repository: Repository,
-  snapshot: string,
-  nodes: readonly ResticNode[],
-): FindCorruptFiles {
+export function corruptFileFinder(repository: Repository, snapshot: string, nodes: ResticNodes): FindCorruptFiles {
   const read = async (batch: Batch<ResticNode>, context: BackupContext): Promise<string[] | null> => {
     const names = batch.files.map(({ name }) => name);
     if (isStreamed(batch))
@@ -31,7 +27,12 @@ export function corruptFileFinder(
         for (const name of found) corrupt.add(name);
       }
       // restic only reports the first name of a file with hard links.
-      const identities = new Set(files.filter(({ name }) => corrupt.has(name)).map(({ identity }) => identity));
+      const identities = new Set(
+        Array.from(
+          files.filter(({ name }) => corrupt.has(name)),
+          ({ identity }) => identity,
+        ),
+      );
       files = files.filter(({ name, identity }) => identities.has(identity) && !corrupt.has(name));
     }
     return [...corrupt];

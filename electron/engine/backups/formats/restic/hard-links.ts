@@ -4,7 +4,7 @@ import { parseJson } from '../../../base/platform/attempt.ts';
 import type { EntryVisitor, FilePass, PassedEntry } from '../../core/file-pass.ts';
 import type { PathFilter } from '../../core/restore-scope.ts';
 import { splitOutput } from '../split-output.ts';
-import type { ResticNode } from './list-nodes.ts';
+import type { ResticNodes } from './list-nodes.ts';
 import type { Repository } from './repository.ts';
 
 /** Maps each name that may be a hard link to a key that all names of its file have. */
@@ -13,7 +13,7 @@ type LinkCandidates = ReadonlyMap<string, string>;
 export async function findLinkCandidates(
   { print, context }: Repository,
   snapshot: string,
-  nodes: readonly ResticNode[],
+  nodes: ResticNodes,
 ): Promise<LinkCandidates> {
   const files = nodes.filter(({ name, type }) => type === 'file' && !name.includes('\uFFFD'));
   const alike = [...Map.groupBy(files, ({ identity }) => identity).values()].filter(({ length }) => length > 1);

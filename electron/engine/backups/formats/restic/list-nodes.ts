@@ -1,6 +1,8 @@
 /** Lists a restic snapshot, which reads no file contents. */
 import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
+import { PackedList, type Packing, type ReadonlyList } from '../../core/packed-list.ts';
+import { ENTRY_TYPES } from '../../core/file-pass.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import type { FileOwner } from '../../core/restored-files.ts';
 import { NotStreamable } from '../../streamed/entry-tree.ts';
@@ -35,6 +37,23 @@ export interface ResticNode extends ListedEntry {
   identity: number;
 }
 
+export type ResticNodes = ReadonlyList<ResticNode>;
+
+const PACKING: Packing<ResticNode> = {
+  write({ name, type, size, owner, mtimeMs, identity }, texts, numbers) {
+    texts.push(name);
+    numbers.push(ENTRY_TYPES.indexOf(type), size, owner.uid, owner.gid, owner.mode, mtimeMs, identity);
+  },
+  read: (fields) => ({
+    name: fields.text(),
+    type: ENTRY_TYPES[fields.number()] ?? 'other',
+    size: fields.number(),
+    owner: { uid: fields.number(), gid: fields.number(), mode: fields.number() },
+    mtimeMs: fields.number(),
+    identity: fields.number(),
+  }),
+};
+
 /** Go keeps setuid, setgid and the sticky bit in bits 23, 22 and 20. */
 const posixMode = (mode: number): number => (mode & 0o777) | ((mode >>> 12) & 0o6000) | ((mode >>> 11) & 0o1000);
 
@@ -47,27 +66,17 @@ export const notUnderstood = (): InconclusiveError =>
 export const notAsListed = (): Error => new NotStreamable('restic did not output the files that it has listed.');
 
 /** Returns the nodes in storage order, each folder before its content. */
-export async function listNodes({ print, context }: Repository, snapshot: string): Promise<ResticNode[]> {
-  const nodes: ResticNode[] = [];
-  const owners = new Map<string, FileOwner>();
+export async function listNodes({ print, context }: Repository, snapshot: string): Promise<ResticNodes> {
+  const nodes = new PackedList(PACKING);
   let otherLines = 0;
   await splitOutput(print(context, 'ls', '--json', snapshot), '\n', (line) => {
     const node = parseNode(line);
     if (node === null) otherLines += 1;
-    else nodes.push(shareOwner(node, owners));
+    else nodes.push(node);
   });
   // The first line describes the snapshot.
   if (otherLines !== 1) throw notUnderstood();
   return nodes;
-}
-
-/** A million files have only a few different owners and modes. */
-function shareOwner(node: ResticNode, owners: Map<string, FileOwner>): ResticNode {
-  const { uid, gid, mode } = node.owner;
-  const key = `${uid} ${gid} ${mode}`;
-  node.owner = owners.get(key) ?? node.owner;
-  owners.set(key, node.owner);
-  return node;
 }
 
 export function parseNode(line: string): ResticNode | null {

@@ -2,6 +2,7 @@
 import { formatBytes } from '../../../../contract/wording.ts';
 import type { ListedEntry } from '../plan-extraction.ts';
 import { isTaggedAsRepaired, type Snapshot } from './snapshots.ts';
+import type { ReadonlyList } from '../../core/packed-list.ts';
 
 /**
  * `copy`, `tag` and `rewrite` also record an original, but only a repair leaves the size of the backup standing while
@@ -9,7 +10,7 @@ import { isTaggedAsRepaired, type Snapshot } from './snapshots.ts';
  */
 export async function findRepairLoss(
   snapshot: Snapshot,
-  listEntries: () => Promise<readonly ListedEntry[]>,
+  listEntries: () => Promise<ReadonlyList<ListedEntry>>,
 ): Promise<string | undefined> {
   if (snapshot.original == null) return undefined;
   const backedUp = snapshot.summary?.total_bytes_processed;

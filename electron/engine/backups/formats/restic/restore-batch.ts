@@ -2,6 +2,7 @@
 import { freeBytes } from '../../../base/files/file-access.ts';
 import { makeAccessibleToOwner } from '../../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
+import { namesOfFiles } from '../../core/file-list.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { FoundFault } from '../../core/fault.ts';
 import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
@@ -64,10 +65,10 @@ interface FileError {
 }
 
 /** Returns the errors that concern content. Returns null unless restic has tried every file, and printed every error. */
-export function parseErrors({ stderr }: ToolOutcome, files: readonly ResticNode[]): FileError[] | null {
+export function parseErrors({ stderr }: ToolOutcome, files: Iterable<ResticNode>): FileError[] | null {
   const lines = stderr.text.split(/\r?\n/u).filter((line) => line.startsWith(IGNORED));
   if (!stderr.text.includes(`There were ${lines.length} errors`)) return null;
-  const names = new Set(files.map(({ name }) => name));
+  const names = new Set(namesOfFiles(files));
   const errors = lines.map((whole) => {
     const line = whole.slice(IGNORED.length);
     const starts = [...line.matchAll(/: /gu)].map(({ index }) => line.slice(0, index));

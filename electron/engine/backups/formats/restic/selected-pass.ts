@@ -10,7 +10,7 @@ import { batchedPass, passFile } from './batched-pass.ts';
 import { CachedTrees } from './cached-trees.ts';
 import { corruptFileFinder } from './find-corrupt-files.ts';
 import { findLinkCandidates, withHardLinks } from './hard-links.ts';
-import { notAsListed, type ResticNode } from './list-nodes.ts';
+import { notAsListed, type ResticNode, type ResticNodes } from './list-nodes.ts';
 import type { Repository } from './repository.ts';
 import { SnapshotTree } from './snapshot-tree.ts';
 import type { Snapshot } from './snapshots.ts';
@@ -19,14 +19,10 @@ interface OpenSnapshot {
   repository: Repository;
   id: string;
   tree: SnapshotTree;
-  nodes: readonly ResticNode[];
+  nodes: ResticNodes;
 }
 
-export function openSelectable(
-  repository: Repository,
-  snapshot: Snapshot,
-  nodes: readonly ResticNode[],
-): SelectableSnapshot {
+export function openSelectable(repository: Repository, snapshot: Snapshot, nodes: ResticNodes): SelectableSnapshot {
   const listed = {
     entries: nodes,
     findCorruptFiles: corruptFileFinder(repository, snapshot.id, nodes),
@@ -55,37 +51,66 @@ const CALL_BYTES = 48 * 1024 ** 2;
 /** Either the content of a folder, or a single entry. `isAbove` marks a folder that only leads to the selection. */
 type DumpStep = { folder: string } | { node: ResticNode; isAbove: boolean };
 
-interface Plan {
+/** What has been planned for the content of a folder so far. */
+interface FolderPlan {
+  /** Null for the top. */
+  node: ResticNode | null;
+  prefix: string;
   steps: DumpStep[];
   unwantedBytes: number;
+  /** A name that is not UTF-8 cannot be passed as an argument. */
+  hasOddName: boolean;
+}
+
+function beginPlan(node: ResticNode | null): FolderPlan {
+  return { node, prefix: node === null ? '' : `${node.name}/`, steps: [], unwantedBytes: 0, hasOddName: false };
+}
+
+function finishPlan({ node, steps, unwantedBytes, hasOddName }: FolderPlan): DumpStep[] {
+  const calls = steps.filter((step) => 'folder' in step || step.node.size > 0).length;
+  const isWhole = hasOddName || unwantedBytes === 0 || (calls > FEW_CALLS && unwantedBytes < calls * CALL_BYTES);
+  return isWhole && steps.length > 0 ? [{ folder: node?.name ?? '' }] : steps;
 }
 
 /** `restic dump` outputs one file or one whole folder. This covers a selection with few such calls. No side effects. */
-function planDumps(tree: SnapshotTree, isWanted: PathFilter, folder = ''): Plan {
-  const steps: DumpStep[] = [];
-  let unwantedBytes = 0;
-  let hasOddName = false;
-  for (const node of tree.childrenOf(folder)) {
-    const before = steps.length;
-    const inner = node.type === 'folder' && node.name !== folder ? planDumps(tree, isWanted, node.name) : null;
-    if (isWanted(node.name)) steps.push({ node, isAbove: inner !== null && inner.unwantedBytes > 0 });
-    else unwantedBytes += node.size;
-    for (const step of inner?.steps ?? []) steps.push(step);
-    unwantedBytes += inner?.unwantedBytes ?? 0;
-    // A name that is not UTF-8 cannot be passed as an argument.
-    hasOddName ||= steps.length > before && node.name.includes('\uFFFD');
+function planDumps(nodes: ResticNodes, isWanted: PathFilter): DumpStep[] {
+  const above: FolderPlan[] = [];
+  let plan = beginPlan(null);
+  const add = (node: ResticNode, inner?: FolderPlan): void => {
+    const before = plan.steps.length;
+    if (isWanted(node.name)) plan.steps.push({ node, isAbove: inner !== undefined && inner.unwantedBytes > 0 });
+    else plan.unwantedBytes += node.size;
+    if (inner !== undefined) for (const step of finishPlan(inner)) plan.steps.push(step);
+    plan.unwantedBytes += inner?.unwantedBytes ?? 0;
+    plan.hasOddName ||= plan.steps.length > before && node.name.includes('\uFFFD');
+  };
+  const leaveFoldersFor = (name: string): void => {
+    for (let inner = plan; inner.node !== null && !name.startsWith(inner.prefix); inner = plan) {
+      plan = above.pop() ?? beginPlan(null);
+      add(inner.node, inner);
+    }
+  };
+  for (const node of nodes) {
+    leaveFoldersFor(node.name);
+    if (node.name.includes('/', plan.prefix.length)) continue;
+    if (node.type === 'folder') {
+      above.push(plan);
+      plan = beginPlan(node);
+    } else add(node);
   }
-  const calls = steps.filter((step) => 'folder' in step || step.node.size > 0).length;
-  const isWhole = hasOddName || unwantedBytes === 0 || (calls > FEW_CALLS && unwantedBytes < calls * CALL_BYTES);
-  return { steps: isWhole && steps.length > 0 ? [{ folder }] : steps, unwantedBytes };
+  leaveFoldersFor('');
+  return finishPlan(plan);
 }
 
 function passOf(open: OpenSnapshot, isWanted: PathFilter, needsAttributes: boolean): FilePass {
   const { repository, id, tree, nodes } = open;
-  // restic outputs some devices and pipes as empty files.
-  const specials = new Set(nodes.filter(({ type }) => type === 'special').map(({ name }) => name));
   return async (visit, context, isRepeated) => {
-    let filesLeft = nodes.filter(({ name, type }) => type === 'file' && isWanted(name)).length;
+    // restic outputs some devices and pipes as empty files.
+    const specials = new Set<string>();
+    let filesLeft = 0;
+    for (const { name, type } of nodes)
+      if (type === 'special') specials.add(name);
+      else if (type === 'file' && isWanted(name)) filesLeft += 1;
     const selecting: EntryVisitor = (entry) => {
       const name = plainPath(entry.name) ?? entry.name;
       if (!isWanted(name) || specials.has(name)) return null;
@@ -93,7 +118,7 @@ function passOf(open: OpenSnapshot, isWanted: PathFilter, needsAttributes: boole
       return visit(entry);
     };
     selecting.ready = visit.ready;
-    for (const step of planDumps(tree, isWanted).steps) {
+    for (const step of planDumps(nodes, isWanted)) {
       if ('folder' in step) await repository.passOver(id, step.folder)(selecting, context, isRepeated);
       else {
         const { node, isAbove } = step;

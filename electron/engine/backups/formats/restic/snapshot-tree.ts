@@ -2,6 +2,7 @@
 import { text } from 'node:stream/consumers';
 import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
+import { selectNames } from '../../core/file-list.ts';
 import { FaultError } from '../../core/fault.ts';
 import { escapeName, XATTR } from '../../core/file-attributes.ts';
 import type { PassedEntry } from '../../core/file-pass.ts';
@@ -9,7 +10,7 @@ import { InconclusiveError } from '../../core/outcome.ts';
 import { parentOf } from '../../streamed/entry-tree.ts';
 import { nameOfBytes } from '../../transfer/exact-names.ts';
 import type { CachedTrees } from './cached-trees.ts';
-import { notAsListed, notUnderstood, type ResticNode } from './list-nodes.ts';
+import { notAsListed, notUnderstood, type ResticNode, type ResticNodes } from './list-nodes.ts';
 import type { Repository } from './repository.ts';
 import type { Snapshot } from './snapshots.ts';
 
@@ -63,7 +64,7 @@ interface WalkedNode {
 /** Pairs the listing with the trees, which have the same order. It only enters these folders. */
 export async function* walkTrees(
   root: string,
-  nodes: readonly ResticNode[],
+  nodes: ResticNodes,
   trees: CachedTrees,
   folders: ReadonlySet<string>,
 ): AsyncGenerator<WalkedNode> {
@@ -72,13 +73,13 @@ export async function* walkTrees(
     const tree = Tree.safeParse(parseJson(await trees.read(id))).data;
     if (tree === undefined) throw notUnderstood();
     for (const stored of tree.nodes) {
-      const listed = nodes[next++];
+      const listed = nodes.at(next++);
       const name = unquoteName(stored.name);
       if (listed === undefined || parentOf(listed.name) !== folder || /^\.{0,2}$|\//u.test(name)) throw notAsListed();
       yield { listed, stored, path: above + name };
       if (listed.type !== 'folder') continue;
       if (folders.has(listed.name)) yield* walk(stored.subtree ?? '', listed.name, `${above}${name}/`);
-      else while (nodes[next]?.name.startsWith(`${listed.name}/`) === true) next += 1;
+      else while (nodes.at(next)?.name.startsWith(`${listed.name}/`) === true) next += 1;
     }
   }
   yield* walk(root, '', '');
@@ -89,18 +90,15 @@ export async function* walkTrees(
 export class SnapshotTree {
   readonly #repository: Repository;
   readonly #snapshot: Snapshot;
-  readonly #children: ReadonlyMap<string, ResticNode[]>;
-  readonly #trees = new Map<string, TreeNode[]>();
+  readonly #nodes: ResticNodes;
+  /** By folder. `names` are the paths that the listing has for the same nodes. */
+  readonly #trees = new Map<string, { nodes: TreeNode[]; names: string[] }>();
   #readsByPath = true;
 
-  constructor(repository: Repository, snapshot: Snapshot, nodes: readonly ResticNode[]) {
+  constructor(repository: Repository, snapshot: Snapshot, nodes: ResticNodes) {
     this.#repository = repository;
     this.#snapshot = snapshot;
-    this.#children = Map.groupBy(nodes, ({ name }) => parentOf(name));
-  }
-
-  childrenOf(folder: string): readonly ResticNode[] {
-    return this.#children.get(folder) ?? [];
+    this.#nodes = nodes;
   }
 
   async detailsOf(path: string): Promise<NodeDetails> {
@@ -110,11 +108,13 @@ export class SnapshotTree {
   /** A tree quotes its names as Go does, so a node is found by its position. */
   async #find(path: string): Promise<TreeNode> {
     const folder = parentOf(path);
-    const nodes = this.#trees.get(folder) ?? Tree.safeParse(parseJson(await this.#readTree(folder))).data?.nodes ?? [];
-    this.#trees.set(folder, nodes);
-    const children = this.childrenOf(folder);
-    const node = nodes[children.findIndex(({ name }) => name === path)];
-    if (node === undefined || nodes.length !== children.length) throw notUnderstood();
+    const { nodes, names } = this.#trees.get(folder) ?? {
+      nodes: Tree.safeParse(parseJson(await this.#readTree(folder))).data?.nodes ?? [],
+      names: selectNames(this.#nodes, ({ name }) => name.startsWith(folder) && parentOf(name) === folder),
+    };
+    this.#trees.set(folder, { nodes, names });
+    const node = nodes[names.indexOf(path)];
+    if (node === undefined || nodes.length !== names.length) throw notUnderstood();
     return node;
   }
 

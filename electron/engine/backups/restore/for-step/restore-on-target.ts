@@ -3,7 +3,6 @@
  * obstacle, the backup passes through the laptop, so only the laptop's own read can call it corrupt.
  */
 import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
-import { countOf } from '../../../../contract/wording.ts';
 import { listSome } from '../../contents/list-some.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { DataReceiver } from '../../core/data-receiver.ts';
@@ -66,7 +65,7 @@ async function restoreAndVerify(
     throw new TargetUnable('the ids in the ACL of a hard link must be translated');
   }
   const listOmitted = createOmittedLister(source, own, rules.request.backup.holds ?? []);
-  const files = new TargetFiles(inspected.samples, listOmitted, createTemporaryFolder(context.scratchDir), context);
+  const files = new TargetFiles(inspected.samples, listOmitted, createTemporaryFolder(context.scratchDir));
   const finish = () => arrangeRestored(inspected, indexListing(source), rules, receiver);
   return { files, delivered: { paths: [own.path], finish }, describe: () => describeRestore(source, inspected, files) };
 }
@@ -126,15 +125,9 @@ async function openCommands({ policy, receiver, folder }: StepOnTarget): Promise
   return new TargetCommands(receiver, folder.shell.staging, workNameOf(policy));
 }
 
-function describeRestore(
-  { program }: RepositorySource,
-  { outcome, samples }: InspectedFolder,
-  files: TargetFiles,
-): string {
+function describeRestore({ program }: RepositorySource, { outcome }: InspectedFolder, files: TargetFiles): string {
   const notes = [`The target restored the files with ${program}${ROUTES[outcome.route]}.`];
   const unchecked = files.listUnchecked();
-  if (files.unlisted !== undefined)
-    notes.push(`This laptop counted all ${countOf(samples.tree.files, 'file', 'files')}, but examined only a sample.`);
   if (unchecked.length > 0)
     notes.push(`This laptop read only samples, so it did not check the file format of ${listSome(unchecked)}.`);
   return notes.join(' ');

@@ -60,13 +60,12 @@ export function createOmittedLister(
       .listMatches(pattern)
       .flatMap(({ name, type }) => (type === 'file' ? name : exampleOf(name)))
       .slice(0, 1);
-  return (links, unlistedBytes) => {
+  return (links) => {
     const omitted = index.summarize().filter(({ name }) => !isInside(name, path));
     const named = new Set(omitted.map(({ name }) => name));
     const linked = [...links.values()].flatMap((target) => (target.startsWith('/') ? exampleOf(target.slice(1)) : []));
     for (const name of new Set([...holds.flatMap(findHeld), ...linked]))
-      if (!named.has(name) && (unlistedBytes !== null || !isInside(name, path))) omitted.push(toFile(name));
-    if (unlistedBytes !== null) omitted.push(toFile(posix.join(path, 'other files'), unlistedBytes));
+      if (!named.has(name) && !isInside(name, path)) omitted.push(toFile(name));
     return omitted.length === 0 ? undefined : omitted;
   };
 }

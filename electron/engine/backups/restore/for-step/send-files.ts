@@ -1,5 +1,6 @@
 /** Sends the files of a `restore` step to the staging folder on its target. */
 import type { StageRequest } from '../../../../contract/stage-request.ts';
+import { namesOfFiles } from '../../core/file-list.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { DataReceiver } from '../../core/data-receiver.ts';
 import type { FilePass } from '../../core/file-pass.ts';
@@ -40,7 +41,7 @@ export function destinationOfStep(request: StageRequest, restore: StepRestore, s
         return started;
       },
       async takeExtracted(files, savedPaths) {
-        const names = files.list.map(({ name }) => name);
+        const names = [...namesOfFiles(files.list)];
         const owners = names.some(isWanted) ? await files.owners?.() : undefined;
         const pass = passOverExtracted(await files.onDisk(names), owners);
         return sendAll(pass, { ...rules, savedPaths }, createFolder(ofPart, receiver, context), context);

@@ -4,6 +4,7 @@ import { join, posix } from 'node:path';
 import { recogniseDatabase } from '../../../backups/applications/recognise-database.ts';
 import { listColumns, type RestoredQuery, toDisplayName } from '../../../backups/contents/count-tables.ts';
 import type { SqlDialect } from '../../../backups/contents/sql-dialects.ts';
+import { filesWithPrefix, namesOfFiles } from '../../../backups/core/file-list.ts';
 import type { RestoredFiles } from '../../../backups/core/restored-files.ts';
 import { isTransientTable } from '../../../backups/names/transient-data.ts';
 import { parseRows, unlessQueryFailed } from '../../../backups/consistency/read-database.ts';
@@ -74,7 +75,10 @@ export async function sampleDatabase(
 }
 
 export function sampleFileNames({ list }: RestoredFiles): string[] {
-  return list.slice(0, MAX_FILES).map(({ name }) => posix.basename(name));
+  return Iterator.from(list)
+    .take(MAX_FILES)
+    .map(({ name }) => posix.basename(name))
+    .toArray();
 }
 
 export async function isInDatabase(text: string, dialect: SqlDialect, query: RestoredQuery): Promise<boolean> {
@@ -91,9 +95,10 @@ export async function isInDatabase(text: string, dialect: SqlDialect, query: Res
 }
 
 export async function isInFiles(text: string, files: RestoredFiles, folder: string): Promise<boolean> {
-  const inside = files.list.filter(({ name }) => folder === '' || name.startsWith(`${folder}/`));
-  if (inside.some(({ name }) => name.slice(folder.length).includes(text))) return true;
-  const names = inside.flatMap(({ name, size }) => (size <= LARGEST_FILE ? name : [])).slice(0, MAX_FILES);
+  const listInside = () => filesWithPrefix(files.list, folder === '' ? '' : `${folder}/`);
+  if (listInside().some(({ name }) => name.slice(folder.length).includes(text))) return true;
+  const small = listInside().filter(({ size }) => size <= LARGEST_FILE);
+  const names = [...namesOfFiles(small.take(MAX_FILES))];
   const isInOneOf = async (some: readonly string[]): Promise<boolean> => {
     const root = await files.onDisk(some);
     return some.some((name) => readFileSync(join(root, name)).includes(text));

@@ -25,25 +25,26 @@ const MIN_DEPTH = 2;
 const MAX_FOLDERS = 8;
 
 /**
- * @param names The files of the backup.
+ * @param names The files of the backup. They are iterated several times.
  * @param restored The `only` of every step that restores from it.
  * @param systems All systems of the server.
  */
 export function findUnrestoredFiles(
-  names: readonly string[],
+  names: Iterable<string>,
   restored: readonly string[],
   systems: readonly Provider[],
 ): UnrestoredFolder[] {
   if (restored.some((only) => selectsEverything(only) || only.includes('{{'))) return [];
-  const isWholeRoot = names.some((name) => name.startsWith('usr/bin/'));
-  const relevant = names.filter(
-    (name) => !ENGINE_STATE.test(name) && !OWN_FILES.test(name) && !(isWholeRoot && OS_FILES.test(name)),
-  );
-  const totals = countInFolders(relevant);
+  const isWholeRoot = Iterator.from(names).some((name) => name.startsWith('usr/bin/'));
+  const listRelevant = () =>
+    Iterator.from(names).filter(
+      (name) => !ENGINE_STATE.test(name) && !OWN_FILES.test(name) && !(isWholeRoot && OS_FILES.test(name)),
+    );
+  const totals = countInFolders(countByParent(listRelevant()));
   const isRestored = filterRestored([...new Set(restored)]);
   const isOfSystem = filterOfSystems(systems, totals);
-  const left = relevant.filter((name) => !isRestored(name) && !isOfSystem(name));
-  return summarize(left, totals, isWholeRoot ? MIXED_IN_ROOT : MIXED);
+  const left = listRelevant().filter((name) => !isRestored(name) && !isOfSystem(name));
+  return summarize(countByParent(left), totals, isWholeRoot ? MIXED_IN_ROOT : MIXED);
 }
 
 /** For a/b, returns a and a/b. */
@@ -51,10 +52,22 @@ const prefixesOf = (path: string): string[] =>
   path === '' ? [] : path.split('/').map((_, index, parts) => parts.slice(0, index + 1).join('/'));
 const suffixesOf = (path: string): string[] => path.split('/').map((_, index, parts) => parts.slice(index).join('/'));
 
-function countInFolders(names: readonly string[]): Map<string, number> {
-  const counts = new Map([['', names.length]]);
-  for (const [parent, { length }] of Map.groupBy(names, parentOf))
-    for (const folder of prefixesOf(parent)) counts.set(folder, (counts.get(folder) ?? 0) + length);
+/** Maps each folder to a number of files. */
+type Counts = ReadonlyMap<string, number>;
+
+function countByParent(names: Iterable<string>): Counts {
+  const counts = new Map<string, number>();
+  for (const name of names) {
+    const parent = parentOf(name);
+    counts.set(parent, (counts.get(parent) ?? 0) + 1);
+  }
+  return counts;
+}
+
+function countInFolders(byParent: Counts): Counts {
+  const counts = new Map([['', 0]]);
+  for (const [parent, files] of byParent)
+    for (const folder of ['', ...prefixesOf(parent)]) counts.set(folder, (counts.get(folder) ?? 0) + files);
   return counts;
 }
 
@@ -104,13 +117,13 @@ function filterOfSystems(
 }
 
 /** Names the topmost folders of which nothing comes back. If those are too many, their parents stand for them. */
-function summarize(left: readonly string[], totals: ReadonlyMap<string, number>, mixed: RegExp): UnrestoredFolder[] {
+function summarize(left: Counts, totals: Counts, mixed: RegExp): UnrestoredFolder[] {
   const counts = countInFolders(left);
   const isLeftOut = (folder: string): boolean =>
     counts.get(folder) === totals.get(folder) && !isSharedFolder(folder) && !VOLUMES.test(folder);
-  const found = [...Map.groupBy(left, parentOf)].map(([parent, { length }]) => {
+  const found = [...left].map(([parent, files]) => {
     const top = mixed.exec(parent)?.[0] ?? prefixesOf(parent).find(isLeftOut) ?? parent;
-    return { parts: top.split('/'), files: length };
+    return { parts: top.split('/'), files };
   });
   const groupAt = (limit: number) => Map.groupBy(found, ({ parts }) => parts.slice(0, limit).join('/'));
   let depth = found.reduce((deepest, { parts }) => Math.max(deepest, parts.length), 0);

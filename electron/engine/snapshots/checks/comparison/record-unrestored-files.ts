@@ -3,6 +3,7 @@ import type { ProbeOf } from '../../../../contract/check.ts';
 import { storeSettingsOf } from '../../../../contract/prove.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
+import { namesOfFiles } from '../../../backups/core/file-list.ts';
 import type { OpenedContent } from '../../../backups/core/context.ts';
 import { pathsRestoredBy } from '../../../backups/core/restore-scope.ts';
 import { listWholeBackup } from '../../../backups/core/restored-files.ts';
@@ -26,7 +27,7 @@ export function recordUnrestoredFiles(catalog: SnapshotCatalog, test: BackupTest
   if (files === undefined || velero !== undefined || content.origin.depth > 0 || !checks.includes(check)) return;
   const own = restores.filter((restore) => restore.check === check || restore.backup.at === probe.at);
   const folders = findUnrestoredFiles(
-    listWholeBackup(files).map(({ name }) => name),
+    namesOfFiles(listWholeBackup(files)),
     [...own.map(({ backup }) => backup.only ?? ''), ...pathsRestoredBy(context.otherBackups?.() ?? [], probe.at)],
     listSystemsOfServer(catalog, system, context),
   );

@@ -4,6 +4,7 @@ import type { ProbeOf, RestoredTarget } from '../../../../contract/check.ts';
 import { isDatabaseId } from '../../../../contract/databases.ts';
 import { describeError } from '../../../../contract/errors.ts';
 import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
+import { concatenate, namesOfFiles } from '../../../backups/core/file-list.ts';
 import type { ContentOrigin } from '../../../backups/core/content-origin.ts';
 import type { OpenedContent } from '../../../backups/core/context.ts';
 import type { RootGuard } from '../../../backups/restore/for-step/step-restore.ts';
@@ -185,7 +186,7 @@ export class RestoreMeasurement {
       const folder = joinPaths(taken.folder, this.#pathInTarget(item));
       files.push(await measureBackupFiles({ ...request, item, folder }));
     }
-    const refusal = this.#request.guard?.findProblem([...all.folders(), ...all.list.map((file) => file.name)]);
+    const refusal = this.#request.guard?.findProblem(concatenate(all.folders(), namesOfFiles(all.list)));
     this.#add(content, { name: joinPaths(content.origin.path, taken.folder), files, refusal });
   }
 

@@ -1,6 +1,8 @@
 /** Finds the files that a restore step would take from an opened backup, without moving them. */
 import { posix } from 'node:path';
+import { concatenate, namesOfFiles } from '../../../backups/core/file-list.ts';
 import type { ContentOrigin } from '../../../backups/core/content-origin.ts';
+import type { PathFilter } from '../../../backups/core/restore-scope.ts';
 import type { RestoredFiles } from '../../../backups/core/restored-files.ts';
 import { matchesPath, pathPattern } from '../../../backups/names/selection.ts';
 import { type BackupTree, selectContent } from '../../../backups/restore/for-step/select-content.ts';
@@ -10,7 +12,7 @@ export const selectsEverything = (only: string): boolean => only === '' || only 
 
 interface Paths {
   folders: ReadonlySet<string>;
-  entries: readonly string[];
+  entries: Iterable<string>;
 }
 
 /** Each folder of a server is selected from the same files. */
@@ -19,10 +21,16 @@ const PATHS = new WeakMap<RestoredFiles, Paths>();
 function pathsOf(files: RestoredFiles): Paths {
   const known = PATHS.get(files);
   if (known !== undefined) return known;
-  const leaves = [...files.list.map(({ name }) => name), ...files.links().keys()];
+  const leaves = concatenate(namesOfFiles(files.list), [...files.links().keys()]);
   const recorded = [...files.folders()];
   const folders = new Set([...recorded, ...foldersAround([leaves, recorded])]);
-  const paths = { folders, entries: [...folders, ...leaves].filter((entry) => entry !== '') };
+  const paths = {
+    folders,
+    entries: concatenate(
+      [...folders].filter((folder) => folder !== ''),
+      leaves,
+    ),
+  };
   PATHS.set(files, paths);
   return paths;
 }
@@ -43,14 +51,33 @@ export function selectFiles(
   const { folders, entries } = pathsOf(files);
   const pattern = pathPattern(only);
   const tree: BackupTree = {
-    matches: selectsEverything(only) ? null : entries.filter((entry) => pattern.test(`${path}/${entry}`)),
+    matches: selectsEverything(only) ? null : findShallowest(entries, (entry) => pattern.test(`${path}/${entry}`)),
     savedPaths,
     isFolder: (entry) => folders.has(entry),
-    namesIn: (folder) => entries.filter((entry) => parentOf(entry) === folder).map((entry) => posix.basename(entry)),
+    namesIn: (folder) =>
+      Iterator.from(entries)
+        .filter((entry) => parentOf(entry) === folder)
+        .map((entry) => posix.basename(entry))
+        .toArray(),
   };
   if (tree.matches?.length === 0) return null;
   const { top, names } = selectContent(tree, only, knownAs);
   return { folder: top, files: names === null ? files : limitTo(files, top, new Set(names)) };
+}
+
+/** A pattern also matches all that is below a match, which `selectContent` would only drop again. */
+function findShallowest(paths: Iterable<string>, isMatch: PathFilter): string[] {
+  let found: string[] = [];
+  let least = Infinity;
+  for (const path of paths) {
+    let depth = 0;
+    for (let at = path.indexOf('/'); at >= 0 && depth <= least; at = path.indexOf('/', at + 1)) depth += 1;
+    if (depth > least || !isMatch(path)) continue;
+    if (depth < least) found = [];
+    least = depth;
+    found.push(path);
+  }
+  return found;
 }
 
 function limitTo(files: RestoredFiles, top: string, names: ReadonlySet<string>): RestoredFiles {

@@ -5,6 +5,7 @@ import type { ProbeOf } from '../../../../contract/check.ts';
 import type { ComparisonRow } from '../../../../contract/production-comparison.ts';
 import type { Deployment } from '../../../../contract/snapshot.ts';
 import { hasOnlySystemData } from '../../../backups/contents/system-dumps.ts';
+import { selectNames } from '../../../backups/core/file-list.ts';
 import type { OpenedContent } from '../../../backups/core/context.ts';
 import { FORMATS } from '../../../backups/formats/formats.ts';
 import { matchesPath } from '../../../backups/names/selection.ts';
@@ -61,7 +62,7 @@ export class OtherDumps {
 /** Reading the lists can take another pass over the backup, so it is avoided for what is named like a job's output. */
 async function withoutPackaged(paths: string[], files: RestoredFiles): Promise<string[]> {
   if (paths.every((path) => BACKUP_WORD.test(posix.dirname(path)))) return paths;
-  const lists = files.list.map(({ name }) => name).filter((name) => PACKAGE_LIST.test(name));
+  const lists = selectNames(files.list, ({ name }) => PACKAGE_LIST.test(name));
   const folder = await files.onDisk(lists);
   const left = new Set(paths);
   for (const list of lists) {

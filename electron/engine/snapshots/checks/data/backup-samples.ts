@@ -3,8 +3,9 @@ import type { PartRestore, ProbeOf, RestoredTarget } from '../../../../contract/
 import { describeError } from '../../../../contract/errors.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
+import { concatenate, type FileList, namesOfFiles } from '../../../backups/core/file-list.ts';
 import type { OpenedContent } from '../../../backups/core/context.ts';
-import { commonFolder, type RestoredFile } from '../../../backups/core/restored-files.ts';
+import { commonFolder } from '../../../backups/core/restored-files.ts';
 import { FORMATS } from '../../../backups/formats/formats.ts';
 import { matchesPath } from '../../../backups/names/selection.ts';
 import { recogniseNamed } from '../../../backups/recognise/recognise-named.ts';
@@ -39,7 +40,7 @@ export interface BackupListing {
   /** The config files that name an SQL server. They are only looked for if the system seems to have none. */
   settings?: string[];
   /** One for each archive. `top` is the folder that all its files are in, and `paths` are its files and folders. */
-  trees: { top: string; paths: string[]; part?: string; files?: readonly RestoredFile[] }[];
+  trees: { top: string; paths: Iterable<string>; part?: string; files?: FileList }[];
   /** One for each dump without SQL. Here and in `trees`, `part` is the path in the backup, or empty for the backup itself. */
   dumps?: { part: string; databases: string[] }[];
 }
@@ -184,7 +185,7 @@ async function restoreAndSample(
       if (dumped.size > 0) sampled.listing.dumps?.push({ part, databases: names });
       if (databases.length > 1) sampled.listing.servers?.push(await listWithTables(content));
       if (files !== undefined && velero === undefined) {
-        const paths = [...files.folders(), ...files.list.map(({ name }) => name)];
+        const paths = concatenate([...files.folders()], namesOfFiles(files.list));
         sampled.listing.trees.push({ top: commonFolder(files.list), paths, part, files: files.list });
         if (readsSettings) sampled.listing.settings?.push(...(await findInstallerSettings(files, part)));
       }

@@ -4,6 +4,7 @@ import { join, posix } from 'node:path';
 import type { ProbeOf } from '../../../../contract/check.ts';
 import { needsOf } from '../../../../contract/links.ts';
 import type { Deployment } from '../../../../contract/snapshot.ts';
+import { selectNames } from '../../../backups/core/file-list.ts';
 import type { RestoredFiles } from '../../../backups/core/restored-files.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
@@ -27,9 +28,10 @@ export const hasNoKnownDatabase = (deployment: Deployment): boolean =>
 
 /** Returns the paths of the config files that name an SQL server. */
 export async function findInstallerSettings(files: RestoredFiles, part: string): Promise<string[]> {
-  const names = files.list
-    .filter(({ name, size }) => size <= LARGEST_FILE && SETTINGS_FILE.test(name) && !LIBRARY.test(name))
-    .map(({ name }) => name)
+  const names = selectNames(
+    files.list,
+    ({ name, size }) => size <= LARGEST_FILE && SETTINGS_FILE.test(name) && !LIBRARY.test(name),
+  )
     .toSorted((a, b) => a.length - b.length)
     .slice(0, MAX_FILES);
   if (names.length === 0 || files.streamed?.canFetch(names) === false) return [];

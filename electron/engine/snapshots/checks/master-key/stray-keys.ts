@@ -2,7 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProbeOf } from '../../../../contract/check.ts';
+import { sortList } from '../../../backups/core/sort-list.ts';
+import { FILE_PACKING, namesOfFiles } from '../../../backups/core/file-list.ts';
 import type { OpenedContent } from '../../../backups/core/context.ts';
+import type { RestoredFile } from '../../../backups/core/restored-files.ts';
 import { matchesPath } from '../../../backups/names/selection.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { runBackupProbe } from '../../../checks/readiness/run-probe.ts';
@@ -39,11 +42,14 @@ export async function findKeysInData({ restores = [] }: ProbeOf<'snapshot'>, con
   for (const { backup } of restores.filter(({ into }) => into.kind === 'volume' || into.kind === 'folder')) {
     const onOpened = async ({ restored, isPart, name: part }: OpenedContent): Promise<void> => {
       if (restored?.files === undefined) return;
-      const names = restored.files.list
-        .filter(({ name, size }) => size <= LARGEST_FILE && isSelected(backup.only, isPart ? `${part}/${name}` : name))
-        .map(({ name }) => name)
-        .toSorted((a, b) => depthOf(a) - depthOf(b))
-        .slice(0, MAX_FILES);
+      const isCandidate = ({ name, size }: RestoredFile): boolean =>
+        size <= LARGEST_FILE && isSelected(backup.only, isPart ? `${part}/${name}` : name);
+      const shallowestFirst = sortList(
+        restored.files.list.filter(isCandidate),
+        FILE_PACKING,
+        (a, b) => depthOf(a.name) - depthOf(b.name),
+      );
+      const names = Iterator.from(namesOfFiles(shallowestFirst)).take(MAX_FILES).toArray();
       const root = await restored.files.onDisk(names);
       texts.push(...names.map((name) => readFileSync(join(root, name), 'utf8')));
     };
