@@ -15,11 +15,14 @@ remove() {
   rm -rf -- "$@" 2> /dev/null || { chmod -R u+rwX -- "$@" 2> /dev/null; rm -rf -- "$@"; }
 }
 
+# A sandbox mounts each folder by itself, but also has them all on one mount below BLACKSTART_FOLDERS.
 mount_of() {
   existing=$1
   until [ -e "$existing" ]; do
     existing=$(dirname -- "$existing")
   done
+  # shellcheck disable=SC3013 # dash, bash and BusyBox all have -ef.
+  [ ! "$existing" -ef "${BLACKSTART_FOLDERS-}$existing" ] || existing=${BLACKSTART_FOLDERS-}$existing
   stat -c %m -- "$existing/." 2> /dev/null
 }
 

@@ -41,6 +41,9 @@ if [ "$(count_files "$restored")" -ne "$files" ]; then
   echo 'The restored files have changed since they were verified. Retry the step.' >&2
   exit 1
 fi
+# In a sandbox, only the path below BLACKSTART_FOLDERS is on the same mount as the restored files.
+# shellcheck disable=SC3013 # dash, bash and BusyBox all have -ef.
+[ ! . -ef "${BLACKSTART_FOLDERS-}$PWD" ] || staging=${BLACKSTART_FOLDERS-}$staging
 mv -T -- "$restored" "$staging"
 # The last step removes the work folder of backups/target-restore/.
 work=${restored%/ready/*}

@@ -2,7 +2,7 @@
 # `enter [--file PATH]... -- COMMAND...` runs a command as the host's root, with a clean environment. Each file is first
 # copied to the same path in the host's memory.
 # With `enter --network COMMAND...`, the command only joins the network, and still sees this machine's files. With
-# `enter --owner COMMAND...`, it only joins the user namespace.
+# `enter --owner COMMAND...`, it only joins the user namespace. It reads FOLDERS_ROOT.
 
 # A process id can be reused, and the command must never run anywhere else.
 find_host() {
@@ -31,7 +31,7 @@ fi
 
 enter="nsenter -t $pid -U -m -p -n -u -i -C"
 [ -e "${0%/*}/subordinate" ] || enter="$enter --preserve-credentials"
-enter="$enter env -i HOME=/root USER=root LOGNAME=root LANG=C.UTF-8"
+enter="$enter env -i HOME=/root USER=root LOGNAME=root LANG=C.UTF-8 BLACKSTART_FOLDERS=$FOLDERS_ROOT"
 enter="$enter PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 while [ "$1" = --file ]; do
   # shellcheck disable=SC2016,SC2094 # The shell in the host expands this, and writes to its own file system.

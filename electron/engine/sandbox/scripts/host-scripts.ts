@@ -3,7 +3,7 @@ import { SANDBOX_ADDRESS } from '../../../contract/application.ts';
 import { shellText } from '../../../contract/quoting.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { ID_FUNCTIONS, REMOVE_HOST } from '../../base/tool/subordinate-ids.ts';
-import { DATA_DISK, ON_DISK } from './disk-folders.ts';
+import { DATA_DISK, FOLDERS_ROOT, ON_DISK } from './disk-folders.ts';
 import { TRY_ENGINE } from './engine.ts';
 
 const KEEP = scriptFile(new URL('./keep.sh', import.meta.url));
@@ -37,13 +37,13 @@ const FILES = {
   keep: withFunctions(withKind(KEEP)),
   switch: withFunctions(SWITCH),
   remove: REMOVE_HOST,
-  enter: ENTER,
+  enter: withVariables({ FOLDERS_ROOT }, ENTER),
   build: withVariables({ ON_DISK: ON_DISK.join(' '), SANDBOX_ADDRESS }, withFunctions(withKind(BUILD))),
   boot: withVariables({ SANDBOX_ADDRESS }, withKind(`${MASK_UNITS}\n${BOOT}`)),
   'find-engine': withFunctions(FIND_ENGINE),
   'install-engine': withVariables({ RUNC, START_DOCKER }, withFunctions(INSTALL_ENGINE)),
   'try-engine': TRY_ENGINE,
-  services: withVariables({ DATA_DISK }, withKind(SERVICES)),
+  services: withVariables({ FOLDERS_ROOT }, withKind(SERVICES)),
 };
 
 export const START_SERVICES = FILES.services;

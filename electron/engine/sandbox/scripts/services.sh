@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs inside the host with its kind and mounts, and returns when its services answer. `disk - PATH` puts a folder on
-# disk, below DATA_DISK, and `memory - PATH` puts it in memory. If the container engine fails, it prints the reason and
+# disk, below FOLDERS_ROOT, and `memory - PATH` puts it in memory. If the container engine fails, it prints the reason and
 # exits with 3.
 # shellcheck disable=SC2034 # kind.sh reads it.
 kind=$1
@@ -73,8 +73,8 @@ is_in_memory() {
 
 while [ $# -gt 0 ]; do
   if [ "$1" = disk ] && mkdir -p "$3" && is_in_memory "$3"; then
-    data=$(mktemp -d "$DATA_DISK/XXXXXX")
-    chmod 755 "$data"
+    data=$FOLDERS_ROOT$(realpath "$3")
+    mkdir -p "$data"
     mount --bind "$data" "$3"
   elif [ "$1" = memory ]; then
     hold_files_in_memory "$3" || fail "A sandbox on HERE that can keep $3 in memory."
