@@ -72,7 +72,7 @@ it.for(PROGRAMS)(
     onTestFinished(() => cli.remove());
     const run = (...words: string[]) => cli.start(...words, ...UNLOCK);
     const routes = (): string =>
-      execFileSync('sh', ['-c', 'grep -raho -e "target restored.*" -e "target cannot restore.*" data || :'], {
+      execFileSync('sh', ['-c', `grep -rahoE '(target restored|target cannot restore|── Run).*' data || :`], {
         cwd: cli.folder,
       }).toString();
     const old = await lab.startHost({ ...BARE, name: 'archive', packages });
@@ -83,6 +83,8 @@ it.for(PROGRAMS)(
     mkdirSync(source);
     const packed = await old.run('tar -C / -c srv | base64');
     execFileSync('tar', ['-x', '--numeric-owner', '-C', source], { input: Buffer.from(packed, 'base64') });
+    // A sandbox may not create a device.
+    execFileSync('mknod', [join(source, 'srv/scans/null'), 'c', '1', '3']);
     backUp(repository, source);
     const added = await run(
       'system',
@@ -97,7 +99,9 @@ it.for(PROGRAMS)(
       '--by',
       'Kim',
     );
-    expect(routes(), added.stdout + added.stderr).toContain('read-only relay');
+    expect(routes(), added.stdout + added.stderr).not.toContain('cannot restore');
+    expect(routes().match(/── Run \w+ on the target, through the read-only relay/gu)).toHaveLength(1);
+    expect(added.stdout).not.toContain('Hard links across data folders');
 
     await run(...ENROLL);
     await old.destroy();

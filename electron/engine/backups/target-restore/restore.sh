@@ -170,6 +170,9 @@ if [ "$status" != 0 ]; then
   # Borg announces this on every run, because its cache is new.
   sed -i '/previously unknown unencrypted repository/d; /^Do you want to continue/d' errors
   unset_metadata='(chown|xattr|mknod|acl|extended attribute).*(not permitted|invalid argument|not supported)'
+  # Neither program says that it was a device that it could not create. A missing file shows when the files are counted.
+  if ! mknod trial c 1 3 2> /dev/null && ln -s . trial; then unset_metadata="$unset_metadata|operation not permitted\$"; fi
+  rm -f trial
   others=$(grep -viE "$unset_metadata|all-zero\) chunks|^Fatal: There were [0-9]+ errors|^$" errors | head -n 1)
   if [ -n "$others" ] || [ ! -s errors ] || [ "$status" != 1 ]; then
     fail "$program failed: $(printf %s "${others:-it was stopped}" | cut -c 1-300)"

@@ -124,8 +124,12 @@ function reportMismatches(property: Property, mismatches: readonly Mismatch[]): 
   return different(cells, { identity: ['disk', property, ...paths.slice(0, MAX_IDENTIFYING)], effect: 'at-risk' });
 }
 
-function reportUnlinkable({ production, dataFolders, isSandbox }: DiskSides): ComparisonRow[] {
-  const files = isSandbox === true ? findLinksAcrossFolders(production, dataFolders) : [];
+function reportUnlinkable({ production, rebuilt, dataFolders, isSandbox }: DiskSides): ComparisonRow[] {
+  const areCopies = (paths: readonly string[]): boolean => {
+    const inodes = new Set(paths.map((path) => rebuilt.get(path)?.inode ?? ''));
+    return inodes.size > 1 || inodes.has('');
+  };
+  const files = isSandbox === true ? findLinksAcrossFolders(production, dataFolders).filter(areCopies) : [];
   if (files.length === 0) return [];
   const cells: Cells = {
     part: 'files',
