@@ -124,8 +124,8 @@ it('adds the round trips, and says what the relay would add', () => {
   const transfer = { bytes: 10e6, direct_bytes: 50e6, is_lower_bound: false, speed, seconds: 10 };
   const upload = { system: 'shop', after: [], transfer, spare_s: null, latency: forecastLatency(40, 100, 1) };
   const { total, delays } = shareLink([upload]);
-  expect([delays.get('shop'), shareLink([throughRelay(upload)]).delays.get('shop')]).toEqual([34, 84]);
-  expect(total && describeTransfer(total)).toMatch(/40 ms adds 24 s.*50(?:\.0)? MB directly.*adds 50 s/u);
+  expect([delays.get('shop'), shareLink([throughRelay(upload)]).delays.get('shop')]).toEqual([29, 79]);
+  expect(total && describeTransfer(total)).toMatch(/40 ms adds 19 s.*50(?:\.0)? MB directly.*adds 50 s/u);
 });
 
 it('estimates the compressed size of mixed data from samples', () => {

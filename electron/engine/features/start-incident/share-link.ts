@@ -19,7 +19,7 @@ const bytesOf = ({ transfer }: Upload): number => transfer?.bytes ?? 0;
 
 const ROUND_TRIPS_PER_COMMAND = 3;
 /** This laptop lists a restore point on every route. The figure is that of restic over SFTP. */
-const ROUND_TRIPS_PER_STORE = 300;
+const ROUND_TRIPS_PER_STORE = 180;
 
 /**
  * Returns undefined if the latency is unknown, or adds less than a second.
