@@ -70,6 +70,38 @@ describe('zones', () => {
     expect(texts[1]).toContain(`\n5.a.${zeros.slice(0, -1)} PTR a.`);
   });
 
+  it('get the next serial if an address has changed in a file that they include', () => {
+    const zone = (serial: number): string => `${soa(serial)}$INCLUDE "hosts/lan.inc" ; servers\n`;
+    const { texts } = move({
+      '/etc/bind/db.mill': zone(3),
+      '/etc/bind/db.bakery': zone(8),
+      '/etc/bind/db.other': `${soa(5)}$INCLUDE /etc/bind/absent\n`,
+      '/etc/bind/hosts/lan.inc': '$INCLUDE /etc/bind/hosts/inner\n',
+      '/etc/bind/hosts/inner': 'db A 10.0.1.5\n$INCLUDE hosts/lan.inc\n',
+    });
+    expect(texts.slice(0, 3)).toEqual([zone(4), zone(9), `${soa(5)}$INCLUDE /etc/bind/absent\n`]);
+    expect(texts[4]).toContain('db A 10.0.1.50\n');
+  });
+
+  it('have their serial in an included file, or after an early parenthesis', () => {
+    const head = (serial: number): string =>
+      `@ IN SOA (\n  ns.mill.test. ; primary\n  root.mill.test.\n  ${serial} 1 1 1 1 )\n`;
+    const { texts } = move({ '/etc/z/soa': head(41), '/etc/z/mill': '$INCLUDE /etc/z/soa\nns A 10.0.1.5\n' });
+    expect(texts[0]).toBe(head(42));
+  });
+
+  it('get new reverse records in an included file, by the origin of the directive', () => {
+    const top = (serial: number): string => `${soa(serial)}$INCLUDE lan 1\n`;
+    const { texts } = move({ '/etc/0.10.in-addr.arpa': top(1), '/etc/lan': '5 PTR a.\n' });
+    expect(texts).toEqual([top(2), '50 PTR a.\n']);
+  });
+
+  it('are an action item if their serial is not among the settings', () => {
+    expect(move({ '/etc/mill': '$INCLUDE /var/named/soa\nns A 10.0.1.5\n' }).actionItems).toEqual([
+      'Increase the serial of the zone in /etc/mill, because its addresses have changed',
+    ]);
+  });
+
   it('must be signed again', () => {
     expect(move({ '/etc/a': `${soa(1)}ns A 10.0.1.5\nns RRSIG A 13\n` }).actionItems).toEqual([
       expect.stringMatching(/^Sign/u),
@@ -83,6 +115,7 @@ describe('known_hosts', () => {
   const server = (name: string, byte: number) => ({
     fingerprints: [fingerprintOf(keyOf(1))],
     names: [name],
+    ports: [2222],
     key: `ssh-ed25519 ${keyOf(byte)}`,
   });
 
@@ -90,6 +123,7 @@ describe('known_hosts', () => {
   async function listTrusted(isAttack: boolean, name: string): Promise<number[]> {
     const lines = [
       `10.0.1.5 ssh-ed25519 ${keyOf(1)}`,
+      `[10.0.1.5]:2222 ssh-ed25519 ${keyOf(1)}`,
       `clone ssh-ed25519 ${keyOf(1)}`,
       `outside ssh-ed25519 ${keyOf(4)}`,
       '',
@@ -104,6 +138,7 @@ describe('known_hosts', () => {
 
   it.each([
     [false, '10.0.1.50', [1, 2]],
+    [false, '[10.0.1.50]:2222', [1, 2]],
     [false, 'clone', [1, 3]],
     [true, '10.0.1.50', [2]],
     [true, 'outside', [4]],

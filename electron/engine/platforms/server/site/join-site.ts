@@ -1,6 +1,7 @@
 /** Points a rebuilt server at the rest of its site: its DNS servers, and the addresses and host keys of its logins. */
 import { posix } from 'node:path';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { BaselineStore } from '../../../baselines/store.ts';
 import { type AddressMap, parseAddressMap, reachedAddresses, replaceAddresses } from '../../../rebuild/addresses.ts';
 import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
@@ -13,12 +14,19 @@ import { moveKnownHosts, type ReplacedServer, type SiteMoves } from './known-hos
 export const addressesOf = ({ values }: TaskContext): AddressMap =>
   parseAddressMap(readValue(values, 'address_map')) ?? {};
 
+/** sshd is one of the server's own units, so only the baseline has its ports. */
+function listPorts(dataDir: string, system: string): number[] {
+  const { ports } = new BaselineStore(dataDir).latest(system)?.measurement.server ?? {};
+  return [...new Set(ports?.map(({ port }) => port))];
+}
+
 function listReplacedServers({ records, store }: TaskContext): ReplacedServer[] {
   return (records?.listNewHostKeys() ?? []).map(({ system, key }) => {
     // A server that has been cut over may already have a snapshot of its new host.
     const snapshots = store.list(system);
     return {
       key,
+      ports: listPorts(store.dataDir, system),
       fingerprints: snapshots.flatMap(({ host }) => host?.host_keys ?? []),
       names: snapshots.flatMap((snapshot) => [snapshot.host?.name ?? '', ...reachedAddresses(snapshot)]),
     };

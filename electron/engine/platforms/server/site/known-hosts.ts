@@ -8,6 +8,8 @@ export interface ReplacedServer {
   fingerprints: readonly string[];
   /** Its addresses and its host name. */
   names: readonly string[];
+  /** A hashed entry hides its port too, so these are tried. */
+  ports: readonly number[];
   /** The new server's host key, as `TYPE KEY`. */
   key: string;
 }
@@ -30,17 +32,27 @@ function isEntryOf(hosts: string, name: string): boolean {
   return salt === undefined ? hosts.split(',').includes(name) : hashName(name, salt) === digest;
 }
 
-function moveHosts(hosts: string, addresses: AddressMap): string {
+/** Returns the name as OpenSSH writes it for port 22, and for each of these. */
+const withPorts = (name: string, ports: readonly number[]): string[] => [
+  name,
+  ...ports.map((port) => `[${name}]:${port}`),
+];
+
+function moveHosts(hosts: string, addresses: AddressMap, ports: readonly number[]): string {
   const salt = HASHED.exec(hosts)?.[1];
   if (salt === undefined) return replaceAddresses(hosts, addresses);
-  const now = Object.entries(addresses).find(([old]) => isEntryOf(hosts, old))?.[1];
-  return now === undefined ? hosts : `|1|${salt}|${hashName(now, salt)}`;
+  const old = Object.keys(addresses)
+    .flatMap((address) => withPorts(address, ports))
+    .find((name) => isEntryOf(hosts, name));
+  return old === undefined ? hosts : `|1|${salt}|${hashName(replaceAddresses(old, addresses), salt)}`;
 }
 
 /** Servers that were cloned from one image share their keys. Unless the entry names one of them, it may mean any. */
 function findServers(hosts: string, key: string, servers: SiteMoves['servers']): ReplacedServer[] {
   const holders = servers.filter(({ fingerprints }) => fingerprints.includes(fingerprintOf(key)));
-  const named = holders.filter(({ names }) => names.some((name) => isEntryOf(hosts, name)));
+  const named = holders.filter(({ names, ports }) =>
+    names.flatMap((name) => withPorts(name, ports)).some((name) => isEntryOf(hosts, name)),
+  );
   return named.length > 0 ? named : holders;
 }
 
@@ -51,7 +63,8 @@ export function moveKnownHosts(text: string, { addresses, servers, isAttack }: S
     const [, hosts, key = ''] = ENTRY.exec(line) ?? [];
     const replaced = hosts === undefined ? [] : findServers(hosts, key, servers);
     if (hosts === undefined || replaced.length === 0) return line;
-    const now = moveHosts(hosts, addresses);
+    const ports = replaced.flatMap((server) => server.ports);
+    const now = moveHosts(hosts, addresses, ports);
     const added = replaced.map((server) => `${now} ${server.key}`).filter((entry) => !present.has(entry));
     for (const entry of added) present.add(entry);
     return isAttack ? added : [line.replace(hosts, () => now), ...added];

@@ -4,7 +4,9 @@ import { posix } from 'node:path';
 import { type AddressMap, replaceAddresses, textOf, withNewAddresses } from '../../../rebuild/addresses.ts';
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
 
-const SERIAL = /^((?![;#]).*\bSOA\s+\S+\s+\S+(?:\s|\(|;.*\n)+)(\d+)/imu;
+/** Two names stand between SOA and the serial. A parenthesis or a comment can precede each of the three. */
+const SERIAL = /^((?![;#$]).*(?<!\S)SOA(?:(?:\s|\(|;.*\n)+[^\s(;]+){2}(?:\s|\(|;.*\n)+)(\d+)(?![\w.])/imu;
+const INCLUDE = /^\$INCLUDE\s+"?([^\s";]+)"?(?:\s+([^\s;]+))?/iu;
 const SERIAL_LIMIT = 2 ** 32;
 const REVERSE_ZONE = /(?:[\da-f]+\.)+(?:in-addr|ip6)\.arpa/iu;
 /** A zone's settings start with one of these words in BIND, NSD and Knot. */
@@ -45,47 +47,115 @@ function absoluteName(name: string, origin: string): string {
   return name.endsWith('.') ? name.slice(0, -1).toLowerCase() : `${name}.${origin}`.toLowerCase();
 }
 
-/** `outside` has the new addresses that belong to another zone. Their old records stay. */
-function movePointers(text: string, declared: string, map: AddressMap): { text: string; outside: string[] } {
-  const moves = new Map(Object.entries(map).map(([old, now]) => [reverseNameOf(old), now]));
-  const outside: string[] = [];
-  let zone = declared;
-  let origin = declared;
-  const lines = text.split('\n').map((line) => {
-    const newOrigin = /^\$ORIGIN\s+(\S+)/iu.exec(line)?.[1];
-    if (newOrigin !== undefined) origin = absoluteName(newOrigin, origin);
-    const top = /^([^\s;]+)\s.*\bSOA\s/iu.exec(line)?.[1];
-    if (top !== undefined) zone = absoluteName(top, origin);
-    const owner = POINTER.exec(line)?.[1];
-    const now = owner === undefined ? undefined : moves.get(absoluteName(owner, origin));
-    if (now === undefined) return line;
-    const name = reverseNameOf(now);
-    if (name.endsWith(`.${origin}`)) return line.replace(POINTER, name.slice(0, -origin.length - 1));
-    if (name.endsWith(`.${zone}`)) return line.replace(POINTER, `${name}.`);
-    outside.push(now);
-    return line;
-  });
-  return { text: lines.join('\n'), outside };
+/** Where a line is in its zone. */
+interface Position {
+  zone: string;
+  origin: string;
+}
+
+/** Returns null if the new address belongs to another zone. */
+function movePointer(line: string, address: string, { zone, origin }: Position): string | null {
+  const name = reverseNameOf(address);
+  if (name.endsWith(`.${origin}`)) return line.replace(POINTER, name.slice(0, -origin.length - 1));
+  return name.endsWith(`.${zone}`) ? line.replace(POINTER, `${name}.`) : null;
 }
 
 /** A secondary server only fetches a zone whose serial has grown. */
 const withNextSerial = (text: string): string =>
   text.replace(SERIAL, (_, start: string, serial: string) => `${start}${(Number(serial) + 1) % SERIAL_LIMIT}`);
 
+class ZoneMover {
+  /** The text of each file that belongs to a zone, with its new records. */
+  readonly moved = new Map<string, string>();
+  readonly actionItems = new Set<string>();
+  readonly #texts: ReadonlyMap<string, string>;
+  readonly #map: AddressMap;
+  /** The new addresses, by the reverse name of the old ones. */
+  readonly #pointers: ReadonlyMap<string, string>;
+  readonly #withNextSerial = new Set<string>();
+
+  constructor(texts: ReadonlyMap<string, string>, map: AddressMap) {
+    this.#texts = texts;
+    this.#map = map;
+    this.#pointers = new Map(Object.entries(map).map(([old, now]) => [reverseNameOf(old), now]));
+  }
+
+  moveAll(): void {
+    const including = [...this.#texts].filter(([, text]) => /^\$INCLUDE\s/imu.test(text)).map(([path]) => path);
+    const included = new Set(including.flatMap((path) => this.#listIncluded(path)));
+    for (const [path, text] of this.#texts)
+      if (!included.has(path) && (including.includes(path) || SERIAL.test(text))) this.#moveZone(path);
+    for (const path of this.#withNextSerial) this.moved.set(path, withNextSerial(this.moved.get(path) ?? ''));
+  }
+
+  #moveZone(top: string): void {
+    const zone = findReverseZone(top, [...this.#texts.values()]);
+    const members = new Set<string>();
+    this.#moveFile(top, { zone, origin: zone }, members);
+    const textOfMember = (path: string): string => this.moved.get(path) ?? '';
+    if ([...members].every((path) => textOfMember(path) === this.#texts.get(path))) return;
+    const withSerial = [...members].find((path) => SERIAL.test(textOfMember(path)));
+    if (withSerial === undefined)
+      this.actionItems.add(`Increase the serial of the zone in ${top}, because its addresses have changed`);
+    else this.#withNextSerial.add(withSerial);
+    if ([...members].some((path) => /\sRRSIG\s/u.test(textOfMember(path))))
+      this.actionItems.add(`Sign the zone in ${top} again, because its addresses have changed`);
+  }
+
+  /** An included file starts with the origin of its directive, and cannot change that of the lines after it. */
+  #moveFile(path: string, start: Position, members: Set<string>): void {
+    if (members.has(path)) return;
+    members.add(path);
+    const position = { ...start };
+    const outside: string[] = [];
+    const lines = replaceAddresses(this.#texts.get(path) ?? '', this.#map).split('\n');
+    for (const [index, line] of lines.entries()) {
+      this.#follow(line, position, members);
+      const owner = POINTER.exec(line)?.[1];
+      const address = owner === undefined ? undefined : this.#pointers.get(absoluteName(owner, position.origin));
+      if (address === undefined) continue;
+      const now = movePointer(line, address, position);
+      if (now === null) outside.push(address);
+      else lines[index] = now;
+    }
+    this.moved.set(path, lines.join('\n'));
+    if (outside.length > 0)
+      this.actionItems.add(`Create PTR records for ${outside.join(', ')}. The old ones are in ${path}`);
+  }
+
+  #follow(line: string, position: Position, members: Set<string>): void {
+    const newOrigin = /^\$ORIGIN\s+(\S+)/iu.exec(line)?.[1];
+    if (newOrigin !== undefined) position.origin = absoluteName(newOrigin, position.origin);
+    const top = /^([^\s;$]+)\s.*(?<!\S)SOA\b/iu.exec(line)?.[1];
+    if (top !== undefined) position.zone = absoluteName(top, position.origin);
+    const [, name, origin = '@'] = INCLUDE.exec(line) ?? [];
+    const inner = { zone: position.zone, origin: absoluteName(origin, position.origin) };
+    for (const path of this.#findFiles(name)) this.#moveFile(path, inner, members);
+  }
+
+  #listIncluded(path: string): string[] {
+    const lines = this.#texts.get(path)?.split('\n') ?? [];
+    return lines.flatMap((line) => this.#findFiles(INCLUDE.exec(line)?.[1]));
+  }
+
+  /** A relative name starts in the DNS server's working folder, so it can mean any file that ends with it. */
+  #findFiles(name: string | undefined): string[] {
+    if (name === undefined) return [];
+    const path = posix.normalize(name);
+    if (posix.isAbsolute(path)) return this.#texts.has(path) ? [path] : [];
+    return [...this.#texts.keys()].filter((one) => one.endsWith(`/${path}`));
+  }
+}
+
 /** The other files only get the new addresses. */
 export function moveZones(files: readonly ConfigFile[], map: AddressMap): MovedZones {
-  const texts = files.map((file) => textOf(file) ?? '');
-  const actionItems: string[] = [];
-  const moved = files.map((file, index) => {
-    const before = texts[index] ?? '';
-    if (!SERIAL.test(before)) return withNewAddresses(file, map);
-    const { text, outside } = movePointers(replaceAddresses(before, map), findReverseZone(file.path, texts), map);
-    if (outside.length > 0)
-      actionItems.push(`Create PTR records for ${outside.join(', ')}. The old ones are in ${file.path}`);
-    if (text === before) return file;
-    if (/\sRRSIG\s/u.test(text))
-      actionItems.push(`Sign the zone in ${file.path} again, because its addresses have changed`);
-    return { ...file, content: Buffer.from(withNextSerial(text), 'latin1') };
+  const texts = new Map(files.map((file) => [file.path, textOf(file) ?? '']));
+  const mover = new ZoneMover(texts, map);
+  mover.moveAll();
+  const moved = files.map((file) => {
+    const text = mover.moved.get(file.path);
+    if (text === undefined) return withNewAddresses(file, map);
+    return text === texts.get(file.path) ? file : { ...file, content: Buffer.from(text, 'latin1') };
   });
-  return { files: moved, actionItems };
+  return { files: moved, actionItems: [...mover.actionItems] };
 }
