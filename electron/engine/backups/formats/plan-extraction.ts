@@ -35,10 +35,10 @@ export function planExtraction(entries: ReadonlyList<ListedEntry>, only: string)
   const roots = new Set([...matches, ...findCompanions(entries, matches)]);
   if (roots.size > MAX_ROOTS || [...roots].some((root) => NOT_LITERAL.test(root))) return null;
   const extraction: Extraction = { roots: [...roots], bytes: 0, omitted: new PackedList(FILE_PACKING) };
-  for (const { name, type, size } of entries) {
+  for (const { name, type, size, mtimeMs = 0 } of entries) {
     if (type !== 'file') continue;
     if (isInRoots(name, extraction)) extraction.bytes += size;
-    else extraction.omitted.push({ name, size, mtimeMs: 0 });
+    else extraction.omitted.push({ name, size, mtimeMs });
   }
   return extraction.omitted.length === 0 ? null : extraction;
 }

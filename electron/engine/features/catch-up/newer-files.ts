@@ -1,7 +1,7 @@
 /** Finds the settings, software and folders that a backup has and an older snapshot lacks. No side effects. */
 import { posix } from 'node:path';
 import type { Snapshot } from '../../../contract/snapshot.ts';
-import { type FileList, selectNames } from '../../backups/core/file-list.ts';
+import { type FileList, filesWithPrefix, findFile, selectNames } from '../../backups/core/file-list.ts';
 import type { RestoredFile } from '../../backups/core/restored-files.ts';
 import type { ListedPath } from '../../baselines/host/disk-listing.ts';
 import { pathMatcher } from '../../platforms/server/name-patterns.ts';
@@ -12,7 +12,7 @@ import { isInside } from '../../snapshots/sources/host-files.ts';
 export interface BackupListing {
   /** The files in /etc, by their path on the server. */
   settings: readonly RestoredFile[];
-  /** All other files. Their times are unknown. */
+  /** All other files, sorted by name. An unknown time is 0. */
   others: FileList;
 }
 
@@ -29,6 +29,14 @@ export interface KnownServer {
 const SOFTWARE = ['/usr', '/opt', '/var/spool/cron'];
 const PACKAGE_DATABASE = '/var/lib/dpkg/status';
 const matchIgnored = pathMatcher([...OWN_PATHS, ...NOT_NEEDED]);
+
+function differs({ size, mtimeMs }: RestoredFile, listed: ListedPath | undefined): boolean {
+  if (listed === undefined) return true;
+  // A tar archive has a further name of a file as an empty one.
+  if (size === 0 && listed.inode !== '') return false;
+  // A ZIP archive rounds a time to two seconds.
+  return listed.size !== size || (mtimeMs !== 0 && Math.abs(listed.modified - mtimeMs / 1000) > 2);
+}
 
 /** Matches the small state that a snapshot stores with the settings. The nearest folder above it decides. */
 function matchStored({ storage }: Snapshot): (name: string) => boolean {
@@ -48,30 +56,33 @@ function listUnlistedFolders(files: Iterable<RestoredFile>, listed: ReadonlyMap<
   });
 }
 
+const hasFilesIn = (files: FileList, folder: string): boolean =>
+  filesWithPrefix(files, `${folder}/`).next().done !== true;
+
+/** A folder without any file was probably excluded, but an emptied .ssh folder means that somebody has lost access. */
+function isDeleted(path: string, others: FileList): boolean {
+  const folder = posix.dirname(path);
+  const covered = folder.endsWith('/.ssh') ? posix.dirname(folder) : folder;
+  return findFile(others, path) === undefined && hasFilesIn(others, covered);
+}
+
 /** Returns paths on the server, those in /etc first. A folder stands for all that is in it. */
 export function findNewerFiles({ settings, others }: BackupListing, known: KnownServer): string[] {
   const { snapshot, neighbours, disk, matchedMs } = known;
   const listed = new Map(disk?.map((entry) => [entry.path, entry]));
   const data = [snapshot, ...neighbours].flatMap((one) => one.data).flatMap(({ path }) => path ?? []);
   const counts = (path: string): boolean => matchIgnored(path) === '' && !data.some((folder) => isInside(path, folder));
-  const isEdited = ({ name, size, mtimeMs }: RestoredFile): boolean => {
-    if (disk === undefined) return mtimeMs > matchedMs;
-    // A ZIP archive rounds a time to two seconds.
-    return listed.get(name)?.size !== size || Math.abs((listed.get(name)?.modified ?? 0) - mtimeMs / 1000) > 2;
-  };
-  // A tar archive has a further name of a file as an empty one.
-  const hasOtherSize = (name: string, size: number): boolean =>
-    listed.get(name)?.size !== size && !(size === 0 && (listed.get(name)?.inode ?? '') !== '');
-  const isOtherSoftware = ({ name, size }: RestoredFile): boolean => {
-    const isSoftware = name === PACKAGE_DATABASE || (SOFTWARE.some((folder) => isInside(name, folder)) && counts(name));
-    return isSoftware && disk !== undefined && hasOtherSize(name, size);
-  };
+  const isEdited = (file: RestoredFile): boolean =>
+    disk === undefined ? file.mtimeMs > matchedMs : differs(file, listed.get(file.name));
+  const isSoftware = (name: string): boolean =>
+    name === PACKAGE_DATABASE || (SOFTWARE.some((folder) => isInside(name, folder)) && counts(name));
   const present = new Set(settings.map(({ name }) => name));
   // A backup with some folders of /etc says nothing about the others.
   const isWhole = present.has('/etc/passwd');
-  const deleted = snapshot.files.filter(
-    ({ kind, path }) => kind === 'file' && isInside(path, '/etc') && !present.has(path),
-  );
+  // A rebuild also puts back the snapshot's files that a restored data folder lacks, so those count too.
+  const deleted = snapshot.files
+    .flatMap(({ kind, path }) => (kind === 'file' && matchIgnored(path) === '' ? path : []))
+    .filter((path) => (isInside(path, '/etc') ? isWhole && !present.has(path) : isDeleted(path, others)));
   const names = { [Symbol.iterator]: () => Iterator.from(others).map(({ name }) => name.slice(1)) };
   const unknown = findUnrestoredFiles(names, [], [snapshot, ...neighbours]).map(({ path }) => `/${path}`);
   const isNew = (folder: string): boolean =>
@@ -85,15 +96,14 @@ export function findNewerFiles({ settings, others }: BackupListing, known: Known
     ),
   ];
   // Programs rewrite their files in /var all the time.
-  const isOtherState = ({ name, size }: RestoredFile): boolean =>
-    disk !== undefined && isStored(name) && !isInside(name, '/var') && counts(name) && hasOtherSize(name, size);
+  const isState = (name: string): boolean => isStored(name) && !isInside(name, '/var') && counts(name);
   return [
     ...settings
       .filter(isEdited)
       .map(({ name }) => name)
       .filter(counts),
-    ...(isWhole ? deleted.map(({ path }) => path).filter(counts) : []),
+    ...deleted,
     ...new Set(newFolders.filter(isNew)),
-    ...selectNames(others, (file) => isOtherSoftware(file) || isOtherState(file)),
+    ...selectNames(others, (file) => (isSoftware(file.name) || isState(file.name)) && isEdited(file)),
   ];
 }

@@ -13,6 +13,14 @@ const KNOWN = [
   '/usr/bin/grind',
   '/var/lib/dpkg/status',
   '/home/al/notes',
+  '/home/al/.ssh/authorized_keys',
+  '/opt',
+  '/opt/mill',
+  '/opt/mill/.env',
+  '/var/spool',
+  '/var/spool/cron',
+  '/var/spool/cron/crontabs',
+  '/var/spool/cron/crontabs/al',
   '/srv',
   '/srv/price-list',
   '/var',
@@ -47,11 +55,12 @@ async function find(changes: Record<string, [size: number, later: number] | null
   } as const;
   const reading = await serverReading({ data: [{ ...home, workloads: [] }] }, [
     sampleFile('/etc/mill.conf', 'speed=slow'),
+    sampleFile('/home/al/.ssh/authorized_keys', 'ssh-ed25519 made-up'),
   ]);
   const stored = await storeSnapshot(commandFolder().data, reading);
   const parts = ['/srv', '/var'].map((path) => ({ path, class: 'settings', bytes: 0, files: null }) as const);
   const snapshot = { ...stored, storage: { parts, used_bytes: null } };
-  const files = [...new Set([...KNOWN, ...Object.keys(changes)])].flatMap((name) => {
+  const files = [...new Set([...KNOWN, ...Object.keys(changes)])].sort().flatMap((name) => {
     const [size, later] = changes[name] ?? [10, 0];
     return changes[name] === null ? [] : { name, size, mtimeMs: (SECONDS + later) * 1000 };
   });
@@ -75,6 +84,10 @@ it("finds nothing in new data, logs and the server's own files", async () => {
   ).toEqual([]);
 });
 
+it('does not take a home folder that the backup excludes for a revoked key', async () => {
+  expect(await find({ '/home/al/notes': null, '/home/al/.ssh/authorized_keys': null })).toEqual([]);
+});
+
 it.each<[string, [number, number] | null, string]>([
   ['/etc/mill.conf', [10, 60], '/etc/mill.conf'],
   ['/etc/mill.conf', null, '/etc/mill.conf'],
@@ -82,6 +95,10 @@ it.each<[string, [number, number] | null, string]>([
   ['/var/lib/dpkg/status', [11, 0], '/var/lib/dpkg/status'],
   ['/usr/local/bin/sift', [5, 0], '/usr/local/bin/sift'],
   ['/srv/price-list', [5, 0], '/srv/price-list'],
+  ['/srv/price-list', [10, 60], '/srv/price-list'],
+  ['/opt/mill/.env', [10, 60], '/opt/mill/.env'],
+  ['/var/spool/cron/crontabs/al', [10, 60], '/var/spool/cron/crontabs/al'],
+  ['/home/al/.ssh/authorized_keys', null, '/home/al/.ssh/authorized_keys'],
   ['/var/lib/sieve/state', [5, 0], '/var/lib/sieve'],
   ['/srv/wiki/index.txt', [5, 0], '/srv/wiki'],
 ])('finds %s (%j)', async (path, change, found) => {
