@@ -168,6 +168,7 @@ async function inspectTarget(context: ContextOf<'check-target'>, isQuick: boolea
     wasEmpty: existsSync(emptyNoteOf(context)),
     listNeighbourContent: () => records?.listNeighbourContent() ?? [],
     hasTenants: records?.hasTenants(),
+    otherSystems: records?.listOtherSystems(),
     isQuick,
   });
 }

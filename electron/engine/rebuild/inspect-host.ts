@@ -23,8 +23,11 @@ export async function inspectHost(
   request: CheckRequest,
   files: SnapshotFiles,
 ): Promise<TargetReport> {
-  const { store, snapshot, settings, system, wasEmpty, hasTenants } = request;
-  const provisions = request.isLive ? listProvisions(snapshot, settings, request.args.addresses) : [];
+  const { store, snapshot, settings, system, wasEmpty, hasTenants, otherSystems = [] } = request;
+  const unstarted = otherSystems.flatMap((other) => store.latest(other) ?? []);
+  const provisions = request.isLive
+    ? listProvisions(snapshot, settings, { addresses: request.args.addresses, unstarted })
+    : [];
   const tests = [...platform.inspection(snapshot), ...testProvisions(provisions)];
   const answer = await request.run({ bytes: Buffer.from(inspectionScript(snapshot, tests)) });
   const facts = new HostFacts(answer.stdout);

@@ -38,6 +38,8 @@ export interface CheckRequest extends Pick<
   provided?: readonly string[] | undefined;
   /** The incident also recovers systems that ran on this server system. */
   hasTenants?: boolean | undefined;
+  /** The other systems that the incident recovers. */
+  otherSystems?: readonly string[] | undefined;
 }
 
 export interface ProbeRequest extends Pick<

@@ -11,6 +11,7 @@ import { capitalize } from '../../contract/wording.ts';
 import { different, matching, notCompared } from '../baselines/rows.ts';
 import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 import { exclusionOf, nameStore } from '../snapshots/links/describe-need.ts';
+import { isProvidedBy } from '../snapshots/links/provides.ts';
 import { isInside } from '../snapshots/sources/host-files.ts';
 import { parseAddressMap } from './addresses.ts';
 import { passed, warning } from './findings.ts';
@@ -49,10 +50,20 @@ function listMounts({ links, data, workloads, files }: Snapshot, { exclude = {} 
   });
 }
 
-function listStores(snapshot: Snapshot, { copies = {} }: SnapshotSettings, addresses: string): Provision[] {
+/** The other servers of a recovery. */
+interface Neighbours {
+  /** The parameter of that name. */
+  addresses?: string | undefined;
+  /** Their snapshots. What they provide cannot answer before they have started. */
+  unstarted?: readonly Snapshot[];
+}
+
+function listStores(snapshot: Snapshot, { copies = {} }: SnapshotSettings, neighbours: Neighbours): Provision[] {
+  const { addresses = '', unstarted = [] } = neighbours;
   const moved = new Map(Object.entries(parseAddressMap(addresses) ?? {}));
   return needsOf(snapshot).flatMap((need) => {
     if (!isStore(need) || !('host' in need.at)) return [];
+    if (unstarted.some((provider) => isProvidedBy(need, snapshot, provider))) return [];
     const at = { ...need.at, host: moved.get(need.at.host) ?? need.at.host };
     const name = nameStore({ ...need, at });
     const named = copies[exclusionOf(need)];
@@ -75,9 +86,12 @@ function listDevices(snapshot: Snapshot): Provision[] {
   }));
 }
 
-/** @param addresses The parameter of that name. */
-export function listProvisions(snapshot: Snapshot, settings: SnapshotSettings, addresses = ''): Provision[] {
-  return [...listMounts(snapshot, settings), ...listStores(snapshot, settings, addresses), ...listDevices(snapshot)];
+export function listProvisions(
+  snapshot: Snapshot,
+  settings: SnapshotSettings,
+  neighbours: Neighbours = {},
+): Provision[] {
+  return [...listMounts(snapshot, settings), ...listStores(snapshot, settings, neighbours), ...listDevices(snapshot)];
 }
 
 /** Returns lines for the inspection script. The tests run at once, because each may wait for a timeout. */
@@ -116,7 +130,7 @@ export async function compareProvisions(
   snapshot: Snapshot,
   { settings, values, isLive, run }: Comparing,
 ): Promise<ComparisonRow[]> {
-  const provisions = listProvisions(snapshot, settings, values['addresses']);
+  const provisions = listProvisions(snapshot, settings, { addresses: values['addresses'] });
   const tests = isLive && modelOf(snapshot).site === 'server' ? testProvisions(provisions) : [];
   const answer = tests.length === 0 ? null : await run({ bytes: Buffer.from(inspectionScript(snapshot, tests)) });
   const facts = new HostFacts(answer?.stdout ?? '');

@@ -110,7 +110,8 @@ async function checkSystem(
         ...listServerPackages(folder.dataDir, all, planned),
       ];
       const hasTenants = all.some(({ server }) => server === system);
-      const rebuild = await checkRebuildTarget(folder, id, params, listings, { provided, hasTenants });
+      const otherSystems = all.map((other) => other.system).filter((name) => name !== system);
+      const rebuild = await checkRebuildTarget(folder, id, params, listings, { provided, hasTenants, otherSystems });
       const snapshot = new SnapshotCatalog(folder.dataDir).find(system, rebuild.snapshot?.id ?? '');
       return { ...empty, targets: [asTargetTest(rebuild)], rebuild, snapshot, disks: rebuild.disks ?? [] };
     }

@@ -38,7 +38,7 @@ import type { CheckRequest } from '../../rebuild/platform.ts';
 type Values = Readonly<Record<string, string>>;
 
 /** What the other systems of the incident mean for the check. */
-type Neighbours = Pick<CheckRequest, 'provided' | 'hasTenants'>;
+type Neighbours = Pick<CheckRequest, 'provided' | 'hasTenants' | 'otherSystems'>;
 
 interface Planned {
   runbook: Runbook;
