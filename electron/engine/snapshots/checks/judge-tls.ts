@@ -19,8 +19,6 @@ import { isRestored } from './judge-coverage.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { isIngressController } from '../links/cluster-links.ts';
 
-const FAIL_DAYS = 14;
-const WARN_DAYS = 30;
 const NOT_NEEDED =
   'If TLS ends elsewhere, give the reason in the system’s settings (blackstart system set SYSTEM --not-needed tls=REASON).';
 
@@ -142,6 +140,12 @@ async function judgeLatest(
   return findings.reduce((best, one) => (rankOf([one]) > rankOf([best]) ? one : best));
 }
 
+/** Returns the seconds before the expiry at which the check fails and warns. A renewal is usually due in the last third. */
+function marginsOf({ from, to }: { from: number; to: number }): { fail: number; warn: number } {
+  const lifetime = to - from;
+  return { fail: Math.min(14 * DAY_S, Math.ceil(lifetime / 6)), warn: Math.min(30 * DAY_S, Math.ceil(lifetime / 3)) };
+}
+
 async function judgeCertificate(
   { leaf, all, path, key_path: keyPath, key_matches: keyMatches, in_data: inData }: Stored,
   name: string,
@@ -151,11 +155,12 @@ async function judgeCertificate(
   const what = `The certificate for ${name}`;
   const validity = validityOf(leaf, now);
   const evidence = { cert: path, not_after: iso(validity.to * 1000), left_s: validity.left_s };
-  const until = (days: number) => ({ ...evidence, holds_until: iso((validity.to - days * DAY_S) * 1000) });
+  const margin = marginsOf(validity);
+  const until = (seconds: number) => ({ ...evidence, holds_until: iso((validity.to - seconds) * 1000) });
   const expiry = `${what} expires in ${formatRoughDuration(validity.left_s)}, on ${evidence.not_after.slice(0, 10)}. Renew it, then refresh the snapshot.`;
   const dates = validityFault(what, validity, now);
   if (dates !== null) return failed(`${dates}. Renew it, then refresh the snapshot.`, evidence);
-  if (validity.left_s < FAIL_DAYS * DAY_S) return failed(expiry, evidence);
+  if (validity.left_s < margin.fail) return failed(expiry, evidence);
   if (keyPath === null)
     return failed(
       `${what} has no private key in the snapshot. ${modelOf(snapshot).texts.addPrivateKey}, then refresh the snapshot.`,
@@ -175,16 +180,16 @@ async function judgeCertificate(
   const sent =
     all.length > 1 ? all : [leaf, ...stored.flatMap((one) => one.all).filter((one) => one.ca && leaf.checkIssued(one))];
   if (sent.length > 1) requireKnownKeys(sent);
-  const { fault, note } = await judgeChain(leaf, sent, [], { min_validity: `${FAIL_DAYS}d` }, now);
+  const { fault, note } = await judgeChain(leaf, sent, [], { min_validity: `${margin.fail}s` }, now);
   if (fault !== null) return failed(`The chain in ${path} is invalid. ${fault}`, evidence);
-  if (validity.left_s < WARN_DAYS * DAY_S) return warned(expiry, until(FAIL_DAYS));
-  if (note !== null) return warned(note, until(FAIL_DAYS));
+  if (validity.left_s < margin.warn) return warned(expiry, until(margin.fail));
+  if (note !== null) return warned(note, until(margin.fail));
   // A private root may sign directly, but a public CA never does, and it publishes the address of its intermediate.
   if (sent.length === 1 && !isSelfIssued(leaf) && leaf.infoAccess?.includes('CA Issuers') === true)
     return warned(
       `${what} is stored without its intermediate certificate. Use the full chain in production, then refresh the snapshot.`,
-      until(FAIL_DAYS),
+      until(margin.fail),
     );
   const checked = sent.length > 1 ? 'key and chain match' : 'the key matches';
-  return passed(`${name}: valid until ${evidence.not_after.slice(0, 10)}; ${checked}.`, until(WARN_DAYS));
+  return passed(`${name}: valid until ${evidence.not_after.slice(0, 10)}; ${checked}.`, until(margin.warn));
 }

@@ -202,14 +202,22 @@ describe('TLS', () => {
 
   beforeEach(() => makeAuthority(shop.backups, 'ca'));
 
-  it('passes, warns within 30 days of the expiry, and fails within 14', async () => {
-    expect(await outcomeOf(issue('site', { days: 32 }))).toBe('pass');
-    shop.aheadMs = 3 * DAY_MS;
-    expect(shop.shown('tls').outcome).toBe('unknown');
-    expect((await shop.check('tls')).outcome).toBe('warn');
-    shop.aheadMs = 19 * DAY_MS;
-    expect((await shop.check('tls')).outcome).toBe('fail');
-  });
+  it.each([
+    { days: 365, passesAfter: 334, warnsAfter: 336, failsAfter: 352 },
+    { days: 7, passesAfter: 4, warnsAfter: 5, failsAfter: 6 },
+  ])(
+    'judges a certificate of $days days by its remaining lifetime',
+    async ({ days, passesAfter, warnsAfter, failsAfter }) => {
+      expect(await outcomeOf(issue('site', { days }))).toBe('pass');
+      shop.aheadMs = passesAfter * DAY_MS;
+      expect((await shop.check('tls')).outcome).toBe('pass');
+      shop.aheadMs = warnsAfter * DAY_MS;
+      expect(shop.shown('tls').outcome).toBe('unknown');
+      expect((await shop.check('tls')).outcome).toBe('warn');
+      shop.aheadMs = failsAfter * DAY_MS;
+      expect((await shop.check('tls')).outcome).toBe('fail');
+    },
+  );
 
   it('fails for a wrong or missing key, another name, a foreign chain, and a volume without a backup', async () => {
     makeAuthority(shop.backups, 'other');
