@@ -15,6 +15,8 @@ import type { ProgramAnswer } from '../base/tool/start-attached.ts';
 import { ImageStore } from '../snapshots/store/images.ts';
 import { listStoredLayers } from '../snapshots/store/layer-images.ts';
 import type { ConnectToHost } from './connect-to-host.ts';
+import { BaselineStore } from '../baselines/store.ts';
+import { listUsedIds, planIdMap } from './id-map.ts';
 import { Machine } from './machine.ts';
 import { findMemoryShortage, FREE_MEMORY, planStorage, storedByServer } from './plan-storage.ts';
 import type { Laptop } from './sandbox-server.ts';
@@ -139,7 +141,7 @@ async function bootForMost(machine: Machine, { guests, network }: HostRequest): 
 async function boot(machine: Machine, guests: readonly Guest[], network: string | undefined): Promise<ThrowawayHost> {
   const server = guests.find(({ runs }) => runs === 'server');
   if (server === undefined) return machine.start({ ...planHost(machine, guests), network });
-  const host = await machine.start({ kind: 'server', mounts: [], network });
+  const host = await machine.start({ kind: 'server', mounts: idMapOf(machine, guests), network });
   try {
     const mismatch = findOtherProcessor(machine, host, server);
     if (mismatch !== null) throw new MissingPrerequisiteError(mismatch);
@@ -170,12 +172,20 @@ const storageOf = ({ server }: Machine, guests: readonly Guest[]) =>
     server === null,
   );
 
+function idMapOf({ laptop }: Machine, guests: readonly Guest[]): HostMount[] {
+  const baselines = new BaselineStore(laptop.dataDir);
+  const used = guests.flatMap(({ system, snapshots }) =>
+    snapshots.slice(-1).flatMap((snapshot) => [...listUsedIds(snapshot, baselines.latest(system)?.measurement)]),
+  );
+  return planIdMap(used);
+}
+
 function planHost(machine: Machine, guests: readonly Guest[]): HostPlan {
   const local = machine.server === null ? guests : [];
   const programs = local.flatMap(({ snapshots }) => standInMounts(snapshots.at(-1), machine.laptop.env));
   return {
     kind: [...new Set(guests.map(({ runs }) => runs))],
-    mounts: [...storageOf(machine, guests).mounts, ...programs],
+    mounts: [...storageOf(machine, guests).mounts, ...programs, ...idMapOf(machine, guests)],
   };
 }
 

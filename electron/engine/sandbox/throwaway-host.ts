@@ -14,8 +14,11 @@ export class MissingPrerequisiteError extends Error {
   override readonly name = 'MissingPrerequisiteError';
 }
 
-/** `ro` and `rw` share a path, `link` creates a symlink, and `disk` or `memory` says where a folder is stored. */
-export type HostMount = [how: 'ro' | 'rw' | 'link' | 'disk' | 'memory', source: string, target: string];
+/**
+ * `ro` and `rw` share a path, `link` creates a symlink, and `disk` or `memory` says where a folder is stored. `ids` is a
+ * range of the host's id map: its first id, and OFFSET:COUNT among the ids that the host has on the machine.
+ */
+export type HostMount = [how: 'ro' | 'rw' | 'link' | 'disk' | 'memory' | 'ids', source: string, target: string];
 
 export type HostSpec = Extract<ScratchSpec, { kind: 'host' }>;
 

@@ -6,7 +6,7 @@
 # or act as the laptop's user. Its root is in memory, and only the folders of ON_DISK are on disk.
 #
 # A MOUNT is `ro SOURCE TARGET`, `rw SOURCE TARGET` or `link SOURCE TARGET`. A host for a command has no /usr unless it is
-# among them.
+# among them. `ids FIRST OFFSET:COUNT` is a range of its id map, which otherwise has the ids below 65,536.
 stage=$1
 kind=$2
 shift
@@ -170,8 +170,10 @@ if runs systemd; then
     [ ! -d $path ] || share ro $path $path
   done
 fi
+: >id-map
 while [ $# -gt 0 ]; do
   case $1 in
+    ids) echo "$2 $((first + ${3%:*})) ${3#*:}" >>id-map ;;
     ro) share "$@" ;;
     rw)
       chown -hR "$first:$first" "$2"
@@ -208,9 +210,14 @@ if boots_systemd; then
   chown "$first:$first" "$group" "$group/cgroup.procs" "$group/cgroup.subtree_control" "$group/cgroup.threads"
 fi
 
+[ -s id-map ] || echo "0 $first 65536" >id-map
+id_map=$(cat id-map)
+
+# The kernel takes a map only in a single write.
 map_host() {
-  echo "0 $first 65536" >"/proc/$1/uid_map" &&
-    echo "0 $first 65536" >"/proc/$1/gid_map"
+  for file in uid_map gid_map; do
+    printf '%s\n' "$id_map" | dd bs=4096 iflag=fullblock of="/proc/$1/$file" 2>/dev/null || return
+  done
 }
 
 exec 3>pid
