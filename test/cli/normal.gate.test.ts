@@ -131,6 +131,24 @@ it('releases the routine jobs with one command, and makes the first backup only 
   expect(await states()).toMatchObject({ backup: 'done' });
 });
 
+it('runs the other backup jobs after one has failed, except those that may prune', async () => {
+  const job = (name: string, run: string, may_prune: boolean) => ({
+    name,
+    release: 'true',
+    backup: { destination: null, run, may_prune },
+  });
+  const paused = [
+    job('dump', 'exit 3', false),
+    job('prune', `touch ${at('pruned')}`, true),
+    job('copy', `touch ${at('copied')}`, false),
+  ];
+  await record((journal) => recordNewSite(journal, site, { dns: [], paused, comparison: null }));
+  await cli.run('normal', 'release', '--all', '--yes');
+  const { status, stderr } = await cli.run('normal', 'verify', '--back-up', '--yes', '--runbooks', at('books'));
+  expect([status, existsSync(at('copied')), existsSync(at('pruned'))]).toEqual([EXIT.bad, true, false]);
+  expect(stderr).toMatch(/dump failed.*code 3.*prune was not run/su);
+});
+
 const asServer = { address: 'new', is_server: true };
 const NO_WORK = { dns: [], paused: [], comparison: null };
 

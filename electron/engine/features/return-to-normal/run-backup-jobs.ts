@@ -29,22 +29,33 @@ export function requireBackupJobs(journal: SiteJournal, incident: string): Norma
   return jobs;
 }
 
-/** @throws EngineError as `requireBackupJobs`, or `bad` at the first job that fails */
+/**
+ * After a failure, a job of the same system that may prune is left out, because the backup that it relies on is missing.
+ * @throws EngineError as `requireBackupJobs`, or `bad` once the other jobs have run
+ */
 export async function runBackupJobs(folder: DataFolder, { incident, by, signal, onJob }: Request): Promise<void> {
   const { journal } = folder;
   const sites = readNewSites(journal);
+  const failures: { rebuild: string; text: string; hint: string }[] = [];
   for (const { id, job, systems } of requireBackupJobs(journal, incident)) {
     const rebuild = sites.find(({ system }) => systems.includes(system))?.rebuild;
     const command = job?.backup?.run;
     if (rebuild === undefined || job === undefined || command === undefined) continue;
+    if (job.backup?.may_prune !== false && failures.some((failure) => failure.rebuild === rebuild)) {
+      failures.push({ rebuild, text: `${job.name} was not run, because it may prune.`, hint: '' });
+      continue;
+    }
     onJob(job.name);
     const request = createRequest(folder, rebuild, command);
     recordSiteEvent(journal, { type: 'normal.backing-up', data: { rebuild, item: id } }, by);
     const { ok, reason, stderr } = await folder.runTool({ ...request, timeoutMs: DAY_MS, signal });
     signal.throwIfAborted();
-    if (!ok)
-      throw new EngineError('bad', `${job.name} failed on ${job.site}. ${toSentence(reason ?? 'It was stopped')}`, {
-        hint: readOwnMessages(stderr.text).trim() || `To see the cause, run this there as root: ${command}`,
-      });
+    if (ok) continue;
+    const text = `${job.name} failed on ${job.site}. ${toSentence(reason ?? 'It was stopped')}`;
+    const hint = readOwnMessages(stderr.text).trim() || `To see the cause, run this on ${job.site} as root: ${command}`;
+    failures.push({ rebuild, text, hint });
   }
+  if (failures.length === 0) return;
+  const hints = failures.map(({ hint }) => hint).filter((hint) => hint !== '');
+  throw new EngineError('bad', failures.map(({ text }) => text).join(' '), { hint: hints.join(' ') });
 }
