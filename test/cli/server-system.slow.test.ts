@@ -137,6 +137,7 @@ it.each([
   ['--to', 'host-jobs=ssh://a.invalid', 'nginx=ssh://b.invalid', 'exactly one new address for office.invalid'],
   ['--to', 'host-jobs=ssh://a.invalid', 'dovecot=ssh://a.invalid', 'No selected system is on dovecot'],
   ['--param', 'host-jobs:snapshot=a', 'nginx:snapshot=b', 'gives office two values for snapshot'],
+  ['--param', 'host_keys=old', 'office:host_keys=', 'gives office two values for host_keys'],
   ['--param', 'host-jobs:snapshot=a', 'dovecot:snapshot=a', 'dovecot:snapshot does not name a selected system'],
 ])('resolves the names of its parts in %s %s and %s', async (flag, one, other, refusal) => {
   expect((await first.run('recover', '--all', flag, one, flag, other)).stderr).toContain(refusal);

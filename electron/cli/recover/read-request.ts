@@ -2,7 +2,13 @@
 import { EngineError } from '../../contract/errors.ts';
 import { type IncidentStart, LATEST } from '../../contract/incident-start.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
-import { listChoices, selectSystems, siteKeyOf } from '../../engine/features/start-incident/select-systems.ts';
+import {
+  listChoices,
+  type SelectedSystem,
+  selectSystems,
+  siteKeyOf,
+} from '../../engine/features/start-incident/select-systems.ts';
+import { modelOf } from '../../engine/runbooks/system-file/platforms/models.ts';
 import { refuseStrayClusterOptions } from '../rebuild-options.ts';
 import { readRunParams, readStartFields, type RunOptions } from '../run-options.ts';
 import type { Session } from '../session.ts';
@@ -17,6 +23,7 @@ export interface RecoverOptions extends RunOptions {
 }
 
 const IN_PLACE = 'in-place';
+const SITE_PARAMS = ['addresses', 'host_keys'];
 
 type Values = Record<string, string>;
 type PlannedTargets = ReadonlyMap<string, string>;
@@ -169,9 +176,23 @@ function readTargets(folder: DataFolder, selected: readonly Sited[], addresses: 
   return targets;
 }
 
-export function groupParams(folder: DataFolder, selected: readonly Sited[], given: Values): Map<string, Values> {
+/** Without a system's name, a parameter of the whole site goes to each system that has it. */
+function withSystemNames(selected: readonly SelectedSystem[], given: Values): [key: string, value: string][] {
+  return Object.entries(given).flatMap(([key, value]): [string, string][] => {
+    const hasParam = ({ runbook }: SelectedSystem): boolean =>
+      Object.hasOwn(modelOf(runbook.system?.definition.snapshot)?.params ?? {}, key);
+    const systems = SITE_PARAMS.includes(key) ? selected.filter(hasParam) : [];
+    return systems.length === 0 ? [[key, value]] : systems.map(({ system }) => [`${system}:${key}`, value]);
+  });
+}
+
+export function groupParams(
+  folder: DataFolder,
+  selected: readonly SelectedSystem[],
+  given: Values,
+): Map<string, Values> {
   const params = new Map(selected.map(({ system }): [string, Values] => [system, {}]));
-  for (const [key, value] of Object.entries(given)) {
+  for (const [key, value] of withSystemNames(selected, given)) {
     const [prefix = '', name] = key.split(':');
     const system = resolveSystem(folder, selected, prefix);
     const own = params.get(system);
