@@ -36,6 +36,11 @@ it('names the topmost folders that nothing restores or stores, without the opera
   expect(findUnrestoredFiles(['a/b'], ['.'], [shop])).toEqual([]);
 });
 
+it("does not name borgmatic's own manifest", () => {
+  const names = ['borgmatic/bootstrap/manifest.json', 'root/.borgmatic/bootstrap/manifest.json'];
+  expect(findUnrestoredFiles(names, [], [shop])).toEqual([]);
+});
+
 it.each(['', 'shop/', 'daily.0/srv/shop/'])('recognises stored files below "%s"', (top) => {
   expect(find(`${top}.env ${top}media/1.jpg ${top}app/Dockerfile`)).toBe(`${top}app (1 file)`);
 });

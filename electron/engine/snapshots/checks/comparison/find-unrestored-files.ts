@@ -13,8 +13,11 @@ import { filterOfServer } from './server-files.ts';
 const ENGINE_STATE =
   /(?:^|\/)(?:var\/lib|\.local\/share)\/(?:docker|containerd|containers)\/(?!(?:storage\/)?volumes\/[^/]+\/_data\/)/u;
 const OWN_FILES = /^var\/lib\/blackstart|(?:^|\/)(?:compose\.blackstart[^/]*|blackstart\.env)$/u;
+/** borgmatic adds a list of its own configuration files to each archive. */
+const BORGMATIC_MANIFEST = /(?:^|\/)\.?borgmatic\/bootstrap\/manifest\.json$/u;
 const OS_FILES =
   /^(?:[^/]+$|(?:s?bin|boot|dev|lib\w*|proc|run|snap|sys|tmp|usr(?!\/local\/)|var\/(?:cache|log|tmp|lib\/(?:apt|dpkg|rpm|snapd|systemd)))\/)/u;
+const NO_DATA = [ENGINE_STATE, OWN_FILES, BORGMATIC_MANIFEST];
 /** These mix the administrator's files with those of packages, so each is named as a whole. */
 const MIXED = /^etc(?=\/|$)/u;
 const MIXED_IN_ROOT = /^(?:etc|var\/lib(?!\/(?:docker|containers)\/)|var\/spool)(?=\/|$)/u;
@@ -38,7 +41,7 @@ export function findUnrestoredFiles(
   const isWholeRoot = Iterator.from(names).some((name) => name.startsWith('usr/bin/'));
   const listRelevant = () =>
     Iterator.from(names).filter(
-      (name) => !ENGINE_STATE.test(name) && !OWN_FILES.test(name) && !(isWholeRoot && OS_FILES.test(name)),
+      (name) => !NO_DATA.some((pattern) => pattern.test(name)) && !(isWholeRoot && OS_FILES.test(name)),
     );
   const totals = countInFolders(countByParent(listRelevant()));
   const isRestored = filterRestored([...new Set(restored)]);
