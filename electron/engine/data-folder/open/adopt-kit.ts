@@ -6,6 +6,7 @@ import { constants, copyFileSync, existsSync, renameSync, rmSync, statSync } fro
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { rememberStoreAddresses } from '../../backups/sources/store-addresses.ts';
+import { rememberJumpHosts } from '../../backups/sources/store-jump-hosts.ts';
 import { createPrivateFolder, syncFile, syncFolder, withDiskErrors } from '../../base/files/durable-file.ts';
 import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
@@ -46,6 +47,8 @@ export function adoptKit(journal: Journal, dataDir: string): void {
     copySnapshots(new SnapshotStore(kit), new SnapshotStore(dataDir));
   });
   rememberStoreAddresses(dataDir, contents.store_addresses);
+  for (const [store, hosts] of Object.entries(contents.store_jump_hosts ?? {}))
+    rememberJumpHosts(dataDir, store, hosts);
   const copy = readRegisterCopy(kit);
   if (copy === null) {
     journal.append({ type: KIT_ADOPTED, run: null, actor: 'engine', data: { name, opened_by: null } });

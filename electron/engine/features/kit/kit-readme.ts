@@ -12,6 +12,7 @@ interface ReadmeFacts extends Pick<KitContents, 'recipient' | 'opened_by' | 'sys
   packedAt: string;
   withProgram: boolean;
   replacements: readonly string[];
+  jumpHosts: readonly string[];
 }
 
 const RUNBOOK_DATA = [
@@ -30,6 +31,7 @@ export function addReadme(draft: KitDraft, facts: ReadmeFacts): void {
     ],
     describeKey(facts),
     ...(facts.replacements.length === 0 ? [] : [['SERVERS TO ORDER', ...facts.replacements]]),
+    ...(facts.jumpHosts.length === 0 ? [] : [['ROUTE TO THE BACKUPS', ...facts.jumpHosts]]),
     ['WITH BLACKSTART', ...describeSetup(facts)],
     ['WITHOUT BLACKSTART', ...describeManualUse(facts, draft.written.has(KIT_PATHS.plan))],
     ...describeBackups(facts),

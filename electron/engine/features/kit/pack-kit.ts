@@ -63,6 +63,7 @@ import {
 } from './pack-runbooks.ts';
 import { addSnapshots } from './pack-snapshots.ts';
 import { requireReplaceable, requireUnlockedStore } from './protect-kit.ts';
+import { describeJumpHosts } from '../../backups/sources/store-jump-hosts.ts';
 import { collectRoutes } from './repository-access.ts';
 import { sealSecrets } from './seal-secrets.ts';
 import { type RunbookGroup, selectRunbooks } from './select-runbooks.ts';
@@ -291,7 +292,16 @@ async function writeKit(
     if (canSign)
       draft.written.set(KIT_PATHS.plan, (await signRecoveryPlan(folder, { kit: { ...described, ...copied } })).html);
     if (contents.scripts.length > 0) draft.written.set(KIT_PATHS.backupList, formatBackupList(copies.entries));
-    addReadme(draft, { ...contents, ...copied, kit, withProgram, replacements, packedAt: described.signed_at });
+    const jumpHosts = describeJumpHosts(folder.dataDir);
+    addReadme(draft, {
+      ...contents,
+      ...copied,
+      kit,
+      withProgram,
+      replacements,
+      jumpHosts,
+      packedAt: described.signed_at,
+    });
     draft.written.set(
       KIT_PATHS.contents,
       `${JSON.stringify({ ...contents, ...copied, files: draft.paths }, null, 1)}\n`,

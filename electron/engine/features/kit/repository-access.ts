@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import { isOverSsh, parseRepositoryAddress } from '../../../contract/repository-address.ts';
 import { readStoreAddresses } from '../../backups/sources/store-addresses.ts';
+import { readJumpHosts } from '../../backups/sources/store-jump-hosts.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { partsOfCredential } from '../../base/secrets/keychain.ts';
@@ -59,9 +60,13 @@ export function listRepositoryHostKeys(folder: DataFolder, repository: string): 
 export async function collectRoutes(
   folder: DataFolder,
   collected: CollectedSecrets,
-): Promise<Pick<KitContents, 'nightly_server' | 'store_addresses'>> {
+): Promise<Pick<KitContents, 'nightly_server' | 'store_addresses' | 'store_jump_hosts'>> {
   const addresses = readStoreAddresses(folder.dataDir);
-  const routes = addresses.size === 0 ? {} : { store_addresses: Object.fromEntries(addresses) };
+  const jumpHosts = readJumpHosts(folder.dataDir);
+  const routes = {
+    ...(addresses.size > 0 && { store_addresses: Object.fromEntries(addresses) }),
+    ...(jumpHosts.size > 0 && { store_jump_hosts: Object.fromEntries(jumpHosts) }),
+  };
   const server = readNightlyServer(folder);
   if (server === null) return routes;
   const { repository, vkey } = server;

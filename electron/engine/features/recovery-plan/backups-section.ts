@@ -19,6 +19,9 @@ function describeSizes({ id }: PlannedSystem, { rows }: PlanFacts): string[][] {
   return [[transfer === undefined ? 'Not measured' : describeTransfer(transfer), space ?? 'Not measured']];
 }
 
+const describeImport = ({ snapshotBytes: bytes }: PlanFacts): string[] =>
+  bytes === 0 ? [] : [`Importing the kit takes a further ${formatBytes(bytes)} on another laptop.`];
+
 function describeBackups({ id, backups, secrets }: PlannedSystem, facts: PlanFacts): string[][] {
   return backups.flatMap(({ name, addresses, secret }) => {
     const locations = addresses.map((address) => describeAddress(address, facts.laptop));
@@ -61,9 +64,11 @@ export function renderBackups(facts: PlanFacts): Element[] {
   const backups = table(['Backup', 'Location', 'Key'], describeBackups);
   return [
     ...(backups.length === 0 ? [h('p', 'No backup is recorded.')] : backups),
+    ...facts.jumpHosts.map((text) => h('p', text)),
     ...table(['Key or password', 'Location'], ({ id, secrets }) =>
       secrets.map((secret) => [secret.title, describeSecret(id, secret, facts)]),
     ),
     ...table(['Transfer', 'Free disk space'], describeSizes),
+    ...describeImport(facts).map((text) => h('p', text)),
   ];
 }

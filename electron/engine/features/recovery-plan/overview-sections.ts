@@ -26,6 +26,14 @@ const RECOVERIES: Readonly<Record<SourceKind, string>> = {
   kubernetes: 'Rebuild the namespace on an empty cluster',
 };
 
+function renderSiteNames({ systems, siteNames }: PlanFacts): Element[] {
+  const rows = systems.flatMap(({ id, title }) => {
+    const names = siteNames.get(id) ?? [];
+    return names.length === 0 ? [] : [[title, names.join(', ')]];
+  });
+  return rows.length === 0 ? [] : [renderTable(['System', 'Site names, whose DNS records must follow it'], rows)];
+}
+
 function renderScope(facts: PlanFacts): Element[] {
   const rows = facts.systems.map(({ title, owner, site, source, dependsOn }) => [
     title,
@@ -42,6 +50,7 @@ function renderScope(facts: PlanFacts): Element[] {
       `This plan covers only the systems below. ${rows.length > 1 ? order : ''}You provide the replacement hosts, the network and DNS.`,
     ),
     renderTable(['System', 'Owner', 'Production host', 'Depends on', 'Recovery'], rows, 'scope'),
+    ...renderSiteNames(facts),
     ...listReplacements(facts.map.items).map((text) => h('p', text)),
     ...renderMap(facts),
   ];

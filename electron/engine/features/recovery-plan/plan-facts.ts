@@ -3,6 +3,13 @@ import { hostname } from 'node:os';
 import type { SystemRow } from '../../../contract/home.ts';
 import type { PaperWarning } from '../../../contract/paper-alone.ts';
 import { iso } from '../../../contract/wording.ts';
+import { sum } from '../../../contract/sum.ts';
+import { describeJumpHosts } from '../../backups/sources/store-jump-hosts.ts';
+import { listFiles } from '../../base/files/file-access.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { hostNames } from '../../rebuild/on-host.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { snapshotsFolder } from '../../snapshots/store/paths.ts';
 import { type KeyProblem, listKeyProblems } from '../../keys/register/key-problems.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { loadHome } from '../status/collect-home.ts';
@@ -22,6 +29,12 @@ export interface PlanFacts extends PlanContent {
   /** Keyed by system. */
   rows: ReadonlyMap<string, SystemRow>;
   map: RecoveryMap;
+  /** The host names that users reach each system by. */
+  siteNames: ReadonlyMap<string, readonly string[]>;
+  /** A sentence for each store behind a jump host. */
+  jumpHosts: readonly string[];
+  /** What another laptop imports from a kit before it can recover anything. */
+  snapshotBytes: number;
   findings: readonly Finding[];
   keyProblems: readonly KeyProblem[];
   keyWarnings: readonly PaperWarning[];
@@ -37,6 +50,9 @@ export async function readPlanFacts(
 ): Promise<PlanFacts> {
   const entries = folder.library.list().filter((entry) => !isExample(entry));
   const { systems, all_findings: findings, mapWith } = await loadHome(folder, now);
+  const catalog = new SnapshotCatalog(folder.dataDir);
+  const snapshots = systems.flatMap(({ system }) => catalog.latest(system) ?? []);
+  const stored = attempt(() => listFiles(snapshotsFolder(folder.dataDir))) ?? [];
   return {
     ...readPlanContent(folder, now),
     kit: readPlanKit(folder, now),
@@ -45,6 +61,9 @@ export async function readPlanFacts(
     hostname: hostname(),
     rows: new Map(systems.map((row) => [row.system, row])),
     map: mapWith(await loadKitStatus(folder, now)),
+    siteNames: new Map(snapshots.map((snapshot) => [snapshot.system, hostNames(snapshot, '', folder.dataDir)])),
+    jumpHosts: describeJumpHosts(folder.dataDir),
+    snapshotBytes: sum(stored.map(({ size }) => size)),
     findings,
     keyProblems: listKeyProblems(folder.escrow().view.keys),
     keyWarnings,

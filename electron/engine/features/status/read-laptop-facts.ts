@@ -8,6 +8,7 @@ import { readWhereabouts } from '../../audit-log/credentials/whereabouts.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { type EscrowedKey, hasEnoughShares } from './escrow-facts.ts';
 import { readStoreAddresses } from '../../backups/sources/store-addresses.ts';
+import { readJumpHosts } from '../../backups/sources/store-jump-hosts.ts';
 import { describeReplacements } from '../../rebuild/server-spec.ts';
 import { type NightlyServerFacts, readNightlyServerFacts } from './published-results.ts';
 import type { LinkedFacts } from './linked-facts.ts';
@@ -113,6 +114,8 @@ export function readLaptopFacts(
       links,
       known,
       storeAddresses: readStoreAddresses(dataDir),
+      jumpHosts: readJumpHosts(dataDir),
+      addressesOf: (system) => catalog.latest(system)?.host?.ip_addresses ?? [],
       searchDomainsOf: (system) => catalog.latest(system)?.links?.resolver?.search ?? [],
     }));
   return {

@@ -55,6 +55,8 @@ export const KitContents = z.object({
   nightly_server: z.object({ repository: z.string(), vkey: z.string() }).optional(),
   /** The last known IP address of each backup store, by its name. */
   store_addresses: z.record(z.string(), z.string()).optional(),
+  /** The jump hosts through which the packing laptop has reached a store. */
+  store_jump_hosts: z.record(z.string(), z.array(z.string())).optional(),
   /** What a recovery needs and the kit did not get. */
   missing: z.array(z.string()).default([]),
   /** The files that the next pack may replace or delete. Image layers and backups are not listed. */

@@ -104,6 +104,7 @@ describe('a loop', () => {
   function loopsOf(
     systems: Readonly<Record<string, object>>,
     addresses: Readonly<Record<string, string>> = {},
+    jumpHosts: Readonly<Record<string, string[]>> = {},
   ): string[] {
     const folder = mkdtempSync(join(tmpdir(), 'loops-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -123,6 +124,8 @@ describe('a loop', () => {
       ]),
       known: { mounts: [], escrowed: [], isInKeychain: () => false, keptOf: () => [] },
       storeAddresses: new Map(Object.entries(addresses)),
+      jumpHosts: new Map(Object.entries(jumpHosts)),
+      addressesOf: (system) => (system === 'core' ? ['10.0.0.2'] : []),
       searchDomainsOf: () => ['corp.test'],
     });
     return Object.keys(systems).flatMap((system) => findLoops(system, chain).map(({ text }) => text));
@@ -137,6 +140,17 @@ describe('a loop', () => {
     ]);
     expect(loopsOf(systems, { 'nas.corp.test': '10.0.0.9' })).toEqual([]);
     expect(loopsOf({ core: backedUpTo('sftp://storage.example.net/core') })).toEqual([]);
+  });
+
+  it.each([
+    ['by its name', 'core.corp.test', 1],
+    ['by another name of its address', 'gate.corp.test', 1],
+    ['by its address', '10.0.0.2', 1],
+    ['unless another machine is the jump host', 'bastion.example.net', 0],
+  ])('is found if a server is the jump host to its own backups: %s', (_, jumpHost, count) => {
+    const systems = { core: backedUpTo('sftp:10.0.0.9:/core') };
+    const loops = loopsOf(systems, { 'gate.corp.test': '10.0.0.2' }, { '10.0.0.9': [jumpHost] });
+    expect(loops.filter((text) => text.includes('through the jump host Core'))).toHaveLength(count);
   });
 
   it('is found if a password is only in a system that needs its owner', () => {

@@ -1,10 +1,11 @@
 /** Leads restic and Borg to a repository whose name no longer resolves. The host key or the certificate is still verified. */
 import { isOverSsh, type RepositoryAddress } from '../../../../contract/repository-address.ts';
 import { proxyAddresses } from '../../../base/platform/network-environment.ts';
-import { findSshRoute } from '../../../base/tool/ssh/ssh-route.ts';
+import { listJumpHosts, readSshSettings } from '../../../base/tool/ssh/ssh-route.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { knownHostName } from '../remote/known-hosts.ts';
 import { findFallbackAddress, hasFallbackAddress } from '../store-addresses.ts';
+import { rememberJumpHosts } from '../store-jump-hosts.ts';
 import { withTunnel } from '../with-tunnel.ts';
 
 const HTTPS_PORT = 443;
@@ -14,11 +15,15 @@ export async function listSshFallback(
   { host, port }: RepositoryAddress,
   { dataDir, env }: BackupContext,
 ): Promise<string[]> {
-  if (host.startsWith('[') || /^[\d.]+$/u.test(host)) return [];
-  const route = await findSshRoute({ destination: host, options: port === undefined ? [] : ['-p', port] }, env);
-  const address = 'obstacle' in route ? undefined : await findFallbackAddress(dataDir, route.host);
-  if ('obstacle' in route || address === undefined) return [];
-  return ['-o', `HostName=${address}`, '-o', `HostKeyAlias=${knownHostName(route.host, String(route.port))}`];
+  const login = { destination: host.replace(/^\[|\]$/gu, ''), options: port === undefined ? [] : ['-p', port] };
+  const settings = await readSshSettings(login, env);
+  if (settings === null) return [];
+  const jumpHosts = await listJumpHosts(settings, env);
+  rememberJumpHosts(dataDir, host, jumpHosts);
+  // Behind a jump host, the addresses are only remembered: for the map, and for a laptop that must do without it.
+  const [address] = await Promise.all([settings.host, ...jumpHosts].map((name) => findFallbackAddress(dataDir, name)));
+  if (settings.hasProxy || address === undefined) return [];
+  return ['-o', `HostName=${address}`, '-o', `HostKeyAlias=${knownHostName(settings.host, String(settings.port))}`];
 }
 
 /** @param work Receives the variables that lead a program to the remembered address, if that is needed. */

@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { DNS_PORT } from '../../../../contract/links.ts';
 import type { MapItem, MapLink } from '../../../../contract/recovery-map.ts';
 import { capitalize, systemName } from '../../../../contract/wording.ts';
-import { listSitesOfSystem } from '../../../runbooks/system-file/site-of.ts';
+import { hostOfSite, listSitesOfSystem, type Site } from '../../../runbooks/system-file/site-of.ts';
 import type { SystemLinks } from '../../../snapshots/links/link-systems.ts';
 import { isPrivate } from '../../../base/platform/socket-address.ts';
 import { type BackupPlace, placeBackups } from '../backup-locations.ts';
@@ -11,7 +11,7 @@ import type { FilledRunbook } from '../filled-runbook.ts';
 import { type KnownWays, listRecoveryNeeds, type NeedSource, RECOVERY_KIT } from '../recovery-needs.ts';
 
 export interface ChainLink extends Pick<MapLink, 'from' | 'to' | 'has_alternative'> {
-  kind: 'secret' | 'backup' | 'dependency' | 'outside' | 'host' | 'name';
+  kind: 'secret' | 'backup' | 'dependency' | 'outside' | 'host' | 'name' | 'route';
   /** What passes over it, as a noun phrase. For a name with an alternative, the remembered address. */
   what: string;
 }
@@ -28,6 +28,9 @@ export interface ChainSources {
   links: ReadonlyMap<string, SystemLinks>;
   known: KnownWays;
   storeAddresses: ReadonlyMap<string, string>;
+  /** Keyed by the host of a store. */
+  jumpHosts: ReadonlyMap<string, readonly string[]>;
+  addressesOf(system: string): readonly string[];
   searchDomainsOf(system: string): readonly string[];
 }
 
@@ -85,15 +88,35 @@ function linkStoreName(
   }));
 }
 
+const sitesOf = (filled: readonly FilledRunbook[]): Site[] => listSitesOfSystem(filled.map(({ runbook }) => runbook));
+
+/** A jump host that no system recovers is an outside service. */
+function chainJumpHost(jumpHost: string, store: BackupPlace, to: string, sources: ChainSources): Chain {
+  const address = sources.storeAddresses.get(jumpHost) ?? jumpHost;
+  const systems = [...sources.runbooks].filter(
+    ([system, filled]) =>
+      sitesOf(filled).map(hostOfSite).includes(jumpHost) || sources.addressesOf(system).includes(address),
+  );
+  const outside = { id: `outside:${jumpHost}`, kind: 'outside', name: jumpHost } as const;
+  const providers = systems.length === 0 ? [outside.id] : systems.map(([system]) => idOfSystem(system));
+  return {
+    items: systems.length === 0 ? [outside] : [],
+    links: providers.map((from) => ({ kind: 'route', from, to, what: store.name, has_alternative: false })),
+  };
+}
+
 function chainStores(system: string, own: readonly FilledRunbook[], sources: ChainSources): Chain {
   const chain: Chain = { items: [], links: [] };
   for (const { name, places } of placeBackups(own, sources.known.mounts)) {
     for (const place of places.filter((one) => one !== null)) {
       const id = `store:${place.name}`;
-      const hosts = [...sources.runbooks].filter(([, filled]) =>
-        listSitesOfSystem(filled.map(({ runbook }) => runbook)).some((site) => place.isOn(site)),
+      const hosts = [...sources.runbooks].filter(([, filled]) => sitesOf(filled).some((site) => place.isOn(site)));
+      const jumpHosts = sources.jumpHosts.get(place.host ?? '') ?? [];
+      const routes = jumpHosts.map((jumpHost) => chainJumpHost(jumpHost, place, id, sources));
+      chain.items.push(
+        { id, kind: 'store', name: capitalizeUnlessHost(place) },
+        ...routes.flatMap(({ items }) => items),
       );
-      chain.items.push({ id, kind: 'store', name: capitalizeUnlessHost(place) });
       chain.links.push(
         {
           kind: 'backup',
@@ -107,6 +130,7 @@ function chainStores(system: string, own: readonly FilledRunbook[], sources: Cha
             ({ kind: 'host', from: idOfSystem(host), to: id, what: place.name, has_alternative: false }) as const,
         ),
         ...linkStoreName(system, place, id, sources),
+        ...routes.flatMap(({ links }) => links),
       );
     }
   }

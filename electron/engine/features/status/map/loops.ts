@@ -19,7 +19,7 @@ function withoutOwnStores({ links }: Chain): ChainLink[] {
 export function listLoopLinks(chain: Chain): ChainLink[] {
   const links = withoutOwnStores(chain);
   const candidates = links.filter(
-    ({ kind, has_alternative }) => !has_alternative && ['secret', 'host', 'name'].includes(kind),
+    ({ kind, has_alternative }) => !has_alternative && ['secret', 'host', 'name', 'route'].includes(kind),
   );
   return candidates.filter(({ from, to }) => from === to || listDependents(links, to).has(from));
 }
@@ -28,6 +28,8 @@ export function describeLoop({ kind, from, to, what }: ChainLink): string {
   const provider = nameOf(from);
   if (kind === 'name')
     return `Only ${provider} resolves the name of the backup store ${what}, and its own recovery needs that store. Use the store's IP address, or read it over SSH or HTTPS with restic or Borg.`;
+  if (kind === 'route')
+    return `The backup store ${what} is reached through the jump host ${provider}, whose own recovery needs that store. Prepare a direct route to it, or add a second location.`;
   if (kind === 'host')
     return `The backup store ${what} is on the server of ${provider}, whose own recovery needs a system that is backed up there. Add a second location.`;
   return `${capitalize(what)} of ${nameOf(to)} is only kept in ${provider}, whose own recovery needs it. Put it into the recovery kit.`;

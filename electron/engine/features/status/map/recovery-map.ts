@@ -96,6 +96,7 @@ function judgeLink(link: ChainLink, row: SystemRow | undefined, source: MapItem 
   const { kind, what, has_alternative: hasAlternative } = link;
   if (kind === 'secret') return judgeSecret(link, source);
   if (kind === 'host') return withoutEvidence('The store is on the server of this system.');
+  if (kind === 'route') return withoutEvidence(`It is the jump host through which this laptop reaches ${what}.`);
   if (kind === 'name' && hasAlternative)
     return withoutEvidence(`It resolves the store's name. Without it, the store is reached at ${what}.`);
   if (kind === 'name') return withoutEvidence(`It resolves the name ${what}.`);
