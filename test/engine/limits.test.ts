@@ -41,6 +41,7 @@ const DISPLAY_ONLY = [
   'rebuild/database-tasks.ts',
   'rebuild/expired-certificates.ts',
   'rebuild/failed-services.ts',
+  'rebuild/restored-sizes.ts',
   'snapshots/checks/data/server-software.ts',
   'snapshots/checks/statement.ts',
   'snapshots/sources/gaps.ts',
