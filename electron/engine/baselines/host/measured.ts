@@ -52,6 +52,10 @@ export const MeasuredLinks = z.object({
 });
 export type MeasuredLinks = z.infer<typeof MeasuredLinks>;
 
+/** A forward zone for which the server is authoritative. */
+export const ServedZone = z.object({ zone: Text, names: z.array(z.object({ name: Text, addresses: z.array(Text) })) });
+export type ServedZone = z.infer<typeof ServedZone>;
+
 /** A list is null if it could not be read. */
 export const MeasuredServer = z.object({
   accounts: z.array(Account).nullable(),
@@ -63,6 +67,8 @@ export const MeasuredServer = z.object({
   ssh: z.array(Setting).nullable(),
   ports: z.array(HostPort).nullable(),
   links: MeasuredLinks.optional(),
+  /** Only for production. */
+  zones: z.array(ServedZone).optional(),
   /** The one with the default route comes first. */
   interfaces: z.array(Text),
   /** The account that took the measurement. */
