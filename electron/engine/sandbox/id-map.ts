@@ -32,6 +32,11 @@ export function listUsedIds({ data, files }: Pick<Snapshot, 'data' | 'files'>, m
   return new Set(owners.flatMap(({ uid, gid }) => [uid, gid]));
 }
 
+export function isMapped(map: readonly HostMount[], id: number): boolean {
+  if (map.length === 0) return id < HOST_IDS;
+  return map.some(([, first, range]) => id >= Number(first) && id < Number(first) + Number(range.split(':')[1]));
+}
+
 /** Returns nothing if the usual map suffices. The lowest blocks are preferred if not all fit. */
 export function planIdMap(used: Iterable<number>): HostMount[] {
   const ids = [...used];

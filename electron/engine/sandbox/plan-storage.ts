@@ -1,6 +1,8 @@
 /** Decides what a throwaway host keeps on disk. A snapshot's files may hold secrets, so they stay in memory. */
 import { posix } from 'node:path';
 import type { DatabaseServer, Snapshot } from '../../contract/snapshot.ts';
+import { isSecurityAttribute } from '../base/files/attribute-rules.ts';
+import type { MeasuredFiles } from '../baselines/files/measured.ts';
 import { contains } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { deviceOf } from '../snapshots/compose-file/bound-volumes.ts';
 import { ON_DISK } from './scripts/disk-folders.ts';
@@ -21,11 +23,29 @@ interface Stored extends Pick<Snapshot, 'data' | 'files'> {
   databaseFolders?: string[];
 }
 
+const MAX_ATTRIBUTED_BYTES = 1e9;
+
+/** Selects the folders that must be in memory to get their attributes, such as Samba's Windows ACLs. Small ones come first. */
+export function selectAttributed(measured: MeasuredFiles): string[] {
+  const trees = measured.filter((entry) => entry.kind === 'tree');
+  let total = 0;
+  return trees
+    .filter(({ named }) => named.some(({ attributes = [] }) => attributes.some(isSecurityAttribute)))
+    .toSorted((a, b) => a.bytes - b.bytes)
+    .filter(({ bytes }) => (total += bytes) <= MAX_ATTRIBUTED_BYTES)
+    .map(({ item }) => item);
+}
+
 /**
  * A server's data folders can be far larger than the memory. Its few settings in them, such as the SSH keys in /home,
  * go to disk with the restored backup.
+ * @param attributed The ids of the items that stay on the host's root, which is in memory.
  */
-export function storedByServer({ data, database_servers: servers }: ServerData): Stored {
+export function storedByServer(
+  { data: all, database_servers: servers }: ServerData,
+  attributed: readonly string[] = [],
+): Stored {
+  const data = all.filter(({ id }) => !attributed.includes(id));
   return { data, files: [], databaseFolders: servers.flatMap(({ data_directory: folder }) => folder ?? []) };
 }
 

@@ -18,7 +18,14 @@ import type { ConnectToHost } from './connect-to-host.ts';
 import { BaselineStore } from '../baselines/store.ts';
 import { listUsedIds, planIdMap } from './id-map.ts';
 import { Machine } from './machine.ts';
-import { findMemoryShortage, FREE_MEMORY, planStorage, storedByServer } from './plan-storage.ts';
+import {
+  findMemoryShortage,
+  FREE_MEMORY,
+  planStorage,
+  selectAttributed,
+  type StoragePlan,
+  storedByServer,
+} from './plan-storage.ts';
 import type { Laptop } from './sandbox-server.ts';
 import { MISSING_PROGRAMS, TRY_ENGINE } from './scripts/engine.ts';
 import { installStandIns, standInMounts } from './stand-ins.ts';
@@ -166,11 +173,14 @@ function suggestServer({ laptop }: Machine, guest: Guest, guests: readonly Guest
   return `${need} To use production's own engine instead, run: blackstart rehearse ${server.system} ${guest.system}`;
 }
 
-const storageOf = ({ server }: Machine, guests: readonly Guest[]) =>
-  planStorage(
-    guests.flatMap(({ runs, snapshots }) => snapshots.map((one) => (runs === 'server' ? storedByServer(one) : one))),
-    server === null,
-  );
+function storageOf({ server, laptop }: Machine, guests: readonly Guest[]): StoragePlan {
+  const stored = guests.flatMap(({ system, runs, snapshots }) => {
+    if (runs !== 'server') return snapshots;
+    const attributed = selectAttributed(new BaselineStore(laptop.dataDir).latest(system)?.measurement.files ?? []);
+    return snapshots.map((one) => storedByServer(one, attributed));
+  });
+  return planStorage(stored, server === null);
+}
 
 function idMapOf({ laptop }: Machine, guests: readonly Guest[]): HostMount[] {
   const baselines = new BaselineStore(laptop.dataDir);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { planIdMap } from '../../../electron/engine/sandbox/id-map.ts';
+import { isMapped, planIdMap } from '../../../electron/engine/sandbox/id-map.ts';
 
 /** Returns the id's place among those that the host has on the machine. */
 function offsetOf(id: number, used: readonly number[]): number | undefined {
@@ -26,4 +26,10 @@ it('never takes more ids than the host has, or an invalid one', () => {
   const counts = planIdMap(used).map(([, , range]) => Number(range.split(':')[1]));
   expect(counts.reduce((sum, count) => sum + count)).toBe(65_536);
   expect([offsetOf(100_000, used), offsetOf(2 ** 32 - 2, [2 ** 32 - 2])]).toEqual([59_000, undefined]);
+});
+
+it('tells which ids a host has', () => {
+  const has = (used: number[]) => [1000, 59_000, 3_000_999, 3_001_000].map((id) => isMapped(planIdMap(used), id));
+  expect(has([])).toEqual([true, true, false, false]);
+  expect(has([3_000_000])).toEqual([true, false, true, false]);
 });

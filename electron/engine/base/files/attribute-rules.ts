@@ -37,6 +37,9 @@ export const TAR_WITHOUT_STORAGE_ATTRIBUTES: readonly string[] = [
   '--xattrs-exclude=btrfs.*',
 ];
 
+/** In a user namespace, only a file system that was mounted inside it takes these, such as a tmpfs. */
+export const isSecurityAttribute = (name: string): boolean => name.startsWith('security.') && !isRefusedAttribute(name);
+
 export const isRefusedAttribute = (name: string): boolean =>
   REFUSED_ATTRIBUTES.some((pattern) =>
     pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern,

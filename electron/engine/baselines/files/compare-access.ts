@@ -3,7 +3,7 @@ import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import { formatBytes } from '../../../contract/wording.ts';
 import type { Occasion } from '../occasion.ts';
 import { type Cells, different, expected, matching, notCompared } from '../rows.ts';
-import { compareAttributes } from './compare-attributes.ts';
+import { compareAttributes, type Storage } from './compare-attributes.ts';
 import { describeAmount, listSome, nameOfItem } from './labels.ts';
 import type { Account, MeasuredMount, MeasuredTree, TreeEntry } from './measured.ts';
 import { isLossy, isRuntimeFile } from './paths.ts';
@@ -17,7 +17,12 @@ const ownerOf = ({ uid, gid }: Pick<TreeEntry, 'uid' | 'gid'>): string => `${uid
 const modeOf = ({ mode }: Pick<TreeEntry, 'mode'>): string => mode.toString(8).padStart(3, '0');
 const distinct = (values: readonly string[]): string[] => [...new Set(values)].sort();
 
-export function compareAccess(production: MeasuredTree, rebuilt: MeasuredTree, { subject }: Occasion): ComparisonRow[] {
+function storageOf({ host }: MeasuredTree, { subject, deployment }: Occasion): Storage {
+  if (subject !== 'rehearsal') return 'live';
+  return host?.is_in_memory === true && deployment.runtime.kind === 'server' ? 'sandbox-memory' : 'sandbox';
+}
+
+export function compareAccess(production: MeasuredTree, rebuilt: MeasuredTree, occasion: Occasion): ComparisonRow[] {
   const { item } = production;
   const index = new TreeIndex(rebuilt);
   const pairs = production.named.flatMap((entry): Pair[] => {
@@ -30,12 +35,13 @@ export function compareAccess(production: MeasuredTree, rebuilt: MeasuredTree, {
   const ids = rebuilt.host?.ids ?? Infinity;
   // The copy of a lost server is measured in a sandbox too, where a larger id has become nobody.
   const measurable = production.host?.ids ?? Infinity;
-  const isKnown = (before: number, now: number): boolean => before < ids && (before !== NOBODY || now < measurable);
+  const isKnown = (before: number, now: number): boolean =>
+    (before < ids || now === before) && (before !== NOBODY || now < measurable);
   const ownable = pairs.filter(([before, now]) => isKnown(before.uid, now.uid) && isKnown(before.gid, now.gid));
   const rows = [
     ...compareProperty(item, 'Owners', ownable, ownerOf),
     ...compareProperty(item, 'Modes', pairs, modeOf),
-    ...compareAttributes(item, pairs, subject === 'rehearsal'),
+    ...compareAttributes(item, pairs, storageOf(rebuilt, occasion)),
     ...compareDetached(production, rebuilt),
   ];
   const cells: Cells = {
@@ -45,7 +51,12 @@ export function compareAccess(production: MeasuredTree, rebuilt: MeasuredTree, {
     found: listSome(distinct(pairs.map(([, now]) => now.new_owner ?? ownerOf(now)))),
   };
   if (ownable.length < pairs.length)
-    rows.push(notCompared(cells, `A sandbox only has the user and group ids below ${Math.min(ids, measurable)}.`));
+    rows.push(
+      notCompared(
+        cells,
+        `A sandbox only has ${Math.min(ids, measurable)} user and group ids, and lacks some of these.`,
+      ),
+    );
   if (rows.length > 0 || pairs.length === 0) return rows;
   const hasNewIds = pairs.some(([, now]) => now.new_owner !== undefined);
   return [hasNewIds ? expected(cells, 'the same accounts have other ids here') : matching(cells)];

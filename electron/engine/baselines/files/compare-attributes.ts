@@ -3,7 +3,7 @@
  * adds its own labels, and a baseline of an earlier release lists fewer names. No side effects.
  */
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
-import { isRefusedAttribute } from '../../base/files/attribute-rules.ts';
+import { isRefusedAttribute, isSecurityAttribute } from '../../base/files/attribute-rules.ts';
 import { type Cells, different, notCompared } from '../rows.ts';
 import { listSome, nameOfItem } from './labels.ts';
 import type { TreeEntry } from './measured.ts';
@@ -18,7 +18,8 @@ interface Loss {
 /** A sandbox has a user namespace, the laptop's file system, and no security module of production's. */
 const SET_IN_SANDBOX = /^(?:user\.(?!overlay\.|containers\.)|system\.posix_acl_|security\.capability$)/u;
 const UNREAD = 'They were not read. The host needs GNU tar.';
-const OF_SANDBOX = 'A sandbox cannot set them. A live rebuild compares this.';
+const OF_SANDBOX =
+  'A sandbox cannot set them on its disk, so permissions that depend on them do not apply in the rehearsal. A live rebuild compares this.';
 
 const distinct = (values: readonly string[]): string[] => [...new Set(values)].sort();
 const listNames = (losses: readonly Loss[]): string[] => distinct(losses.map(({ names }) => names.join(', ')));
@@ -40,9 +41,13 @@ function describeLosses(item: string, losses: readonly Loss[], state: string): C
   };
 }
 
-export function compareAttributes(item: string, pairs: readonly Pair[], isRehearsal: boolean): ComparisonRow[] {
+/** Where the rebuilt folder is. A server's sandbox mounts its memory itself, so that takes Windows ACLs too. */
+export type Storage = 'live' | 'sandbox' | 'sandbox-memory';
+
+export function compareAttributes(item: string, pairs: readonly Pair[], storage: Storage): ComparisonRow[] {
   const { read = [], unread = [] } = Object.groupBy(pairs, ([, { attributes }]) => (attributes ? 'read' : 'unread'));
-  const isComparable = (name: string): boolean => !isRehearsal || SET_IN_SANDBOX.test(name);
+  const isComparable = (name: string): boolean =>
+    storage === 'live' || SET_IN_SANDBOX.test(name) || (storage === 'sandbox-memory' && isSecurityAttribute(name));
   const lost = findLosses(read, (name) => isComparable(name) && !isRefusedAttribute(name));
   const discarded = findLosses(read, (name) => isComparable(name) && isRefusedAttribute(name));
   const unsettable = findLosses(read, (name) => !isComparable(name));

@@ -158,7 +158,7 @@ function excludedInside(excluded: readonly string[], item: string): string[] {
   return relativeTo(nameOfItem(item), ofData.map(nameOfItem));
 }
 
-/** A server's snapshot has the caches that a service or a job runs from. */
+/** A server's snapshot has the caches that a service or a job runs from. Those with a tag may be absent anyway. */
 function storedCaches({ storage }: Deployment, item: string): string[] {
   const stored = storage?.parts.flatMap((part) => (part.class === 'settings' ? part.path : [])) ?? [];
   return relativeTo(nameOfItem(item), stored).filter((folder) => isCacheOrLog(`${folder}/`));

@@ -81,6 +81,7 @@ export const MeasuredTree = z.object({
       lag_ms: Count,
       /** The number of user ids that it has. A rehearsal has fewer than a server. */
       ids: Count,
+      is_in_memory: z.literal(true).optional(),
       /** The user of the container that listed a claim. */
       account: Account.optional(),
       /** The mounts that should show this data, but show something else. */

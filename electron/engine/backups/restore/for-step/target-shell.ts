@@ -9,6 +9,7 @@ import { bytesOfName, nameOfBytes } from '../../transfer/exact-names.ts';
 
 const LIST = scriptFile(new URL('./list-staged.sh', import.meta.url));
 const CONTINUE = scriptFile(new URL('./continue-file.sh', import.meta.url));
+const SET_OWNER = scriptFile(new URL('./set-owner.sh', import.meta.url));
 const PROMOTE = scriptFile(new URL('./promote-staged.sh', import.meta.url));
 /** The paths would exceed the size limit of arguments, and do not belong in the journal. */
 const RUN_INPUT = 'cd -- "$1" && LC_ALL=C exec sh -e';
@@ -116,8 +117,7 @@ export class TargetShell {
     const inner = this.#inner;
     function* lines(): Generator<string> {
       if (renamed !== undefined) yield `mv -T ${shellText(`../${inner}`)} ${shellText(`../${renamed}`)}`;
-      yield 'user=$(id -u)';
-      yield `own() { ids=$1 mode=$2; shift 2; [ "$user" != 0 ] || chown -h "$ids" "$@"; [ "$mode" = - ] || chmod "$mode" "$@"; }`;
+      yield SET_OWNER;
       for (const groups of groupByAccess(owners))
         for (const [access, paths] of groups) for (const words of inLines(paths)) yield `own ${access} ${words}`;
     }

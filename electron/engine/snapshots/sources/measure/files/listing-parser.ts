@@ -4,6 +4,7 @@ import { type Account, FILE_LIMITS, type TreeEntry } from '../../../../baselines
 export interface ListingHeader {
   at: number;
   ids: number;
+  isInMemory?: true;
   account?: Account;
 }
 
@@ -113,8 +114,10 @@ export class ListingParser {
 }
 
 function parseHeader(record: string): ListingHeader | undefined {
-  const [, seconds, ids] = /^(\d{1,11}(?:\.\d+)?)\S* (\d{0,10})$/u.exec(record) ?? [];
-  return seconds === undefined ? undefined : { at: Math.floor(Number(seconds) * 1000), ids: Number(ids) || 2 ** 32 };
+  const [, seconds, ids, memory] = /^(\d{1,11}(?:\.\d+)?)\S* (\d{0,10})( memory)?$/u.exec(record) ?? [];
+  if (seconds === undefined) return undefined;
+  const header = { at: Math.floor(Number(seconds) * 1000), ids: Number(ids) || 2 ** 32 };
+  return memory === undefined ? header : { ...header, isInMemory: true };
 }
 
 /** Creating or renaming an entry sets both its ctime and its folder's, so that happened no later than either. */

@@ -152,6 +152,7 @@ async function measureTree(
   const facts = {
     lag_ms: Math.max(0, Math.floor(now - tree.at)),
     ids: header?.ids ?? 0,
+    is_in_memory: header?.isInMemory,
     account: header?.account,
     detached,
   };

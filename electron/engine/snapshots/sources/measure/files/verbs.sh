@@ -36,7 +36,7 @@ enter_with_files() {
 }
 
 # Arguments: FOLDER SECONDS [SKIPPED_PATTERN]...
-# Prints the time and the number of user ids, then a record for each entry. The error output ends with find's status.
+# Prints the time, the number of user ids and whether the folder is in memory, then a record for each entry. The error output ends with find's status.
 do_tree() {
   allow "$1"
   find / -maxdepth 0 -printf '' 2>/dev/null || exit 69
@@ -49,6 +49,7 @@ do_tree() {
     set -- "$@" -o -path "./$pattern"
   done
   ids=$(awk '{ ids += $3 } END { printf "%.0f", ids }' /proc/self/uid_map 2>/dev/null)
+  [ "$(stat -f -c %T . 2>/dev/null)" != tmpfs ] || ids="$ids memory"
   printf '%s %s\0' "$(date +%s.%N)" "$ids"
   {
     {
