@@ -62,7 +62,8 @@ async function catchUp(
   if (records === null || args.snapshot !== '' || madeAt === null || !isBehind(store, snapshot, madeAt))
     return { snapshot };
   const slots = (await context.listRestorePoints?.()) ?? [];
-  const caughtUp = await records.catchUp({ snapshot, opened: await open(snapshot), slots, print, signal });
+  const opened = await open(snapshot);
+  const caughtUp = await records.catchUp({ snapshot, opened, slots, isAttack: records.isAttack(), print, signal });
   if (caughtUp.lacking !== undefined) print(`Warning: ${caughtUp.lacking}`);
   return caughtUp;
 }

@@ -13,6 +13,7 @@ export interface CatchUpRequest {
   opened: OpenedSnapshot;
   slots: readonly CopySlot[];
   by: string;
+  isAttack: boolean;
   print(line: string): void;
   signal: AbortSignal;
 }

@@ -1,31 +1,40 @@
 /**
- * Looks for settings and software in a restore point that are newer than the server's snapshot. A backup of the root is
- * then started in a sandbox and stored as a new snapshot, as for a lost server. Of any other backup, they are only named.
+ * Looks for settings and software in a restore point that are newer than the server's snapshot. A backup with all of /etc
+ * is then started in a sandbox and stored as a new snapshot, as for a lost server. Of any other, they are only named.
  */
 import { isIPv4 } from 'node:net';
 import { dirname } from 'node:path';
 import { describeError, EngineError } from '../../../contract/errors.ts';
+import { shellCommand } from '../../../contract/quoting.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { formatBytes, formatUtcDateTime, iso } from '../../../contract/wording.ts';
+import { findFile } from '../../backups/core/file-list.ts';
 import { repositoryOf } from '../../backups/formats/formats.ts';
-import { unpackListing } from '../../baselines/host/disk-listing.ts';
+import { packListing, unpackListing } from '../../baselines/host/disk-listing.ts';
+import type { Measurement } from '../../baselines/measurement.ts';
 import { BaselineStore } from '../../baselines/store.ts';
 import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { openSource } from '../../platforms/open-source.ts';
+import { serverOf, setupOf } from '../../platforms/server/rebuild/server-snapshot.ts';
 import { ownAddresses } from '../../rebuild/addresses.ts';
 import { type CatchUpRequest, type CaughtUp, lastMatchOf } from '../../rebuild/catch-up.ts';
 import { requireSnapshots } from '../../runbooks/system-file/rebuild/compile-rebuild.ts';
+import { listUsedIds, planIdMap } from '../../sandbox/id-map.ts';
 import { listNames } from '../../snapshots/links/describe-need.ts';
 import { isSameHost } from '../../snapshots/links/provides.ts';
 import type { SourceRequest } from '../../snapshots/sources/source-request.ts';
+import { listStoredLayers } from '../../snapshots/store/layer-images.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
-import type { RootRequest } from '../lost-server/restore-root.ts';
+import type { CopyHost } from '../lost-server/copy-host.ts';
+import { hasAllSettings, hasSoftware } from '../lost-server/find-root.ts';
+import type { RestoredRoot, RootRequest } from '../lost-server/restore-root.ts';
 import { startServerCopy } from '../lost-server/server-copy.ts';
+import { withoutCredentials } from '../recovery-plan/safe-text.ts';
 import { measureProduction } from '../refresh/record-baseline.ts';
 import { takeSnapshot } from '../refresh/take-snapshot.ts';
 import { type OpenRestorePoint, withOfferedRestorePoint } from '../test-and-restore/prove-offered-restore-point.ts';
-import { completeCopy } from './complete-copy.ts';
+import { completeCopy, completePartialCopy } from './complete-copy.ts';
 import { listBackup } from './list-backup.ts';
 import {
   hasSameDatabaseServers,
@@ -35,10 +44,15 @@ import {
   withKnownPrograms,
 } from './merge-readings.ts';
 import { findNewerFiles, type KnownServer } from './newer-files.ts';
+import { listUnitsWithoutPackage, mergeListings, type PartialBackup, withEarlierLayers } from './partial-backup.ts';
 
 /** Reading a larger backup twice would delay the recovery by too much. */
 const MAX_BYTES = 20e9;
 const PACKAGE_DATABASE = '/var/lib/dpkg/status';
+const RELEASE_FILES = new Map([
+  ['debian', { file: 'etc/debian_version', version: /^(\d+)\./u }],
+  ['ubuntu', { file: 'etc/lsb-release', version: /^DISTRIB_RELEASE=(.+)/mu }],
+]);
 
 function describeKnown(store: SnapshotStore, snapshot: Snapshot): KnownServer {
   const matchedMs = lastMatchOf(store, snapshot);
@@ -49,11 +63,45 @@ function describeKnown(store: SnapshotStore, snapshot: Snapshot): KnownServer {
   return { snapshot, neighbours, matchedMs, disk: disk && unpackListing(disk.entries) };
 }
 
-async function readRoot(
+/** Settings must come with their owners, and must fit the snapshot's software. */
+async function requireUsableSettings(
+  host: CopyHost,
+  { folder, paths }: RestoredRoot,
+  earlier: Snapshot,
+): Promise<void> {
+  if (paths.get('etc/shadow')?.recorded?.uid !== 0)
+    throw new EngineError('refused', 'It does not have the owners of the files.');
+  const [distribution = '', release = ''] = serverOf(earlier).release.split(' ');
+  const { file, version } = RELEASE_FILES.get(distribution) ?? {};
+  const found = file === undefined ? undefined : version?.exec(await host.read(folder + file))?.[1];
+  if (found !== undefined && /^\d/u.test(release) && found !== release)
+    throw new EngineError('refused', `Its settings are for release ${found}, and the snapshot has ${release}.`);
+}
+
+function withMergedListing(measurement: Measurement, earlier: Measurement, backup: PartialBackup): Measurement {
+  const { server } = measurement;
+  const disk = earlier.server?.disk;
+  if (server?.disk === undefined || disk === undefined) return measurement;
+  const entries = packListing(mergeListings(backup, unpackListing(server.disk.entries)));
+  return { ...measurement, server: { ...server, disk: { ...disk, entries } } };
+}
+
+function describeLacking(unrestored: readonly string[], units: readonly string[]): string | undefined {
+  const sentences = [
+    unrestored.length > 0 &&
+      `No step restores the new data in ${listNames(unrestored)}. Fetch it with "blackstart restore".`,
+    units.length > 0 &&
+      `The restore point enables ${listNames(units)}, whose software is not in the backup. Install it.`,
+  ];
+  return sentences.filter(Boolean).join(' ') || undefined;
+}
+
+async function readCopy(
   folder: DataFolder,
   request: CatchUpRequest,
   { own }: OpenRestorePoint,
   root: RootRequest,
+  { isPartial, disk, matchedMs }: KnownServer & { isPartial: boolean },
 ): Promise<CaughtUp> {
   const { snapshot: earlier, opened, by, print, signal } = request;
   if (root.copy.size > MAX_BYTES)
@@ -62,6 +110,14 @@ async function readRoot(
   const { system: definition, settings } = requireSnapshots(own.runbook.system?.definition ?? null);
   const { system } = definition;
   const baseline = new BaselineStore(folder.dataDir).around(system, lastMatchOf(store, earlier), earlier.id)?.baseline;
+  const stored = { store, snapshot: earlier, opened };
+  let partial: PartialBackup | undefined;
+  const complete = async (host: CopyHost, restored: RestoredRoot): Promise<void> => {
+    if (!isPartial) return completeCopy(stored, host, restored);
+    await requireUsableSettings(host, restored, earlier);
+    partial = { root: restored, snapshot: earlier, setup: setupOf(opened), disk, matchedMs };
+    await completePartialCopy(stored, host, restored, partial);
+  };
   const copy = await startServerCopy(folder, {
     ...root,
     sandbox: null,
@@ -69,7 +125,9 @@ async function readRoot(
     known: {
       addresses: ownAddresses(earlier).filter((address) => isIPv4(address)),
       interface: opened.values.server?.interface || 'eth0',
-      complete: (host, restored) => completeCopy({ store, snapshot: earlier, opened }, host, restored),
+      isPartial,
+      ids: planIdMap(listUsedIds(earlier, baseline?.measurement)),
+      complete,
     },
   });
   try {
@@ -80,15 +138,20 @@ async function readRoot(
       throw new EngineError('refused', 'It has other database servers.');
     const measured = await measureProduction(folder, { system, request: ofCopy, reading: found, signal });
     const sides = baseline && measured && { copy: measured.measurement, earlier: baseline.measurement };
-    const reading = withKnownPrograms(mergeReadings(found, earlier, opened), earlier, sides ?? null);
-    const merged = sides && baseline && { ...baseline, measurement: mergeMeasurements(sides, reading.deployment) };
-    const measure = async () => merged ?? null;
+    let reading = withKnownPrograms(mergeReadings(found, earlier, opened), earlier, sides ?? null);
+    let measurement = sides && mergeMeasurements(sides, reading.deployment);
+    if (partial !== undefined) {
+      reading = withEarlierLayers(reading, partial, listStoredLayers(store.images, earlier));
+      measurement &&= baseline && withMergedListing(measurement, baseline.measurement, partial);
+    }
+    const measure = async () => (baseline && measurement ? { ...baseline, measurement } : null);
     const taken = { system, source, reading, measure, by, signal, at: copy.madeAt, exclude: settings.exclude };
     const result = await takeSnapshot(folder, taken);
+    if (result.outcome === 'stopped') throw new EngineError('refused', 'Its services do not start in a sandbox.');
     const snapshot = store.get(system, result.snapshot?.id ?? '');
     const unrestored = listNewData(found.deployment, earlier).map(({ name }) => name);
-    const lacking = `No step restores the new data in ${listNames(unrestored)}. Fetch it with "blackstart restore".`;
-    return { snapshot, isCurrent: true, lacking: unrestored.length === 0 ? undefined : lacking };
+    const units = partial === undefined ? [] : listUnitsWithoutPackage(partial);
+    return { snapshot, isCurrent: true, lacking: describeLacking(unrestored, units) };
   } finally {
     await copy.stop();
   }
@@ -96,7 +159,7 @@ async function readRoot(
 
 /** Returns null if the backup has no settings. */
 async function examine(folder: DataFolder, request: CatchUpRequest, point: OpenRestorePoint): Promise<CaughtUp | null> {
-  const { snapshot, by, print, signal } = request;
+  const { snapshot, by, isAttack, print, signal } = request;
   const { own, backup, copy, secrets } = point;
   const known = describeKnown(new SnapshotStore(folder.dataDir), snapshot);
   const isListedQuickly =
@@ -111,11 +174,31 @@ async function examine(folder: DataFolder, request: CatchUpRequest, point: OpenR
     return { snapshot, isCurrent: listing.settings.some(({ name }) => name === '/etc/passwd') };
   }
   const found = `The restore point has newer versions of ${listNames(newer)}.`;
-  const advice = 'Fetch what you need with "blackstart restore".';
-  if (!listing.others.some(({ name }) => name === PACKAGE_DATABASE)) return { snapshot, lacking: `${found} ${advice}` };
+  const time = `${iso(Date.parse(copy.made_at) + 1000).slice(0, 19)}Z`;
+  const location = withoutCredentials(backup.pattern);
+  const command = shellCommand([
+    'blackstart',
+    'restore',
+    location,
+    '--time',
+    time,
+    '--only',
+    'etc',
+    '--to',
+    'NEW-FOLDER',
+  ]);
+  const advice = `To fetch the settings, run: ${command}`;
+  const has = (path: string): boolean =>
+    findFile(listing.others, `/${path}`) !== undefined || listing.settings.some(({ name }) => name === `/${path}`);
+  const isPartial = !hasSoftware(has);
+  if (isPartial && isAttack) return { snapshot, lacking: `${found} They are not used after an attack. ${advice}` };
+  if (!hasAllSettings(has)) return { snapshot, lacking: `${found} ${advice}` };
   print(`${found} Reading it in a sandbox.`);
   try {
-    return { ...(await readRoot(folder, request, point, root)), newer };
+    const caughtUp = await readCopy(folder, request, point, root, { ...known, isPartial });
+    if (!isPartial || !newer.includes(PACKAGE_DATABASE)) return { ...caughtUp, newer };
+    const lacking = `${caughtUp.lacking ?? ''} Packages have changed, and are not in the backup. Update them.`.trim();
+    return { ...caughtUp, lacking, newer: newer.filter((path) => path !== PACKAGE_DATABASE) };
   } catch (thrown) {
     signal.throwIfAborted();
     return { snapshot, lacking: `${found} It could not be used. ${describeError(thrown)} ${advice}` };

@@ -2,7 +2,12 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { Machine } from '../../sandbox/machine.ts';
-import { type ThrowawayHost, MissingPrerequisiteError, enterHost } from '../../sandbox/throwaway-host.ts';
+import {
+  type HostMount,
+  type ThrowawayHost,
+  MissingPrerequisiteError,
+  enterHost,
+} from '../../sandbox/throwaway-host.ts';
 import type { TargetOf } from '../../../contract/system.ts';
 import { parseSandboxServer, loginCommandOf } from '../editing/choose-sandbox.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
@@ -18,12 +23,21 @@ import { loginTo } from '../../snapshots/sources/host-access.ts';
 import { shellCommand } from '../../../contract/quoting.ts';
 
 export class CopyHost {
+  /** Empty for the usual map. */
+  readonly idMap: readonly HostMount[];
   readonly #folder: DataFolder;
   readonly #machine: Machine;
   readonly #host: ThrowawayHost;
   readonly #server: TargetOf<'ssh'> | null;
 
-  private constructor(folder: DataFolder, machine: Machine, host: ThrowawayHost, server: TargetOf<'ssh'> | null) {
+  private constructor(
+    folder: DataFolder,
+    machine: Machine,
+    host: ThrowawayHost,
+    server: TargetOf<'ssh'> | null,
+    idMap: readonly HostMount[],
+  ) {
+    this.idMap = idMap;
     this.#folder = folder;
     this.#machine = machine;
     this.#host = host;
@@ -34,7 +48,12 @@ export class CopyHost {
    * @param sandbox The address of a server to use instead of this laptop.
    * @throws EngineError, which is a `HostKeyError` if that server's key must be accepted first.
    */
-  static async start(folder: DataFolder, sandbox: string | null, bytes: number): Promise<CopyHost> {
+  static async start(
+    folder: DataFolder,
+    sandbox: string | null,
+    bytes: number,
+    idMap: readonly HostMount[] = [],
+  ): Promise<CopyHost> {
     const server = parseSandboxServer({ address: sandbox });
     const machine = new Machine(server === null ? undefined : loginCommandOf(server), folder.runs.sandboxAccess());
     const refuse = (need: string): EngineError =>
@@ -44,7 +63,7 @@ export class CopyHost {
     const free = (await machine.server?.readFreeBytes()) ?? freeBytes(folder.dataDir);
     if (bytes > free) throw refuse(`${formatBytes(bytes)} of free disk space (${formatBytes(free)} is free).`);
     try {
-      return new CopyHost(folder, machine, await machine.start({ kind: 'server', mounts: [] }), server);
+      return new CopyHost(folder, machine, await machine.start({ kind: 'server', mounts: idMap }), server, idMap);
     } catch (thrown) {
       throw thrown instanceof MissingPrerequisiteError ? refuse(thrown.message) : thrown;
     }

@@ -5,12 +5,19 @@ import { formatBytes, joinWithAnd } from '../../../contract/wording.ts';
 import { engineOfFormat } from '../../databases/registry.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 
-const REQUIRED = [
+const SETTINGS = [
   { name: '/etc', marks: ['etc/passwd'] },
   { name: 'the password file /etc/shadow', marks: ['etc/shadow'] },
+];
+const SOFTWARE = [
   { name: 'the package database /var/lib/dpkg', marks: ['var/lib/dpkg/status'] },
   { name: 'systemd and the other programs in /usr', marks: ['usr/lib/systemd/systemd', 'lib/systemd/systemd'] },
 ];
+
+type HasPath = (path: string) => boolean;
+export const hasAllSettings = (has: HasPath): boolean => SETTINGS.every(({ marks }) => marks.some(has));
+export const hasSoftware = (has: HasPath): boolean => SOFTWARE.every(({ marks }) => marks.some(has));
+
 /** A container's root is deeper, and must not pass for the server's. */
 const ROOT_MARK = /^((?:[^/]+\/){0,3}?)(?:etc\/passwd|var\/lib\/dpkg\/status)$/u;
 const OF_CONTAINER = /(?:^|\/)(?:var|chroots?)\//u;
@@ -38,7 +45,7 @@ export function findRoot(restored: RestoredRoot): RestoredRoot {
     .flatMap((path) => ROOT_MARK.exec(path)?.[1] ?? [])
     .filter((one) => !OF_CONTAINER.test(one));
   const prefix = prefixes.toSorted((a, b) => a.length - b.length)[0] ?? '';
-  const lacking = REQUIRED.filter(({ marks }) => !marks.some((mark) => paths.has(prefix + mark)));
+  const lacking = [...SETTINGS, ...SOFTWARE].filter(({ marks }) => !marks.some((mark) => paths.has(prefix + mark)));
   if (lacking.length > 0) {
     const names = joinWithAnd(lacking.map(({ name }) => name));
     throw new EngineError(

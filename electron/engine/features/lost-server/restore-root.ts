@@ -6,6 +6,7 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { RestoreRequest } from '../../checks/restore-test/restore-to-target.ts';
 import type { DatedRestorePoint } from '../../../contract/prove.ts';
 import { DATA_DISK } from '../../sandbox/scripts/disk-folders.ts';
+import { isMapped } from '../../sandbox/id-map.ts';
 import { namesOfFiles } from '../../backups/core/file-list.ts';
 import type { FileOwner } from '../../backups/core/restored-files.ts';
 import type { CopyHost } from './copy-host.ts';
@@ -49,9 +50,10 @@ const EXTRACT = `tar -x -p -f - --numeric-owner --acls --xattrs --xattrs-include
 /** The last id that a throwaway host has an account for. */
 const NOBODY = 65_534;
 
-function ownerOf({ recorded, mode }: ListedPath): FileOwner {
+function ownerOn({ idMap }: CopyHost, { recorded, mode }: ListedPath): FileOwner {
   const owner = recorded ?? { uid: 0, gid: 0, mode };
-  return { ...owner, uid: Math.min(owner.uid, NOBODY), gid: Math.min(owner.gid, NOBODY) };
+  const available = (id: number): number => (id !== NOBODY + 1 && isMapped(idMap, id) ? id : NOBODY);
+  return { ...owner, uid: available(owner.uid), gid: available(owner.gid) };
 }
 
 export function listLargeOwners({ paths }: RestoredRoot): Map<string, { uid: number; gid: number }> {
@@ -77,6 +79,7 @@ function receiverOf(host: CopyHost): DataReceiver {
 }
 
 function destinationOf(host: CopyHost, onListed: (paths: RestoredRoot['paths']) => void): CreateDestination {
+  const ownerOf = (file: ListedPath): FileOwner => ownerOn(host, file);
   return (_, context) => {
     function start<Result>(pass: FilePass<Result>): StartedTransfer<Result> {
       const folder = new TargetFolder(receiverOf(host), '', context.clock.now());

@@ -17,6 +17,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { parseResolver } from '../../platforms/server/read/resolver.ts';
 import { findDnsFiles } from './find-dns-files.ts';
 import { lookUp, readSiteNames } from './site-names.ts';
+import type { HostMount } from '../../sandbox/throwaway-host.ts';
 import { findRoot } from './find-root.ts';
 
 export interface RunningCopy extends ServerCopy {
@@ -26,6 +27,10 @@ export interface RunningCopy extends ServerCopy {
 interface KnownServer {
   addresses: string[];
   interface: string;
+  /** The backup has /etc at its top, and `complete` adds the software. */
+  isPartial: boolean;
+  /** The ids that production uses, which the sandbox then has. */
+  ids: HostMount[];
   /** Adds what the backup lacks, before the copy boots. */
   complete(host: CopyHost, root: RestoredRoot): Promise<void>;
 }
@@ -111,15 +116,16 @@ async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, requ
 
 /** @throws EngineError if the backup has no whole server, or cannot be started here */
 export async function startServerCopy(folder: DataFolder, request: CopyRequest): Promise<RunningCopy> {
-  const { signal } = request;
-  const host = await CopyHost.start(folder, request.sandbox, request.copy.size);
+  const { signal, known } = request;
+  const host = await CopyHost.start(folder, request.sandbox, request.copy.size, known?.ids);
   // The next host removes what this one leaves.
   const stop = (): Promise<void> => host.stop().catch(() => {});
   const cancel = (): void => void stop();
   signal?.addEventListener('abort', cancel);
   try {
-    const root = findRoot(await restoreRoot(folder, host, request));
-    await request.known?.complete(host, root);
+    const restored = await restoreRoot(folder, host, request);
+    const root = known?.isPartial === true ? { ...restored, folder: `${restored.folder}/` } : findRoot(restored);
+    await known?.complete(host, root);
     return { ...(await boot(folder, host, root, request)), stop };
   } catch (thrown) {
     await stop();
