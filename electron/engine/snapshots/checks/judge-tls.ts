@@ -22,6 +22,8 @@ import { isIngressController } from '../links/cluster-links.ts';
 const NOT_NEEDED =
   'If TLS ends elsewhere, give the reason in the system’s settings (blackstart system set SYSTEM --not-needed tls=REASON).';
 
+const HOST_IN_SUBJECT = /(?<=^CN=)[\w*-]+(?:\.[\w-]+)+$/gmu;
+
 type Stored = SnapshotCertificate & { leaf: X509Certificate; all: X509Certificate[]; names: string[] };
 type Subject = Pick<Snapshot, 'runtime' | 'certificates' | 'workloads' | 'data' | 'database_servers'>;
 
@@ -84,6 +86,20 @@ export type ExpiredCertificate = Stored & { fault: string };
 
 /** Lists the served certificates that have expired, unless later ones have all their names. */
 export async function findExpiredCertificates(snapshot: Subject, now: number): Promise<ExpiredCertificate[]> {
+  const expired = (await findDueCertificates(snapshot, now)).filter(({ leaf }) => validityOf(leaf, now).left_s < 0);
+  return expired.map((one) => {
+    const date = formatUtcDateTime(iso(validityOf(one.leaf, now).to * 1000));
+    return { ...one, fault: `The certificate for ${listSome(one.names)} expired on ${date}.` };
+  });
+}
+
+export function isDueForRenewal(leaf: X509Certificate, now: number): boolean {
+  const validity = validityOf(leaf, now);
+  return validity.left_s < marginsOf(validity).warn;
+}
+
+/** Lists the served certificates that are due for renewal or have expired, unless later ones have all their names. */
+export async function findDueCertificates(snapshot: Subject, now: number): Promise<Stored[]> {
   const own = (await readStored(snapshot)).filter(
     (one) => isForServers(one.leaf) && one.key_path !== null && !isInternal(one, snapshot),
   );
@@ -93,9 +109,7 @@ export async function findExpiredCertificates(snapshot: Subject, now: number): P
     const names = one.names.filter(
       (name) => !later.some((other) => other.names.includes(name) || covers(other.leaf, name)),
     );
-    if (validity.left_s >= 0 || names.length === 0) return [];
-    const date = formatUtcDateTime(iso(validity.to * 1000));
-    return { ...one, names, fault: `The certificate for ${listSome(names)} expired on ${date}.` };
+    return isDueForRenewal(one.leaf, now) && names.length > 0 ? { ...one, names } : [];
   });
 }
 
@@ -114,7 +128,9 @@ async function readStored({ certificates }: Subject): Promise<Stored[]> {
     );
     if (leaf !== undefined) stored.push({ ...certificate, leaf, all, names });
   }
-  return stored;
+  if (stored.some(({ names }) => names.length > 0)) return stored;
+  // Samba and other services generate a certificate that only has a common name.
+  return stored.map((one) => ({ ...one, names: one.leaf.subject.match(HOST_IN_SUBJECT) ?? [] }));
 }
 
 /** Debian's placeholder and a database's own certificate are never shown to users. */

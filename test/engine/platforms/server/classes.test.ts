@@ -11,7 +11,7 @@ import { parseLayout } from '../../../../electron/engine/platforms/server/read/l
 import { PackageFiles } from '../../../../electron/engine/platforms/server/read/package-files.ts';
 import { planLayers } from '../../../../electron/engine/platforms/server/read/plan-layers.ts';
 import { checkSum } from '../../../../electron/engine/platforms/server/read/read-disks.ts';
-import { cacheAround } from '../../../../electron/engine/platforms/server/read/used-caches.ts';
+import { cacheAround, partOfTagged } from '../../../../electron/engine/platforms/server/read/used-caches.ts';
 import { selectMounts, selectSwapFiles } from '../../../../electron/engine/platforms/server/read/server-setup.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 
@@ -144,6 +144,18 @@ it('stores the part of a cache that something runs from, without dividing the da
   expect(classify(sizes, { usedCaches, data: ['/home'] })).toMatchObject({ sealed: needed, data: ['/home'] });
   const large = classify({ '/home/a/.cache/tool/envs/one/lib/model': LARGE }, { usedCaches, data: ['/home'] });
   expect(large).toMatchObject({ data: ['/home'], gaps: [{ severity: 'unknown' }] });
+});
+
+it('stores the environment in a tagged folder, and only the program of a build folder', () => {
+  const usedCaches = [
+    partOfTagged('/opt/bills/.venv', '/opt/bills/.venv/bin/python'),
+    partOfTagged('/opt/bills/target', '/opt/bills/target/release/sum'),
+  ];
+  const needed = ['/opt/bills/.venv/lib/module', '/opt/bills/target/release/sum'];
+  const sizes = Object.fromEntries(
+    [...needed, '/opt/bills/target/debug/sum', '/opt/bills/sent'].map((path) => [path, 1]),
+  );
+  expect(classify(sizes, { usedCaches, data: ['/opt/bills'] })).toMatchObject({ sealed: needed, data: ['/opt/bills'] });
 });
 
 it("finds fstab's swap files, but not its swap partitions", () => {

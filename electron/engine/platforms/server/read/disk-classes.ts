@@ -5,6 +5,7 @@ import type { Package } from '../dpkg/database.ts';
 import { followsSystemd, isOwnUnit, pathMatcher } from '../name-patterns.ts';
 import { NOT_NEEDED, OWN_PATHS } from '../not-restored.ts';
 import { changeTimeOf, type DiskEntry } from './disk-listing.ts';
+import { isServicePemFile } from './own-certificates.ts';
 import type { PackageFiles } from './package-files.ts';
 import { isStartFileOfAccount } from '../../../snapshots/store/start-files.ts';
 import { PACKAGE_RECORDS } from '../../../snapshots/store/date-changes.ts';
@@ -32,7 +33,7 @@ export interface FileGroup {
   /** It has programs, or the system's own records. */
   isSettings: boolean;
   /** It may be inside a data folder, so it never becomes one itself. */
-  isHomeCache: boolean;
+  isInnerCache: boolean;
   limit: { bytes: number; files: number };
   /** Null once it exceeds its limit, or if it is declared as data. */
   entries: DiskEntry[] | null;
@@ -68,8 +69,6 @@ export function ancestorsOf(path: string): string[] {
 /** Its changes are shown before a rebuild. */
 export const isReviewed = (path: string): boolean => matchReviewed(path) !== '' && !path.includes('/known_hosts');
 
-const isHomeCache = (path: string): boolean => /^\/(?:root|home\/[^/]+)\/\.(?:cache|npm)\//u.test(path);
-
 const findAround = (folders: readonly string[], path: string): string =>
   folders.find((folder) => path === folder || path.startsWith(`${folder}/`)) ?? '';
 
@@ -85,6 +84,8 @@ export class DiskClasses {
   readonly startFiles: DiskEntry[] = [];
   readonly modifiedPrograms: string[] = [];
   readonly sparseFiles: string[] = [];
+  /** The certificates and keys among the state of services. */
+  readonly pemFiles: string[] = [];
   /** The files in /etc that stay the new server's own. */
   readonly ownFiles: DiskEntry[] = [];
   /** See `ServerSetup`. */
@@ -94,12 +95,14 @@ export class DiskClasses {
   readonly #rules: DiskRules;
   readonly #divided: ReadonlySet<string>;
   readonly #wanted: readonly string[];
-  readonly #homeCaches: readonly string[];
+  readonly #innerCaches: readonly string[];
 
   constructor(rules: DiskRules) {
     this.#rules = rules;
     this.#wanted = [...rules.data, ...rules.include];
-    this.#homeCaches = rules.usedCaches.filter((path) => isHomeCache(path) && !this.#wanted.includes(path));
+    this.#innerCaches = rules.usedCaches.filter(
+      (path) => !path.startsWith('/var/cache/') && !this.#wanted.includes(path),
+    );
     this.#divided = new Set([...rules.apart, ...this.#wanted].flatMap(ancestorsOf));
   }
 
@@ -191,6 +194,8 @@ export class DiskClasses {
     if (entry.type !== 'd' && isStartFileOfAccount(entry.path) && this.startFiles.length < MAX_EXPECTED)
       this.startFiles.push(entry);
     if (entry.isSparse === true && this.sparseFiles.length < MAX_EXPECTED) this.sparseFiles.push(entry.path);
+    if (entry.type === 'f' && isServicePemFile(entry) && this.pemFiles.length < MAX_EXPECTED)
+      this.pemFiles.push(entry.path);
     group.bytes += entry.size;
     group.diskBytes += entry.diskBytes;
     if (entry.type !== 'd') group.files += 1;
@@ -203,7 +208,7 @@ export class DiskClasses {
     const reviewed = matchReviewed(path);
     if (reviewed.endsWith('/.ssh')) return reviewed;
     // So is a program in a cache, which backups usually exclude.
-    const cache = findAround(this.#homeCaches, path);
+    const cache = findAround(this.#innerCaches, path);
     if (cache !== '') return cache;
     for (let end = path.indexOf('/', 1); end !== -1; end = path.indexOf('/', end + 1))
       if (!this.#isDivided(path.slice(0, end))) return path.slice(0, end);
@@ -220,10 +225,10 @@ export class DiskClasses {
     const known = this.groups.get(path);
     if (known !== undefined) return known;
     const isSettings =
-      matchSettings(path) !== '' || findAround(include, path) !== '' || this.#homeCaches.includes(path);
+      matchSettings(path) !== '' || findAround(include, path) !== '' || this.#innerCaches.includes(path);
     const group: FileGroup = {
       path,
-      isHomeCache: this.#homeCaches.includes(path),
+      isInnerCache: this.#innerCaches.includes(path),
       top: entry.type === 'd' && entry.path === path && path.isWellFormed() ? entry : null,
       isSettings,
       limit: isSettings || path.startsWith('/opt/') ? SERVER_LIMITS.programs : SERVER_LIMITS.state,

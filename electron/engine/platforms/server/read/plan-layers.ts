@@ -89,9 +89,9 @@ function toDataItem({ path, top, bytes }: FileGroup): DataItem {
   return { id: `folder:${path}`, kind: 'folder', name: path, path, workloads: [], owner, size: bytes, files_of: null };
 }
 
-function toGap({ path, limit, files, isHomeCache }: FileGroup): SnapshotGap {
+function toGap({ path, limit, files, isInnerCache }: FileGroup): SnapshotGap {
   const name = path.toWellFormed();
-  if (isHomeCache) {
+  if (isInnerCache) {
     const text = `A service or job runs from ${name}, which exceeds the snapshot's limit.`;
     return gap(
       'backups',
@@ -129,7 +129,7 @@ export function planLayers(classes: DiskClasses, listed: ReadonlySet<string>): D
   for (const group of sortedByPath(groups)) {
     const { path, top, entries } = group;
     const part = { path: path.toWellFormed(), bytes: group.diskBytes, files: group.files };
-    if (entries === null && (top === null || group.isHomeCache)) {
+    if (entries === null && (top === null || group.isInnerCache)) {
       plan.parts.push({ ...part, class: 'unstored' });
       plan.gaps.push(toGap(group));
       continue;

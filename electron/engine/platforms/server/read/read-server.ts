@@ -22,7 +22,8 @@ import { fullUnitName, listUnits } from '../../systemd/read/units.ts';
 import { describeAccounts, listUnmergedLines } from '../account-files.ts';
 import { type Package, withDependencies } from '../dpkg/database.ts';
 import { listServiceInstances } from '../instances.ts';
-import { findOwnCertificates } from './own-certificates.ts';
+import { filesOn } from '../../../snapshots/sources/host-files.ts';
+import { findOwnCertificates, readPemFiles } from './own-certificates.ts';
 import { parseLayout } from './layout.ts';
 import { PackageFiles, readPackageAnswers } from './package-files.ts';
 import { readDisks } from './read-disks.ts';
@@ -154,7 +155,9 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
     ...request.copy?.largeOwners.get(file.path),
   }));
   const texts = listTexts(files);
-  const tls = findOwnCertificates(texts, portsAmong(services.flatMap(({ endpoints }) => endpoints)));
+  const tls = await findOwnCertificates(texts, portsAmong(services.flatMap(({ endpoints }) => endpoints)), () =>
+    readPemFiles(filesOn(host), texts, { pemFiles: disks.classes.pemFiles, data: disks.data }),
+  );
   const values = describeValues(services, texts, (path) => texts.find((file) => file.path === path)?.text ?? null);
   const variables = Object.values(values.workloads).flatMap(({ environment }) => Object.entries(environment));
   const folders = disks.data.map((item) => ({

@@ -1,13 +1,42 @@
 /** Finds the folders that are called a cache, although a service, job, process or setting uses them. */
+import { posix } from 'node:path';
 import type { HostJob } from '../../../../contract/host-jobs.ts';
+import { filesOn } from '../../../snapshots/sources/host-files.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import type { Service } from '../../systemd/read/read-service.ts';
+import { ancestorsOf } from './disk-classes.ts';
 
 const OF_SERVICE = /^\/var\/cache\/(?:private\/)?[^/]+/u;
 /** An environment, such as one of Poetry's, is needed without the downloads beside it. */
 const OF_ACCOUNT = /^\/(?:root|home\/[^/]+)\/\.(?:cache|npm)\/(?:.+?(?=\/(?:bin|lib|node_modules)\/)|[^/]+)/u;
 
 export const cacheAround = (path: string): string | undefined => (OF_SERVICE.exec(path) ?? OF_ACCOUNT.exec(path))?.[0];
+
+const CACHE_TAG = 'CACHEDIR.TAG';
+const OF_PACKAGES = /^\/(?:s?bin|etc|lib\w*|usr(?!\/local\/))\//u;
+const IN_ENVIRONMENT = /^(?:bin|lib|node_modules)\//u;
+
+/** A program needs its whole environment, such as one of uv's, but not the rest of a build folder, such as Cargo's. */
+export const partOfTagged = (folder: string, path: string): string =>
+  IN_ENVIRONMENT.test(posix.relative(folder, path)) ? folder : path;
+
+/** Backup programs have an option that leaves out each folder with a tag. */
+async function findTagged(host: ProductionHost, used: readonly string[]): Promise<string[]> {
+  const paths = used.filter((path) => path.startsWith('/') && !OF_PACKAGES.test(path) && !cacheAround(path));
+  const foldersAround = (path: string): string[] => [...ancestorsOf(path), path];
+  const tagged = new Set<string>();
+  const look = async (folder: string): Promise<void> => {
+    const { entries } = await filesOn(host).list(`${folder}/${CACHE_TAG}`, 0);
+    if (entries.length > 0) tagged.add(folder);
+  };
+  // A job can have thousands of source files, and none of those is an environment.
+  const mayBeTagged = (folder: string): boolean => posix.extname(folder) === '' || !paths.includes(folder);
+  await Promise.all([...new Set(paths.flatMap(foldersAround))].filter(mayBeTagged).map(look));
+  return paths.flatMap((path) => {
+    const folder = foldersAround(path).find((one) => tagged.has(one));
+    return folder === undefined ? [] : partOfTagged(folder, path);
+  });
+}
 
 /** What a service merely writes is no evidence, because that is what a real cache has too. */
 async function listUsedPaths(host: ProductionHost, { name, commands, process }: Service): Promise<string[]> {
@@ -27,5 +56,6 @@ export async function findUsedCaches(
   const code = used.match(/(?<=^code )\/.+/gmu) ?? [];
   const named = used.match(/(?<=^named )\/.+/gmu) ?? [];
   const paths = [...ofServices.flat(), ...jobs.flatMap(({ files }) => files), ...code];
-  return [...new Set([...paths.flatMap((path) => cacheAround(path) ?? []), ...named])].sort();
+  const tagged = await findTagged(host, paths);
+  return [...new Set([...paths.flatMap((path) => cacheAround(path) ?? []), ...tagged, ...named])].sort();
 }
