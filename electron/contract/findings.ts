@@ -35,6 +35,7 @@ const OF_REBUILD = [
   'not-protected',
   'unrestored-files',
   'excluded',
+  'copied-in-use',
 ] as const;
 
 export const SINGLE_POINT_CODES = [

@@ -14,6 +14,7 @@ import { unknown } from '../../backups/core/outcome.ts';
 import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { pruneSnapshots } from '../refresh/keep-snapshots.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { listSettledRebuilds } from '../../recovery/incident/carried-findings.ts';
 import { listAttempts } from '../status/rehearsals.ts';
 import {
   readNightlyRehearsals,
@@ -117,7 +118,8 @@ export function findDueRehearsal(
   if (awaited.some((check) => loadsInRehearsal(runbook.system?.definition, check))) return runbook;
   const runs = folder.runs.summaries().filter((run) => run.system === system);
   const nightly = readNightlyRehearsals(folder.journal).filter((one) => one.system === system);
-  const attempts = listAttempts(runs, nightly, true, runbooks, readAcceptances(folder.journal, system));
+  const acceptances = readAcceptances(folder.journal, system);
+  const attempts = listAttempts(runs, nightly, true, runbooks, acceptances, listSettledRebuilds(folder.journal));
   const last = attempts.find(({ coverage, result }) => coverage.snapshot === latest && result !== 'partial');
   const now = folder.options.clock.now();
   const hasBaseline = (): boolean => selectBaseline(folder.dataDir, { system, id: latest }, now) !== null;

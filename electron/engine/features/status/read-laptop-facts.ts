@@ -25,6 +25,7 @@ import { kitRoot } from '../../base/files/kit-place.ts';
 import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { judgeMissingBackups, type MissingBackup } from './missing-backups.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
+import { listSettledRebuilds } from '../../recovery/incident/carried-findings.ts';
 import { type ComparisonReader, createComparisonReader } from './rebuild-comparison.ts';
 import type { ServerStatus } from '../../../contract/not-protected.ts';
 import { findingsOfServer, readServerStatus } from '../servers/server-status.ts';
@@ -57,6 +58,8 @@ export interface LaptopFacts {
   findUnconfinable?(system: string): string | null;
   nightlyRehearsals(system: string): NightlyRehearsal[];
   comparisonsOf(system: string): ComparisonReader;
+  /** The ids of the live rebuilds whose findings a person has ended. */
+  settledRebuilds: readonly string[];
   storedFindings(system: string, runbooks: readonly Runbook[]): Finding[];
   serverFindings(server: ServerStatus): Finding[];
   chainOf?(linked: LinkedFacts): Chain;
@@ -150,6 +153,7 @@ export function readLaptopFacts(
     findUnconfinable: (system) => findUnconfinable(catalog.latest(system)),
     nightlyRehearsals: (system) => rehearsals.filter((one) => one.system === system),
     comparisonsOf: (system) => createComparisonReader(journal, system),
+    settledRebuilds: listSettledRebuilds(journal),
     missingBackups: (backups, runbooks) =>
       judgeMissingBackups(
         backups,

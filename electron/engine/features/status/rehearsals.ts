@@ -30,6 +30,7 @@ export interface Attempt {
  * Returns the attempts, latest first.
  * @param hasSnapshots If true, only a rebuild counts, because a restore in place does not use the snapshot.
  * @param runbooks The system's valid runbooks.
+ * @param settled The live rebuilds whose differences a person has fixed. That neither stands against a recovery nor shows one.
  */
 export function listAttempts(
   runs: readonly RunSummary[],
@@ -37,6 +38,7 @@ export function listAttempts(
   hasSnapshots: boolean,
   runbooks: readonly Pick<Runbook, 'system'>[],
   acceptances: Acceptances = new Map(),
+  settled: readonly string[] = [],
 ): Attempt[] {
   const ofRuns = runs.flatMap((run) => {
     const { coverage, mode, state, left_behind: leftBehind } = run;
@@ -45,7 +47,8 @@ export function listAttempts(
     const hasFailed = mode === 'rehearsal' && coverage.failed_step !== null && coverage.snapshot !== null;
     const hasEnded = state === 'succeeded' && leftBehind === undefined;
     const at = run.finished_at ?? run.declared_at ?? '';
-    return toAttempt({ at, coverage, time: recoveryTimeOf(run), hasFailed, hasEnded }, acceptances);
+    const attempts = toAttempt({ at, coverage, time: recoveryTimeOf(run), hasFailed, hasEnded }, acceptances);
+    return attempts.filter(({ result }) => result !== 'different' || !settled.includes(run.id));
   });
   const ofNights = nightly.flatMap(({ at, outcome, coverage, seconds }) => {
     // A rehearsal that only failed because of a difference counts as soon as that is accepted.

@@ -31,6 +31,7 @@ export function listStoredFindings(stored: StoredSystem, known: KnownWays): Find
     ...findSinglePoints(filled, known, readHostNames(stored)),
     ...listKeyFindings(stored.system, stored.runbooks, known.escrowed),
     ...listRefreshNotes(stored),
+    ...listDirectoryNotes(stored),
     ...listDraftFindings(stored),
     ...findingsOfExclusions(stored.system, exclude),
     ...listCarriedFindings(stored.journal, stored.system),
@@ -44,6 +45,21 @@ function readHostNames({ system, store }: StoredSystem): HostNames {
   const isServer = host != null && !isCluster(host.address);
   const own = isServer ? [host.name.toLowerCase(), ...host.ip_addresses] : [];
   return { ofProduction: own, storeAddresses: readStoreAddresses(store.dataDir) };
+}
+
+/** Blackstart has no engine for this database, so its files are restored like any others. */
+function listDirectoryNotes({ system, store }: StoredSystem): Finding[] {
+  const { workloads = [] } = store.latest(system) ?? {};
+  if (!workloads.some(({ name, is_running }) => name === 'samba-ad-dc.service' && is_running)) return [];
+  const note = createFinding(system, {
+    code: 'copied-in-use',
+    level: 'note',
+    subject: 'Active Directory',
+    text: 'Active Directory is restored from its files, which may be inconsistent if they were copied while Samba was running. An archive of "samba-tool domain backup" is not used.',
+    evidence: 'After a recovery, run "samba-tool dbcheck --cross-ncs". If it fails, restore such an archive.',
+    can_accept: true,
+  });
+  return [note];
 }
 
 function listDraftFindings({ system, runbooks }: StoredSystem): Finding[] {

@@ -157,7 +157,7 @@ function buildRow(
   const comparisons = facts.comparisonsOf(system);
   const nightly = facts.nightlyRehearsals(system);
   const acceptances = acceptancesFor(share, comparisons.acceptances);
-  const attempts = listAttempts(runs, nightly, settings !== undefined, runbooks, acceptances);
+  const attempts = listAttempts(runs, nightly, settings !== undefined, runbooks, acceptances, facts.settledRebuilds);
   const kitTime = findKitTime(system, facts);
   const measured = chooseRecoveryTime(runs, settings === undefined ? [] : attempts, kitTime);
   const time = measured === null ? null : { ...measured, rto_s: objectives.rto_s };

@@ -81,6 +81,12 @@ export function findingsOfSite(journal: SiteJournal, { system, findings, results
   return applyAcceptances(left, readAcceptances(journal, system));
 }
 
+/** Returns the rebuilds whose findings a person has ended. */
+export function listSettledRebuilds(journal: SiteJournal): string[] {
+  const settled = readNewSites(journal).filter(({ results }) => results.get(FINDINGS_ITEM)?.state === 'done');
+  return settled.map(({ rebuild }) => rebuild);
+}
+
 /** @param dataAt The time of the data that a further rebuild has restored. Earlier data did not come from the new site. */
 export function listCarriedFindings(journal: SiteJournal, system: string, dataAt = Infinity): Finding[] {
   const site = readNewSites(journal).find((one) => one.system === system);

@@ -422,6 +422,14 @@ describe('the comparison with production', () => {
     expect(judgeRuns(runs).verdict).toBe(verdict);
   });
 
+  it('ends the differences of a rebuild that a person has confirmed as fixed, without counting it as a match', () => {
+    const fixed = run(1, compared(SETTING));
+    const resultsOf = (...runs: RunSummary[]) =>
+      listAttempts(runs, [], true, [], new Map(), [fixed.id]).map(({ result }) => result);
+    expect(resultsOf(fixed)).toEqual([]);
+    expect(resultsOf({ ...fixed, id: 'other' })).toEqual(['different']);
+  });
+
   it('names the worst difference, and needs no new rehearsal once all are accepted', () => {
     const runs = [run(1, compared(MISSING, SETTING))];
     expect(judgeRuns(runs)).toMatchObject({

@@ -37,6 +37,7 @@ describe('the latest runs', () => {
       const judged = judgeHome({
         snapshotOf: () => ({ latest: null }),
         comparisonsOf: () => ({ acceptances: new Map(), load: () => null }),
+        settledRebuilds: [],
         nightlyRehearsals: () => [],
         storedFindings: () => [],
         serverFindings: () => [],
