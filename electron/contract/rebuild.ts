@@ -39,6 +39,8 @@ export const REBUILD_PARAMS = {
   install_packages: 'Missing packages to install on the target (names separated by commas, or all)',
   revert: 'Changed keys, start files and programs that get their accepted version (paths separated by commas, or all)',
   host_keys: "SSH host keys (old: production's, from the cutover on; empty: the new server's own)",
+  renew:
+    'Jobs that renew certificates before the cutover (names separated by commas, or due: those of expiring certificates)',
   hold_back: 'Objects to hold back until you release them (KIND.GROUP or KIND.GROUP/NAME, separated by commas)',
   ...CLUSTER_PARAMS,
 } as const;
@@ -227,6 +229,8 @@ export const PausedJob = z.object({
   schedule: z.string().optional(),
   /** What its release does, if it is not a job. */
   effect: z.enum(['monitoring', 'object', 'certificate', 'dns', 'mail', 'accounts', 'login', 'tunnel']).optional(),
+  /** The units that its release starts, if it stands for several. */
+  units: z.array(z.string()).optional(),
   /** Set if its code was read, and has no backup command. */
   is_routine: z.literal(true).optional(),
   /** Set if it writes backups. `destination` has no password, and is null if it is not known. */

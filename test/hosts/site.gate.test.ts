@@ -15,6 +15,8 @@ import { filesWith } from '../support/secret-traces.ts';
 useCheapScryptStandIn();
 
 const NAMES = ['hub', 'desk'] as const;
+/** Desk's backup has its settings, but not its software. */
+const BACKUP_JOBS = { hub: BACK_UP_ROOT, desk: 'tar -C / -c etc root srv' };
 
 describe('a site', { timeout: FIRST_START_MS }, () => {
   let lab: HostLab;
@@ -26,7 +28,7 @@ describe('a site', { timeout: FIRST_START_MS }, () => {
     await old.hub.run(DUMP);
     for (const name of NAMES) {
       mkdirSync(join(laptop.nas, name), { recursive: true });
-      await old[name].run(BACK_UP_ROOT, { outputFile: join(laptop.nas, name, 'root.tar') });
+      await old[name].run(BACKUP_JOBS[name], { outputFile: join(laptop.nas, name, 'root.tar') });
     }
   }
 
@@ -67,6 +69,8 @@ describe('a site', { timeout: FIRST_START_MS }, () => {
     const start = [
       '--incident-start',
       'now',
+      '--param',
+      'renew=due',
       '--operator',
       'Kim',
       '--answers',
@@ -89,6 +93,11 @@ describe('a site', { timeout: FIRST_START_MS }, () => {
     expect(await resolver.resolvePtr(reverse)).toEqual(['desk.mill.test']);
     expect(await resolver.resolveSoa('mill.test')).toMatchObject({ serial: 2 });
     expect(await fresh.desk.run('getent hosts hub.mill.test')).toContain(fresh.hub.address);
+  });
+
+  it('has renewed the expiring certificate with its job, which is still paused', async () => {
+    await fresh.desk.run('openssl x509 -in /etc/clock/tls.crt -noout -checkend 500000');
+    expect(await fresh.desk.run('cat /etc/cron.d/renew')).toMatch(/^#blackstart-paused/u);
   });
 
   it('logs in from one server to the other', async () => {

@@ -89,15 +89,15 @@ export class CutoverPrompt {
     questions.print(describeCutover(this.#at, cutover).join('\n'));
     await questions.discardTypedLines();
     const said = (await questions.line('Type yes to confirm (? for more options): ', signal)).trim();
-    if (said.toLowerCase() === 'k') await this.#toggleOffers(cutover);
+    await this.#toggleOffers(cutover, said.toLowerCase());
     if (said === '?') await this.#offerOptions(cutover);
     if (/^y(?:es)?$/iu.test(said)) await cutOver(folder.runs, cutover.runs);
   }
 
-  async #toggleOffers({ runs: ids }: Cutover): Promise<void> {
+  async #toggleOffers({ runs: ids }: Cutover, said: string): Promise<void> {
     const { runs } = this.#at.folder;
-    for (const { run, toggle } of listCutoverOffers(ids.map((id) => runs.view(id))))
-      await runs.executeCommand(run, toggle);
+    for (const { run, key, toggle } of listCutoverOffers(ids.map((id) => runs.view(id))))
+      if (key === said) await runs.executeCommand(run, toggle);
   }
 
   /** The options apply to one run. The run that asked may belong to another server. */
@@ -146,7 +146,7 @@ export function describeCutover(
     ...(unfinished.length === 0 ? [] : [CUTOVER_TEXTS.leftOut(unfinished)]),
     ...describeEffects(handover),
     ...listCutoverOffers(views).map(
-      ({ label, isTaken }) => `[${isTaken ? 'x' : ' '}] ${label}. To change this, type k.`,
+      ({ label, isTaken, key }) => `[${isTaken ? 'x' : ' '}] ${label}. To change this, type ${key}.`,
     ),
     ...(target === undefined
       ? []

@@ -64,11 +64,15 @@ async function recordRestoredKeys(context: TaskContext): Promise<string[]> {
   return ['Find and replace the private keys in the restored data, which could not all be listed'];
 }
 
+const isRenewalOffered = ({ values }: TaskContext): boolean => readValue(values, 'renewal_jobs') !== '';
+
 export const handOver: Runner<'hand-over'> = async (context) => {
   const { records, print } = context;
   const ofSite = await platformOf(context.snapshot()).handOver(context);
   const kept = [...(records?.listKeptData() ?? []), ...(ofSite.kept ?? [])];
-  const action_items = [...(await listRenewals(context)), ...listServerWarnings(context), ...ofSite.action_items];
+  // The operator can take the offer to renew them until the cutover.
+  const renewals = isRenewalOffered(context) ? [] : await listRenewals(context);
+  const action_items = [...renewals, ...listServerWarnings(context), ...ofSite.action_items];
   action_items.push(...(await recordRestoredKeys(context)));
   const paused = await withWalDestination(context, ofSite.paused);
   const all = { ...ofSite, paused, kept, action_items: [...new Set(action_items)] };
@@ -84,6 +88,7 @@ export const moveSite: Runner<'move-site'> = async (context) => {
   if (records === null) return {};
   const name = readValue(context.values, 'target_name');
   context.store.recordHosts(system.system, [{ name, at: context.clock.now(), is_rebuild: true }]);
+  if (isRenewalOffered(context)) records.raiseActionItems(await listRenewals(context));
   // The hand-over may have been skipped, or have run on another laptop.
   const handover = SiteHandover.safeParse(JSON.parse(findValue(values, SITE_HANDOVER) ?? 'null')).data;
   const platform = platformOf(context.snapshot());

@@ -41,7 +41,9 @@ export async function listRenewals(context: TaskContext): Promise<string[]> {
   const snapshot = context.snapshot();
   const seen = findValue(context.values, HEALTH_CERTIFICATE);
   const expired = await findExpiredCertificates(snapshot, context.clock.now());
+  const renewed = readValue(context.values, 'renewed_certificates').split('\n');
   const titles = expired
+    .filter(({ path }) => !renewed.includes(path))
     .filter((one) => seen !== '' || !isOfHealthCheck(context, one))
     .slice(0, MAX_CERTIFICATES)
     .map((one) => `Renew the expired certificate for ${one.names[0] ?? ''} in ${locationOf(snapshot, one)}`);

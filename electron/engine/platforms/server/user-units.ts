@@ -13,6 +13,12 @@ const QUADLET = /\.(?:container|kube|pod)$/u;
 export const mayHaveUserJobs = (files: readonly { path: string }[]): boolean =>
   files.some(({ path }) => path.startsWith(LINGER_FOLDER) || (path.endsWith('.timer') && isStartFileOfAccount(path)));
 
+/** A backup that is newer than the snapshot may have more. */
+export function listUserTimers(files: readonly { path: string }[]): string[] {
+  const timers = files.filter(({ path }) => path.endsWith('.timer') && isStartFileOfAccount(path));
+  return [...new Set(timers.map(({ path }) => posix.basename(path)))].filter(isUnitName).sort();
+}
+
 function containerUnitOf({ path, content }: ConfigFile): string[] {
   const name = posix.basename(path);
   if (QUADLET.test(name)) return [name.replace(QUADLET, name.endsWith('.pod') ? '-pod.service' : '.service')];

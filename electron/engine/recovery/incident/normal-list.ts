@@ -4,7 +4,7 @@ import { nameSystems } from '../../../contract/outage-open-items.ts';
 import type { PausedJob } from '../../../contract/rebuild.ts';
 import type { NormalItem, ReturnToNormal } from '../../../contract/return-to-normal.ts';
 import { ROTATION_TEXTS } from '../../../contract/secret-rotation.ts';
-import { formatUtcDateTime, pluralize, systemName, toSentence } from '../../../contract/wording.ts';
+import { formatUtcDateTime, joinWithAnd, pluralize, systemName, toSentence } from '../../../contract/wording.ts';
 import { readActionItems } from '../../audit-log/action-items/action-items.ts';
 import { readSecretLists } from '../../audit-log/action-items/listed-secrets.ts';
 import { actionItemKey, listActionItems } from '../../audit-log/action-items/reduce-action-items.ts';
@@ -146,10 +146,11 @@ const EFFECTS: Readonly<Record<NonNullable<PausedJob['effect']>, string>> = {
   dns: 'If the cluster runs external-dns, it may then change the DNS records of these host names.',
 };
 
-function describeCaution({ schedule, backup, effect, is_routine }: PausedJob): string {
+function describeCaution({ schedule, backup, effect, is_routine, units = [] }: PausedJob): string {
   if (effect !== undefined && backup === undefined) return EFFECTS[effect];
   const when = schedule === undefined ? '' : `${toSentence(`Runs ${schedule}`)} `;
-  const repeats = `${when}It may repeat work that was done after the backup, such as sending mail.`;
+  const starts = units.length === 0 ? '' : `It starts ${joinWithAnd(units)}. `;
+  const repeats = `${starts}${when}It may repeat work that was done after the backup, such as sending mail.`;
   if (is_routine === true) return repeats;
   if (backup === undefined) return `${repeats} Its code was not read, so check that it prunes no backups.`;
   const where = backup.destination ?? 'the same location as on the old site';

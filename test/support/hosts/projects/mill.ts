@@ -57,12 +57,21 @@ export async function startMill(lab: HostLab): Promise<Mill> {
   return { hub, desk };
 }
 
+/** A certificate for a week, on its last day, and the cron job that renews it. */
+const ADD_CERTIFICATE = `mkdir /etc/clock; cd /etc/clock
+issue='openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=clock.mill.test -addext subjectAltName=DNS:clock.mill.test'
+issue="$issue -keyout /etc/clock/tls.key -out /etc/clock/tls.crt"
+$issue -not_before "$(date -ud '6 days ago' +%Y%m%d%H%M%SZ)" -days 1 2>/dev/null
+printf '%s\\n' '#!/bin/sh' "cd /etc/clock; $issue -days 7" >renew; chmod +x renew
+echo '0 4 30 2 * root /etc/clock/renew' >/etc/cron.d/renew`;
+
 /** What happens while the laptop is switched off: a password is rotated, and a service is added. */
 export async function moveOn({ hub, desk }: Mill): Promise<void> {
   await hub.run(psql("alter role miller password 'made-up-later';"));
   await desk.run(`echo PGPASSWORD=made-up-later >/etc/orders.env; mkdir /srv/clock; echo noon >/srv/clock/time
 printf '%s\\n' '[Service]' 'ExecStart=/bin/sleep infinity' '[Install]' WantedBy=multi-user.target >/etc/systemd/system/clock.service
-systemctl enable --now clock`);
+systemctl enable --now clock
+${ADD_CERTIFICATE}`);
 }
 
 export const BACK_UP_ROOT =

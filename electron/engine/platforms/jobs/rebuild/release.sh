@@ -1,7 +1,7 @@
 #!/bin/sh
 # Releases one paused job. With --verify, it only tests that the job's account and files are installed.
 # With --check, it tests all that the job needs to start.
-# With --run, it runs the released job once, as its scheduler would.
+# With --run, it runs the released job once, as its scheduler would. With --run --paused, the job may still be paused.
 # With --force, it releases the job although the server lacks something.
 # shellcheck disable=SC2154 # installed-files.ts sets the variables. Each list has one item on a line.
 set -ef
@@ -93,7 +93,7 @@ release_line() {
 
 # Prints a script that runs the job's line with the variables above it, and with cron's defaults.
 print_cron_script() {
-  print_crontab | LC_ALL=C awk -v saved="$saved_line" -v owner="$owner" '
+  print_crontab | if [ -n "$allows_pause" ]; then without_pause; else cat; fi | LC_ALL=C awk -v saved="$saved_line" -v owner="$owner" '
     function quoted(text) { gsub(/\047/, "\047\"\047\"\047", text); return "\047" text "\047" }
     BEGIN { getline wanted <saved; print "cd; export PATH=/usr/bin:/bin SHELL=/bin/sh" }
     /^[ \t]*[A-Za-z_][A-Za-z0-9_]*[ \t]*=/ {
@@ -124,12 +124,16 @@ run_job() {
       }
       printf '%s\n' "$script" | env -i PATH="$PATH" su -s /bin/sh -- "$user"
       ;;
-    periodic) (cd / && "$file" </dev/null) ;;
+    periodic)
+      [ -z "$allows_pause" ] || ! exists "$paused_file" || file=$paused_file
+      (cd / && "$file" </dev/null)
+      ;;
     timer) systemctl start --wait -- "$(systemctl show --property=Unit --value -- "$unit")" ;;
   esac
 }
 
 if [ "$1" = --run ]; then
+  allows_pause=$2
   run_job
   exit
 fi

@@ -4,7 +4,7 @@ import type { PausedJob } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { pauseFile } from '../../systemd/steps/systemd-target.ts';
-import { mayHaveUserJobs } from '../user-units.ts';
+import { listUserTimers, mayHaveUserJobs } from '../user-units.ts';
 import { listSchedulers } from '../schedulers.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
 import { SYSTEMD } from '../../systemd/rebuild/tasks.ts';
@@ -36,7 +36,7 @@ export function listPaused(context: TaskContext): PausedJob[] {
     paused.push({ name, schedule: 'its overdue jobs at the release', release: releaseScheduler(unit) });
   const { cron_files: cronFiles } = serverOf(snapshot);
   if (cronFiles.length > 0) paused.push(toPaused('package-cron-jobs', cronFiles));
-  if (mayHaveUserJobs(snapshot.files)) paused.push(toPaused('user-jobs'));
+  if (mayHaveUserJobs(snapshot.files)) paused.push({ ...toPaused('user-jobs'), units: listUserTimers(snapshot.files) });
   if (hasMailServer(snapshot)) paused.push({ ...toPaused('outgoing-mail'), effect: 'mail' });
   if (context.records?.isAttack() === true) paused.push({ ...toPaused('passwords-and-keys'), effect: 'accounts' });
   return [...paused, { ...toPaused('recovery-login'), effect: 'login' }];

@@ -31,6 +31,7 @@ import { seedStandbys } from '../site/standbys.ts';
 import { initialiseDatabases } from './initialise-databases.ts';
 import { joinSite } from '../site/join-site.ts';
 import { settleHostKeys } from './host-keys.ts';
+import { renewCertificates } from './renew-certificates.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
 
 const asInput = (lines: readonly string[]) => ({ bytes: Buffer.from(lines.map((line) => `${line}\n`).join('')) });
@@ -84,6 +85,7 @@ const TASKS: Runners<'server'> = {
   'server-site': joinSite,
   'server-standbys': seedStandbys,
   'server-compare-disk': compareDisk,
+  'server-renew': renewCertificates,
   'server-host-keys': settleHostKeys,
   'server-user-units': startUserUnits,
   'server-support': startSupport,

@@ -11,7 +11,12 @@ export const describeRelease = (release: string): string => capitalize(release.r
 
 export const SERVER_MODEL: PlatformModel<SettingsOf<'server'>, WholeServer> = {
   ...HOST_MODEL,
-  params: { ...HOST_MODEL.params, revert: REBUILD_PARAMS.revert, host_keys: REBUILD_PARAMS.host_keys },
+  params: {
+    ...HOST_MODEL.params,
+    revert: REBUILD_PARAMS.revert,
+    host_keys: REBUILD_PARAMS.host_keys,
+    renew: REBUILD_PARAMS.renew,
+  },
   software: 'package',
   sandbox: 'server',
   hasContainers: false,

@@ -40,8 +40,16 @@ export function serverTarget(site: RebuildSite): RebuildTarget {
     by_hand: 'Otherwise, announce the new host key to those who use SSH or SFTP.',
     ...task('server-host-keys', { host_keys: '{{host_keys}}' }),
   };
+  const renew: StepAction = {
+    title: 'Renew the expiring certificates, if that was asked for',
+    run: site.there(['sh', '-s'], true),
+    by_hand: "Run the server's renewal job once.",
+    ...task('server-renew', { renew: '{{renew}}' }),
+    ...taskCaptures({ renewed_certificates: 'string', renewal_jobs: 'string' }),
+  };
   return {
     ...merge,
+    beforeHandOver: () => [renew],
     describe: () => [select],
     afterCutover: () => [hostKeys],
     installSoftware: () => [

@@ -110,7 +110,7 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
     case 'compare':
       return target.compare();
     case 'hand-over':
-      return handOverActions(target);
+      return [...(target.beforeHandOver?.() ?? []), ...handOverActions(target)];
     case 'update-system-file':
       return [...moveActions(site, target), ...(target.afterCutover?.() ?? [])];
   }

@@ -164,6 +164,7 @@ const SERVER = {
   'server-compare-disk': { args: None, printed: 'never' },
   'server-standbys': { args: None, printed: 'recorded' },
   'server-site': { args: None, printed: 'never' },
+  'server-renew': { args: z.object({ renew: Unread }), printed: 'never' },
   'server-host-keys': { args: z.object({ host_keys: Unread }), printed: 'never' },
   'server-user-units': { args: None, printed: 'steps' },
   'server-databases': { args: None, printed: 'recorded' },

@@ -29,6 +29,8 @@ export interface RebuildTarget {
   importBackups?(): StepAction[];
   /** Starts everything that is not paused. */
   start(): StepAction[];
+  /** Runs once the other servers of the recovery run too. */
+  beforeHandOver?(): StepAction[];
   /** Runs once the operator has confirmed the cutover. */
   afterCutover?(): StepAction[];
 }

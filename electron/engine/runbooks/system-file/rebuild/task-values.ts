@@ -25,6 +25,10 @@ type CaptureName =
   | 'newer_settings'
   /** Set if the restore point is newer than the last look at production: `current` or `older`. */
   | 'settings_age'
+  /** The paths of the snapshot's expiring certificates that are current on the server, one on each line. */
+  | 'renewed_certificates'
+  /** The jobs that could renew the others, and have not been run. */
+  | 'renewal_jobs'
   | 'jobs_only'
   | 'jobs_only_warning'
   | 'missing_services'

@@ -20,5 +20,5 @@ function OfferField({ run, offer }: { run: RunSession; offer: RebuildOffer }) {
 }
 
 export function OfferFields({ run, offers }: { run: RunSession; offers: readonly RebuildOffer[] }) {
-  return offers.map((offer) => <OfferField key={offer.run} run={run} offer={offer} />);
+  return offers.map((offer) => <OfferField key={`${offer.run} ${offer.key}`} run={run} offer={offer} />);
 }
