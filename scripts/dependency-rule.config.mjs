@@ -25,6 +25,7 @@ const LAYERS = [
   ['snapshots', 'compose-file store image-server links checks inventory sources'],
   ['sandbox', ''],
   ['rebuild', ''],
+  ['health', ''],
   ['platforms', ''],
   ['recovery', 'run/state incident comms point-selection tabletop run/rules run/steps run/ad-hoc run/manager'],
   ['reports', 'signed-pages run-report imported-runs replicate'],
@@ -32,7 +33,7 @@ const LAYERS = [
   ['features', 'server-login test-targets start-incident rehearsal'],
   [
     'features',
-    'coverage refresh servers system-plan status recovery-script recovery-plan nightly demo year audit-pack',
+    'coverage health-checks refresh servers system-plan status recovery-script recovery-plan nightly demo year audit-pack',
   ],
   ['features', 'escrow test-and-restore editing import-plan after-incident'],
   ['features', 'lost-server catch-up add-system system-settings kit nightly-server'],

@@ -61,6 +61,8 @@ export const AddSettings = z.strictObject({
   /** Why the system needs no certificate, or empty. */
   no_tls: Text,
   ...CheckSettings.shape,
+  /** The titles of the proposed client checks that the user has deselected. */
+  without_checks: z.array(Text).optional(),
   /** Accepts a health check that production fails, or whose text was not found in the backup's data. */
   accepts_unverified_text: z.boolean(),
   rto: Text,
@@ -176,6 +178,8 @@ export const SystemProposal = z.object({
   free_bytes: z.number(),
   /** Where the proposed text of the health check was found, or why none is proposed. */
   health_note: z.string(),
+  /** The titles of the checks that passed on production, and run from a client's position. */
+  client_checks: z.array(z.string()).optional(),
   /** The kinds of health check that the system can get, and the ids of the databases that a query can ask. */
   check_kinds: z.array(CheckKind),
   sql_databases: z.array(z.string()),

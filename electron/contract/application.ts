@@ -21,7 +21,10 @@ export const VARIABLE_PREFIX = 'APPLICATION_';
 /** The address of a throwaway host, as seen from inside it. The range is reserved for documentation, and never routed. */
 export const SANDBOX_ADDRESS = '192.0.2.10';
 
-const asked = { on: Id.optional(), within: Duration.optional() };
+/** What users must be able to do, such as "An employee can sign in". */
+export const CheckName = z.string().trim().min(1).max(200);
+
+const asked = { name: CheckName.optional(), on: Id.optional(), within: Duration.optional() };
 
 export const DEFAULT_TOKEN_HEADER = 'Authorization: Bearer';
 export const TokenHeader = z
@@ -39,6 +42,12 @@ export const HealthCheckAuth = z.union([
 ]);
 export type HealthCheckAuth = z.infer<typeof HealthCheckAuth>;
 
+export const PageUrl = z
+  .string()
+  .max(1024)
+  .regex(/^https?:\/\/[^\s/@]+(?:\/\S*)?$/u, 'expected an http or https URL without credentials');
+
+/** Asks the application directly, on the site that is being recovered. */
 export const HealthCheck = z.union([
   z.strictObject({
     http: z

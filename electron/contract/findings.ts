@@ -54,6 +54,8 @@ const OF_READINESS = [
   'not-checked',
   'not-rehearsed',
   'rehearsal-failed',
+  'check-fails-on-production',
+  'uncovered-service',
   'dependency',
   'loop',
   'escrowed-key',

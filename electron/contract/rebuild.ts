@@ -21,6 +21,7 @@ export const RebuildVerb = z.enum([
   'health-check',
   'compare',
   'hand-over',
+  'client-checks',
   'update-system-file',
 ]);
 export type RebuildVerb = z.infer<typeof RebuildVerb>;

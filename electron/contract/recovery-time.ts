@@ -1,6 +1,7 @@
 /** A measured recovery time with what it covers. Every screen, command and report formats it here. */
 import { z } from 'zod';
 import { formatMeasured, pluralize } from './wording.ts';
+import { HealthSummary } from './health-results.ts';
 import { ComparisonSummary } from './production-comparison.ts';
 import {
   isDemanding,
@@ -40,6 +41,8 @@ export const RunCoverage = z.object({
   depends_on: z.array(z.string()).exactOptional(),
   /** Set once the rebuilt system has been compared with production. */
   comparison: ComparisonSummary.exactOptional(),
+  /** Set once a step has run health checks. */
+  health: HealthSummary.exactOptional(),
   /** Set if a live recovery must send data that the measured time may not cover. */
   transfer: Transfer.exactOptional(),
   sent: z.array(SentData).exactOptional(),

@@ -3,6 +3,7 @@
  * renderer.
  */
 import { z } from 'zod';
+import { HealthReport } from './health-results.ts';
 import { RebuildProgress, RebuildVerb } from './rebuild.ts';
 import { AssertionResult } from './assertion.ts';
 import { ChannelName } from './notification-channel.ts';
@@ -79,7 +80,11 @@ export const RunStepDocument = z.object({
 });
 export type RunStepDocument = z.infer<typeof RunStepDocument>;
 
-export const RunDocument = RunHead.extend({ rebuild: RebuildProgress.optional(), steps: z.array(RunStepDocument) });
+export const RunDocument = RunHead.extend({
+  rebuild: RebuildProgress.optional(),
+  health_checks: HealthReport.optional(),
+  steps: z.array(RunStepDocument),
+});
 export type RunDocument = z.infer<typeof RunDocument>;
 
 /** An interval on the timeline. `to` is null while it is ongoing. */
@@ -333,6 +338,7 @@ export const RunView = RunDocument.extend({
   copies: z.array(ChosenRestorePoint).default([]),
   restored: z.array(RestoredCopy).default([]),
   rebuild: RebuildProgress.optional(),
+  health_checks: HealthReport.optional(),
   created_roles: z.array(CreatedRole).optional(),
   site: SiteChange.optional(), // only in a live run whose target is known
   what: z.string().optional(),

@@ -132,6 +132,8 @@ export const StepAction = z.strictObject({
   task: SnapshotTask.optional(),
   /** Used instead of a command. */
   rds: RdsRestore.optional(),
+  /** The health check that it belongs to, by its place among the direct ones. A failure leads on to the next check. */
+  health_check: z.strictObject({ index: z.int(), title: z.string() }).optional(),
   /** Instructions for performing the action manually. */
   by_hand: z.string().optional(),
   /** The action is skipped unless a capture from an earlier action has this value. */
@@ -243,9 +245,12 @@ export function isPartOfRebuild(block: StepBlock): boolean {
   return block.at?.verb !== undefined || stageRequestOf(block)?.was_occupied !== undefined;
 }
 
+export const hasHealthActions = (block: StepBlock): boolean =>
+  actionsOf(block).some((action) => action.health_check !== undefined);
+
 /** Returns true if every attempt of the step begins with its first action. */
 export function startsOver(block: StepBlock): boolean {
-  return block.at?.verb !== undefined || stageRequestOf(block) !== undefined;
+  return block.at?.verb !== undefined || stageRequestOf(block) !== undefined || hasHealthActions(block);
 }
 
 /** Returns true if the runbook rebuilds its system on an empty host. */

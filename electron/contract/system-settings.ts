@@ -2,6 +2,8 @@
 import { z } from 'zod';
 import { BackupChoice, ProposedData } from './add-system.ts';
 import { CheckKind, CheckSettings } from './check-settings.ts';
+import { CheckEdit, CheckListing, SavedChecks } from './check-edits.ts';
+import { UncoveredService } from './health-results.ts';
 import { OtherSource } from './check.ts';
 import { HostKey } from './host-key.ts';
 import { none, Typed } from './method-shapes.ts';
@@ -35,6 +37,11 @@ export const SystemSettings = z.object({
   master_key: MasterKey.nullable(),
   /** Its `query_database` is the name of a target. */
   check: CheckSettings,
+  /** The whole list. `check` is its first direct check. */
+  checks: z.array(CheckListing),
+  uncovered: z.array(UncoveredService),
+  /** When the checks last ran on production. */
+  checked_at: z.string().nullable(),
   is_check_unverified: z.boolean(),
   check_kinds: z.array(CheckKind),
   sql_databases: z.array(z.object({ id: z.string(), name: z.string() })),
@@ -160,6 +167,7 @@ export const SETTINGS_METHODS = {
     params: ofSystem.extend({ by: Text.min(1), edit: SystemEdit }),
     result: SavedEdit.extend({ choices: z.array(BackupChoice).optional() }),
   },
+  'system.edit-checks': { params: z.strictObject({ by: Text.min(1), edit: CheckEdit }), result: SavedChecks },
   /** Nothing is saved if the result has a `host_key`. Accept it with `run.accept-host-key`, and call again. */
   'system.choose-sandbox': {
     params: SandboxChoice,

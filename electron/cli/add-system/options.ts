@@ -334,8 +334,8 @@ export function readCheck(
   const isPage = Boolean(url) || auth !== null;
   const isQuery = (query ?? database) !== undefined;
   if ([isPage, isQuery, command !== undefined].filter(Boolean).length > 1)
-    throw new EngineError('usage', 'The options describe several health checks, but a system has one.', {
-      hint: 'Use only one of --health-check, --check-query and --check-command.',
+    throw new EngineError('usage', 'The options describe several health checks.', {
+      hint: 'Use one of --health-check, --check-query and --check-command. To add more, run: blackstart system set --help',
     });
   if (command !== undefined) return { ...NO_CHECK, check: 'command', command, text: text ?? '' };
   if (isQuery) {

@@ -97,7 +97,7 @@ function describeSettings(
   proposal: SystemProposal,
   settings: AddSettings,
 ): Record<SettingLabel, string[]> {
-  const { services, health_note: note, settings: proposed } = proposal;
+  const { services } = proposal;
   const { master_key: key, exclude } = settings;
   const width = Math.max(...services.map(({ name }) => name.length));
   const open = (words: string): string => terminal.paint('amber', words);
@@ -110,7 +110,7 @@ function describeSettings(
     Data: neededData(proposal, settings).flatMap((item) => describeData(terminal, item, proposal, settings)),
     'Master key': describeMasterKey(key),
     TLS: listTlsLines(terminal, proposal, settings),
-    'Health check': [describeCheck(settings), ...(isSameCheck(settings, proposed) ? [note] : [])],
+    'Health check': listCheckLines(proposal, settings),
     Paused:
       settings.paused.length === 0
         ? []
@@ -163,4 +163,12 @@ export function printProposal(terminal: Terminal, proposal: SystemProposal, sett
     'Config files and secrets are encrypted. The backups stay where they are.',
     ...[describeSavedCredentials(proposal, settings) ?? []].flat(),
   );
+}
+
+function listCheckLines(proposal: SystemProposal, settings: AddSettings): string[] {
+  const { health_note: note, settings: proposed, client_checks: fromClient = [] } = proposal;
+  const selected = fromClient.filter((title) => settings.without_checks?.includes(title) !== true);
+  const lines = selected.map((title) => `${title} (from a client)`);
+  if (settings.check === 'none' && lines.length > 0) return lines;
+  return [describeCheck(settings), ...(isSameCheck(settings, proposed) ? [note] : []), ...lines];
 }

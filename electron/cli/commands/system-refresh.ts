@@ -31,6 +31,7 @@ import {
   findUnencryptedData,
 } from '../../engine/snapshots/store/unencrypted-data.ts';
 import { nameCopied } from '../../contract/software.ts';
+import { tryOnProduction } from '../../engine/features/health-checks/try-on-production.ts';
 
 const MAX_CHANGES_SHOWN = 20;
 const PROGRESS_MS = 5_000;
@@ -65,6 +66,7 @@ export function refreshCommand(): CliCommand {
             printResult(terminal, result);
             results.push(result);
             if (options.skipChecks === true) continue;
+            if (result.error === null && options.check !== true) await tryOnProduction(folder, [system], { signal });
             const onStart = (): void => terminal.progress(`Checking the prerequisites of ${result.system}…`);
             await recheckSnapshot(folder, system.runbooks, { signal, reads, onStart });
             signal.throwIfAborted();

@@ -13,14 +13,7 @@ import { invalid } from '../../engine/features/editing/edit-system.ts';
 import { changeSystem, requireStored } from '../../engine/features/system-settings/change-system.ts';
 import { viewSettings } from '../../engine/features/system-settings/view-settings.ts';
 import { contextOf } from '../add-system/context.ts';
-import {
-  type CheckOptions,
-  findData,
-  readCheck,
-  readSandbox,
-  splitPair,
-  withCheckOptions,
-} from '../add-system/options.ts';
+import { findData, readCheck, readSandbox, splitPair, withCheckOptions } from '../add-system/options.ts';
 import { CliCommand, givenFlags } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';
@@ -34,8 +27,12 @@ import {
   setSandboxServer,
   withSandboxLoginOptions,
 } from '../sandbox-server.ts';
+import { type CheckListOptions, editCheckList, editsCheckList, withCheckListOptions } from '../edit-checks.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import { listOwnSystemFiles } from '../../engine/data-folder/open/own-system-files.ts';
 
-interface Options extends CheckOptions, SourceOptions, SandboxLoginOptions {
+interface Options extends CheckListOptions, SourceOptions, SandboxLoginOptions {
+  all?: boolean;
   rto?: string;
   rpo?: string;
   linkSpeed?: string;
@@ -59,6 +56,7 @@ interface Options extends CheckOptions, SourceOptions, SandboxLoginOptions {
 /** The settings are only read if an option needs them, because a system need not have a system file. */
 type Settings = () => SystemSettings;
 
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const NOT_NEEDED = [...Prerequisite.options, 'master-key'];
 
 const orEmpty = (value: string): string => (value === 'none' ? '' : value);
@@ -68,8 +66,9 @@ const pairsOf = (flag: string, all: string[]) =>
 
 export function systemSetCommand(): CliCommand {
   const command = new CliCommand('set')
-    .description('change the settings of a system, without access to production')
-    .argument('<system>', 'system name')
+    .description('change the settings or the health checks of a system')
+    .argument('[system...]', 'system name; several for a health check of their site')
+    .option('--all', 'change the health checks of all your systems with snapshots')
     .option('--rto <duration>', 'recovery time objective')
     .option('--rpo <duration>', 'recovery point objective')
     .option('--link-speed <speed>', 'upload speed from this laptop to the target, such as 100Mbit/s')
@@ -91,26 +90,35 @@ export function systemSetCommand(): CliCommand {
     .repeatableOption('--contact <name=phone,email>', 'add or replace a person to call')
     .option('--sandbox <address>', 'ssh://USER@HOST or kubernetes://CONTEXT for rehearsals; never production')
     .option('--sandbox-registry <registry>', 'HOST[:PORT][/PREFIX] that the sandbox cluster pulls from');
-  return withSourceOptions(withCheckOptions(withSandboxLoginOptions(command)))
+  return withSourceOptions(withCheckListOptions(withCheckOptions(withSandboxLoginOptions(command))))
     .option(...BY_OPTION)
     .note('The value "none" removes a setting, as in --health-check none or --exclude cache=none.')
     .note(
       'With --not-needed master-key, the other keys are still checked.\nA sandbox server also applies to the dependencies and dependents of the system.',
     )
     .example('blackstart system set shop --second-location database=/media/usb/shop')
-    .handle(async (session, name: string, options: Options) => {
+    .example('blackstart system set --all --check-script smoke-test.sh --script-env TEST_PASSWORD --safe')
+    .handle(async (session, names: string[], options: Options) => {
       // A sandbox server is tested and saved under the folder lock.
       if (options.sandbox === undefined) session.shareFolder();
       const folder = session.writer();
-      const { id: system } = requireSystem(folder.library, name);
+      const systems = selectSystems(folder, names, options);
+      const flags = givenFlags(command);
+      if (editsCheckList(flags))
+        return interruptible(STOP_SIGNALS, (signal) =>
+          editCheckList(session, folder, { systems, options, flags, signal }),
+        );
+      const [system = ''] = systems;
+      if (names.length !== 1)
+        throw invalid('Only health checks can be changed for several systems.', 'Name one system.');
       const settings: Settings = () => viewSettings(requireStored(folder, system));
-      const server = readSandboxServer(options, givenFlags(command), settings);
+      const server = readSandboxServer(options, flags, settings);
       if (server !== undefined) {
-        const { systems, signed } = await setSandboxServer(session, system, server, options);
-        return session.terminal.document({ system, signed, warnings: [], systems });
+        const saved = await setSandboxServer(session, system, server, options);
+        return session.terminal.document({ system, signed: saved.signed, warnings: [], systems: saved.systems });
       }
-      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
-        const hasCheck = givenFlags(command).some((flag) => /^--(?:health-check|expect|check-)/u.test(flag));
+      return interruptible(STOP_SIGNALS, async (signal) => {
+        const hasCheck = flags.some((flag) => /^--(?:health-check|expect|check-)/u.test(flag));
         const edit = requireEdit({
           ...readGeneral(options, settings),
           ...readBackups(session, options, settings),
@@ -122,6 +130,17 @@ export function systemSetCommand(): CliCommand {
         session.terminal.line(describeSaved(saved.signed), ...saved.warnings);
       });
     });
+}
+
+function selectSystems({ library }: DataFolder, names: readonly string[], { all }: Options): string[] {
+  if ((all === true) === names.length > 0)
+    throw invalid('Name a system, or use --all.', 'To list them, run: blackstart system list');
+  if (all !== true) return [...new Set(names.map((name) => requireSystem(library, name).id))];
+  const systems = listOwnSystemFiles(library).flatMap(({ definition }) =>
+    definition.snapshot ? definition.system : [],
+  );
+  if (systems.length > 0) return systems;
+  throw invalid('No system has snapshots.', 'To add one, run: blackstart system add NAME --from ssh://USER@HOST');
 }
 
 function requireEdit(edit: SystemEdit): SystemEdit {

@@ -20,6 +20,7 @@ import { StatedDataTime } from './stated-loss.ts';
 import { RunOperator } from './operator.ts';
 import { Closing } from '../closing.ts';
 import { RestoredCopy } from '../copies.ts';
+import { HealthSummary } from '../health-results.ts';
 import { ComparisonSummary } from '../production-comparison.ts';
 import { Transfer, SentData } from '../transfer-forecast.ts';
 
@@ -199,6 +200,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
   /** A task has sent images or programs. They share the link with the restores. */
   defineEvent('run.sent', SentData.shape),
   defineEvent('run.compared', { ...step, comparison: ComparisonSummary }),
+  /** `report` is a `HealthReport`. It replaces that of the step's previous attempt. */
+  defineEvent('run.health-checked', { ...step, report: Blob, summary: HealthSummary }),
   /** What a restore step has found in its backup or, without a step, what was known about the system. */
   defineEvent('run.findings', { of_step: StepPath.nullable(), findings: Blob }),
   /**

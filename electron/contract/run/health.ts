@@ -42,9 +42,12 @@ function healthOf(step: StepView): Health {
 /** A health check that passed does not hide a difference. Without either, the step that stops the RTO clock counts. */
 export function judgeHealth(view: RunView): Health {
   const steps = view.steps.filter(({ off_path }) => off_path !== true);
-  const checks = steps.filter(({ verb }) => verb === 'health-check');
+  const checks = steps.filter(({ verb }) => verb === 'health-check' || verb === 'client-checks');
   const automated = checks.find((step) => judgeStep(step) !== 'passed') ?? checks.at(-1);
   const compared = judgeComparison(view);
+  const isUnverified = (view.coverage?.health?.unknown ?? 0) > 0;
+  if (automated !== undefined && judgeStep(automated) === 'passed' && isUnverified)
+    return { check: automated.title, state: 'incomplete' };
   if (automated !== undefined && (judgeStep(automated) !== 'passed' || compared === null || compared === 'passed'))
     return healthOf(automated);
   if (compared !== null) return { check: COMPARISON_TITLE, state: compared };

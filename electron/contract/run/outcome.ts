@@ -22,6 +22,7 @@ import {
 import { describeComparisons, nameOpenDifferences } from '../comparison-view.ts';
 import { findingsFor } from '../findings.ts';
 import type { ProductionComparison } from '../production-comparison.ts';
+import { describeHealth, hasOpenChecks, type HealthSummary } from '../health-results.ts';
 
 const DEVIATION_LABELS = {
   failed: 'failed',
@@ -104,7 +105,7 @@ function hasStepFailed(step: StepView): boolean {
 
 const hasStepRun = ({ state, simulated }: StepView): boolean => state === 'succeeded' && !simulated;
 const isHealthCheck = ({ verb, is_health_check }: StepView): boolean =>
-  verb === 'health-check' || is_health_check === true;
+  verb === 'health-check' || verb === 'client-checks' || is_health_check === true;
 
 /** A failure that led to a fallback does not count if the fallback's own check has passed. */
 function findFailedCheck({ steps }: RunView, isCheck: (step: StepView) => boolean): StepView | undefined {
@@ -117,12 +118,18 @@ export const hasFailedHealthCheck = (view: RunView): boolean => findFailedCheck(
 
 const isVerification = (step: StepView): boolean => isHealthCheck(step) || step.verb === 'compare';
 
+const isOfSeveral = (health: HealthSummary): boolean =>
+  hasOpenChecks(health) && health.passed + health.failed + health.unknown + health.skipped > 1;
+
 /** A live rebuild can reach its cutover although its health check or its comparison with production has failed. */
 function describeFailedCheck(view: RunView): string | null {
   const failed =
     findFailedCheck(view, isHealthCheck) ??
     findFailedCheck(view, ({ verb }) => verb === 'compare') ??
     findFailedCheck(view, ({ restores_service }) => restores_service === true);
+  const { health } = view.coverage ?? {};
+  if (failed !== undefined && isHealthCheck(failed) && health !== undefined && isOfSeveral(health))
+    return `${describeHealth(health)} ${health.problem ?? ''}`.trim();
   if (failed !== undefined) return `“${failed.title}” did not pass.`;
   return view.coverage?.comparison?.has_failed === true ? 'The comparison with production failed.' : null;
 }
@@ -130,12 +137,16 @@ function describeFailedCheck(view: RunView): string | null {
 export const hasFailedCheck = (view: RunView): boolean => describeFailedCheck(view) !== null;
 
 /** A service can answer although its restore was only simulated, or although nobody has checked it. */
-function describeOmittedStep({ steps }: RunView): string | null {
+function describeOmittedStep({ steps, coverage }: RunView): string | null {
   const taken = steps.filter(({ off_path }) => off_path !== true);
   const omitted = taken.find((step) =>
     step.is_restore === true ? step.simulated : isVerification(step) && step.by_person === true,
   );
-  return omitted === undefined ? null : `“${omitted.title}” did not run.`;
+  if (omitted !== undefined) return `“${omitted.title}” did not run.`;
+  const { health } = coverage ?? {};
+  return health === undefined || health.unknown === 0
+    ? null
+    : `${describeHealth(health)} ${health.problem ?? ''}`.trim();
 }
 
 export const isRecoveryVerified = (view: RunView): boolean =>

@@ -3,6 +3,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { createTurns } from '../base/platform/turns.ts';
 import { checkOldSite, checkTarget, chooseSnapshot } from './check-tasks.ts';
 import { configureServer, createAccounts, restartServer, waitForDatabase } from '../rebuild/database-tasks.ts';
+import { runClientChecks } from '../health/client-task.ts';
 import { handOver, moveSite } from './hand-over.ts';
 import { VELERO_TASKS } from './kubernetes/velero/restore-tasks.ts';
 import { dryRunClaimPod, mountClaim } from './kubernetes/rebuild/claim-pod.ts';
@@ -28,6 +29,7 @@ const COMMON_TASKS: SomeRunners = {
   'database-restart': restartServer,
   compare: compareWithProduction,
   'hand-over': handOver,
+  'client-checks': runClientChecks,
   'move-site': moveSite,
   'claim-pod': withImageServer(mountClaim),
   'claim-pod-dry-run': dryRunClaimPod,

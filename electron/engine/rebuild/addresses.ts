@@ -1,7 +1,7 @@
 /** Replaces the old site's addresses in port bindings and configuration files. */
 import { BlockList, isIP } from 'node:net';
 import type { RebuildFinding } from '../../contract/rebuild.ts';
-import type { Snapshot } from '../../contract/snapshot.ts';
+import type { Deployment, Snapshot } from '../../contract/snapshot.ts';
 import { attempt } from '../base/platform/attempt.ts';
 import type { ConfigFile } from '../snapshots/store/source.ts';
 import { failed, passed, warning } from './findings.ts';
@@ -68,7 +68,7 @@ export const filesWithAddress = (files: readonly ConfigFile[], address: string):
   files.filter((file) => hasAddress(textOf(file) ?? '', address)).map(({ path }) => path);
 
 /** The gateways of container networks come back with their networks. */
-export function ownAddresses({ host, runtime }: Snapshot): string[] {
+export function ownAddresses({ host, runtime }: Deployment): string[] {
   const networks = new BlockList();
   networks.addAddress('172.17.0.1');
   for (const subnet of runtimeFacts({ runtime }).subnets ?? []) {
@@ -97,7 +97,7 @@ function follow(old: string, all: readonly string[], { addresses }: Pick<HostFac
 }
 
 /** Behind NAT, other hosts may use an address that is on none of the host's interfaces. */
-export function reachedAddresses(snapshot: Snapshot): string[] {
+export function reachedAddresses(snapshot: Deployment): string[] {
   const login = parseHostAddress(snapshot.host?.address ?? '')?.host ?? '';
   const isOutside = isIP(login) !== 0 && !/^(?:127\.|::1$)/u.test(login);
   return [...new Set([...ownAddresses(snapshot), ...(isOutside ? [login] : [])])];

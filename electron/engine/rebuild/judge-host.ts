@@ -2,6 +2,7 @@
 import { isWildcard } from '../base/platform/socket-address.ts';
 import { runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 import type { DiskUse, RebuildFinding } from '../../contract/rebuild.ts';
+import { listDirectChecks } from '../../contract/health-checks.ts';
 import { formatBytes } from '../../contract/wording.ts';
 import { imageLabel } from '../snapshots/store/images.ts';
 import { processorOfMachine, processorOfPlatform } from '../snapshots/store/processors.ts';
@@ -29,9 +30,10 @@ const PACKAGES: Readonly<Record<string, string>> = {
   useradd: 'passwd',
 };
 
-export function judgePrograms({ snapshot, facts }: Inspected, { works }: Pick<SystemFile, 'works'>): RebuildFinding[] {
+export function judgePrograms({ snapshot, facts }: Inspected, system: Pick<SystemFile, 'works'>): RebuildFinding[] {
   const { storedPackages = [] } = runtimeFacts(snapshot);
-  const needsCurl = works !== undefined && 'http' in works && !storedPackages.some(({ name }) => name === 'curl');
+  const hasRequest = listDirectChecks(system).some((check) => 'http' in check);
+  const needsCurl = hasRequest && !storedPackages.some(({ name }) => name === 'curl');
   return facts
     .all('missing')
     .filter(([program]) => program !== 'curl' || needsCurl)

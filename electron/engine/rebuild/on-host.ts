@@ -12,8 +12,8 @@ import {
   fillValues,
   HEALTH_CHECK_ADDRESS,
   hostOf,
+  listAddressFields,
   withHost,
-  wordsOf,
 } from '../runbooks/system-file/health-check-address.ts';
 import { isLoopback, isPrivate } from '../base/platform/socket-address.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
@@ -146,13 +146,12 @@ async function usesSudo({ system, settings, run }: ContextOf<'move-site'>, desti
 }
 
 /** A host name follows its DNS record. An IP address would keep sending the check of a restore to the old server. */
-function moveHealthCheck({ system: { works }, defaults, values }: TaskContext, old: string): SiteMove['fields'] {
+function moveHealthCheck({ system, defaults, values }: TaskContext, old: string): SiteMove['fields'] {
   const now = readValue(values, 'target_address');
-  if (works === undefined || isIP(old) === 0 || isLoopback(old) || now === '' || now === old) return [];
-  return wordsOf(works).flatMap((word, index) => {
+  if (isIP(old) === 0 || isLoopback(old) || now === '' || now === old) return [];
+  return listAddressFields(system).flatMap(({ path, word }) => {
     const written = fillValues(word, { [HEALTH_CHECK_ADDRESS]: defaults[HEALTH_CHECK_ADDRESS] ?? '' });
     if (!/^https?:/u.test(written) || hostOf(written) !== old) return [];
-    const path = 'http' in works ? ['works', 'http'] : ['works', 'run', String(index)];
     return { path, value: withHost(written, now) };
   });
 }

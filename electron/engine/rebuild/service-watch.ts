@@ -1,4 +1,5 @@
 /** Watches the services behind a check that does not pass yet, so that it does not wait for one that has failed. */
+import type { HealthCheck } from '../../contract/application.ts';
 import type { Workload } from '../../contract/snapshot.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { isUp } from '../baselines/services/judge-state.ts';
@@ -122,8 +123,8 @@ function portInCommand(command: readonly string[]): number {
 }
 
 /** Watches the container in which the health check's command runs, the service that it requests, or else all services. */
-export function watchHealthCommand(context: TaskContext): ServiceWatch {
-  const { works, places = {} } = context.system;
+export function watchHealthCommand(context: TaskContext, works: HealthCheck | undefined): ServiceWatch {
+  const { places = {} } = context.system;
   const target = places[works?.on ?? ''];
   const parent = target === undefined ? undefined : places[parentNameOf(target) ?? ''];
   const [service] = [target, parent].flatMap((place) =>

@@ -22,6 +22,7 @@ import type { Finding } from '../../contract/findings.ts';
 import type { RefusedLogin } from '../../contract/host-address.ts';
 import type { CatchUpRequest, CaughtUp } from './catch-up.ts';
 import type { CopySlot } from '../../contract/copies.ts';
+import type { RunClients } from './run-clients.ts';
 import type { Examination } from './restored-secrets.ts';
 
 export interface CommandResult {
@@ -82,6 +83,8 @@ export interface TaskContext<Args = unknown> {
   records: RebuildRecords | null;
   /** Absent unless the run compares the rebuilt site with production. */
   comparing?: RunComparison | undefined;
+  /** Absent outside a run. */
+  clients?: RunClients;
   /** Masks the run's secrets, and after `open` also the snapshot's. */
   mask?: (text: string) => string;
   /**

@@ -8,9 +8,11 @@ import { lastWords } from '../base/tool/last-words.ts';
 import type { Machine } from './machine.ts';
 import type { Guest } from './rebuild-host.ts';
 import { LOCAL_RESOLVER } from './scripts/host-scripts.ts';
-import type { ThrowawayHost } from './throwaway-host.ts';
+import { runOnLaptop } from './sandbox-server.ts';
+import { MissingPrerequisiteError, type ThrowawayHost } from './throwaway-host.ts';
 
 const RESOLVER = scriptFile(new URL('./scripts/resolver.sh', import.meta.url));
+const CONNECT_MS = 120_000;
 
 /** How a production host was reached. */
 export interface HostIdentity {
@@ -32,7 +34,7 @@ export async function configureNetwork(
   plan: NetworkPlan,
 ): Promise<string | null> {
   const { status, stderr } = await machine.shell(host, writeScript(plan));
-  if (status !== 0) return `A private network for the sandbox on ${machine.name}. Error: ${lastWords(stderr)}.`;
+  if (status !== 0) return describeNoNetwork(machine, stderr);
   const workloads = plan.guests.flatMap(({ snapshots }) => snapshots).flatMap((snapshot) => snapshot.workloads);
   const servesDns = workloads.some(({ ports }) => ports.some(({ port }) => port === DNS_PORT));
   if (servesDns || !plan.guests.some(({ runs }) => runs === 'containers')) return null;
@@ -40,6 +42,32 @@ export async function configureNetwork(
   const resolver = await machine.shell(host, RESOLVER, SANDBOX_ADDRESS);
   return resolver.status === 0 ? null : `Program perl on ${machine.name}.`;
 }
+
+/**
+ * Gives the bridge between the hosts an address, from which a client reaches all of them.
+ * @throws MissingPrerequisiteError
+ */
+export async function connectClient(
+  machine: Machine,
+  network: ThrowawayHost,
+  address: string,
+  hosts: readonly HostIdentity[],
+): Promise<void> {
+  const peers = hosts.flatMap(({ addresses }) => addresses).filter((peer) => isIP(peer) === isIP(address));
+  const script = [
+    'PATH=$PATH:/usr/sbin:/sbin',
+    'ip link set lo up',
+    // A bridge otherwise changes its MAC address as hosts join it.
+    'ip link set switch address 02:00:00:00:00:01',
+    ...peers.map((peer) => addAddress(address, 'peer', peer, 'dev', 'switch')),
+  ];
+  const stages = [machine.inNetwork(network, ['sh', '-ec', script.join('\n')])];
+  const { ok, stderr } = await runOnLaptop(machine.laptop, { stages, timeoutMs: CONNECT_MS });
+  if (!ok) throw new MissingPrerequisiteError(describeNoNetwork(machine, stderr.text));
+}
+
+const describeNoNetwork = ({ name }: Machine, stderr: string): string =>
+  `A private network for the sandbox on ${name}. Error: ${lastWords(stderr)}.`;
 
 function writeScript({ own, peers }: NetworkPlan): string {
   const remote = peers.flatMap(({ addresses }) => addresses).filter((address) => !own.addresses.includes(address));

@@ -50,11 +50,14 @@ export class Machine {
     return { status: ok ? 0 : 1, stdout: stdout.text, stderr: stderr.text || (reason ?? '') };
   }
 
+  /** Wraps a command of the machine so that it only has the host's network. */
+  inNetwork(host: ThrowawayHost, command: readonly string[]): string[] {
+    const argv = [...enterNetwork(host), ...command];
+    return this.server?.shell(argv.slice(1)) ?? argv;
+  }
+
   connectorOf(host: ThrowawayHost, project?: string): ConnectToHost {
-    const inNetwork = (command: string[]): string[] => {
-      const argv = [...enterNetwork(host), ...command];
-      return this.server?.shell(argv.slice(1)) ?? argv;
-    };
+    const inNetwork = (command: string[]): string[] => this.inNetwork(host, command);
     return createConnector(this.laptop, { inNetwork, shell: (...args) => this.shell(host, ...args) }, project);
   }
 

@@ -29,7 +29,7 @@ export interface Laptop {
 
 export function runOnLaptop(
   { runTool, dataDir, env }: Laptop,
-  request: Pick<ToolRequest, 'stages' | 'stdin' | 'onOutput' | 'timeoutMs'>,
+  request: Pick<ToolRequest, 'stages' | 'stdin' | 'onOutput' | 'timeoutMs' | 'signal'>,
 ): Promise<ToolOutcome> {
   return runTool({
     ...request,

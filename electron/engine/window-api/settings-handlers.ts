@@ -1,7 +1,7 @@
 /** IPC handlers for the settings of a system. The features are imported lazily, because they would slow down startup. */
 import type { LongTasks } from './long-tasks.ts';
 import type { RestoreTestProgress } from '../../contract/prove.ts';
-import { systemName } from '../../contract/wording.ts';
+import { joinWithAnd, systemName } from '../../contract/wording.ts';
 import { EngineError } from '../../contract/errors.ts';
 import type { LocationEdit, SystemEdit } from '../../contract/system-settings.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
@@ -50,6 +50,14 @@ export function settingsHandlers(folder: DataFolder, publisher: EventPublisher, 
           changed();
         }
       });
+    },
+    'system.edit-checks': async ({ edit, by }) => {
+      const { editChecks } = await import('../features/system-settings/edit-checks.ts');
+      const [system = ''] = edit.systems;
+      const title = `Changing the health checks of ${joinWithAnd(edit.systems.map(systemName))}`;
+      return tasks.run({ kind: 'edit', subject: system, title, stages: [] }, ({ signal }) =>
+        editChecks(folder, edit, { by, signal }).finally(changed),
+      );
     },
     'system.choose-sandbox': async (choice) => {
       const { chooseSandbox } = await import('../features/editing/choose-sandbox.ts');

@@ -98,10 +98,7 @@ it.each([
 
 it('gives up on a command that requests the port of an exited service', async () => {
   const { context } = standInHost('proxy');
-  const watch = watchHealthCommand({
-    ...context,
-    system: { system: 'desk', works: { run: ['curl', 'http://localhost/'] } },
-  });
+  const watch = watchHealthCommand(context, { run: ['curl', 'http://localhost/'] });
   await context.clock.sleep(2_000);
   expect(await watch.isHopeless()).toBe(false);
   await context.clock.sleep(2_000);

@@ -53,6 +53,7 @@ const BY_TOPIC = {
   'nightly-server': ['created', 'joined', 'removed'],
   site: ['screenshot', 'opened', 'removed'],
   program: ['changing', 'changed'],
+  health: ['trying'],
   snapshot: ['storing', 'refreshed', 'accepted', 'removing', 'rehearsed', 'unrehearsed'],
   sandbox: ['restored'],
   baseline: ['storing', 'removing'],

@@ -1,6 +1,7 @@
 /** Proposes the health check of a system that is being added, and verifies a page that a person has entered. */
 import { isIP } from 'node:net';
 import { CheckKind, type CheckSettings, NO_CHECK } from '../../../contract/check-settings.ts';
+import { mainCheckOf } from '../../../contract/health-checks.ts';
 import { ADDRESSING } from '../../../contract/databases.ts';
 import { expectsContent, isEchoed } from '../../runbooks/system-file/health-check.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
@@ -55,7 +56,7 @@ function isMeasured({ scan: { measured, reading, source }, exclude }: CheckEvide
 export function listCheckKinds({ existing, reading: { deployment } }: Scan): CheckKind[] {
   const isPossible: Record<CheckKind, boolean> = {
     // The runbooks have steps that run an existing check.
-    none: existing?.definition.works === undefined,
+    none: mainCheckOf(existing?.definition) === undefined,
     page: true,
     query: listSqlDatabases(deployment).length > 0,
     command: modelOf(deployment).site !== 'cluster',
@@ -69,8 +70,9 @@ export async function proposeCheck(evidence: CheckEvidence, search: BackupSearch
   const ofExample = proposeTemplateCheck(scan.example, scan.reading);
   if (ofExample !== null) return { settings: ofExample, note: 'The template has this health check.' };
   const definition = scan.existing?.definition;
-  const own = definition?.works && {
-    settings: checkSettingsOf(definition.works),
+  const main = mainCheckOf(definition);
+  const own = main && {
+    settings: checkSettingsOf(main),
     note: 'The system already has this health check.',
   };
   if (isMeasured(evidence)) return own ?? { settings: { ...NO_CHECK, url: siteUrlOf(scan) }, note: COMPARED };

@@ -1,6 +1,7 @@
 /** Keeps what opened a backup in this session. The nightly run has no terminal and lacks the shell's secrets. */
 import { resolve } from 'node:path';
 import type { FoundBackup } from '../../../contract/add-system.ts';
+import { mainCheckOf } from '../../../contract/health-checks.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { type BackupSource, storeSettingsOf } from '../../../contract/prove.ts';
 import type { SystemFile } from '../../../contract/system.ts';
@@ -144,7 +145,7 @@ export async function saveToken(
   token: Uint8Array,
   by: string,
 ): Promise<string[]> {
-  const sources = secrets[authOf(works)?.secret ?? '']?.sources ?? [];
+  const sources = secrets[authOf(mainCheckOf({ works }))?.secret ?? '']?.sources ?? [];
   const entry = sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
   if (entry === undefined) return [];
   try {

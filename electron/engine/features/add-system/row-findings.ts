@@ -9,6 +9,7 @@ import {
 } from '../../../contract/add-system.ts';
 import { describeError } from '../../../contract/errors.ts';
 import type { Finding, FindingCode } from '../../../contract/findings.ts';
+import { titleOfCheck } from '../../../contract/health-checks.ts';
 import { formatBytes } from '../../../contract/wording.ts';
 import { createFinding, type FindingDraft } from '../../findings/create-finding.ts';
 import { LEVELS } from '../../findings/of-check.ts';
@@ -18,6 +19,7 @@ import { type Details, listIncomplete, type RowContext } from './describe-rows.t
 import { listOpenNeeds } from './row-links.ts';
 import { isSelected, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
 import { describeAddresses } from '../../snapshots/links/describe-need.ts';
+import { findUncovered } from '../health-checks/check-findings.ts';
 
 type Undecided = FindingDraft & { title: string; decision: Decision };
 
@@ -79,7 +81,16 @@ function listNotes({ addition }: SelectedRow, { proposal, settings }: Details, {
     ...notes('prerequisite', folders === '' ? [] : [ofFolders]),
     ...notes('prerequisite', ofExcluded),
     ...findingsOfExclusions(system, settings.exclude),
+    ...listCheckNotes(addition),
   ];
+}
+
+function listCheckNotes(addition: SelectedRow['addition']): Finding[] {
+  const { system, reading } = addition;
+  const checks = addition.clientChecks();
+  const text = `These health checks pass on production, and are added: ${checks.map(titleOfCheck).join('; ')}.`;
+  const proposed = checks.length === 0 ? [] : [createFinding(system, { code: 'prerequisite', level: 'note', text })];
+  return [...proposed, ...findUncovered(system, reading.deployment, checks)];
 }
 
 export function listRowFindings(row: Row, details: Details | null, context: RowContext): ProposedFinding[] {

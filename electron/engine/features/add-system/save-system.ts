@@ -36,19 +36,21 @@ import type { ServerSurvey } from '../../snapshots/sources/survey-server.ts';
 import { listExclusions } from '../../snapshots/links/link-systems.ts';
 import { requireFit } from '../system-plan/adopt/fit-template.ts';
 import { nameCopied } from '../../../contract/software.ts';
+import type { ProposedChecks } from '../health-checks/propose-checks.ts';
 
 interface Confirmed extends Pick<AddedSystemRequest, 'covers' | 'sandbox'> {
   scan: Scan;
   earlyImages: EarlyImages;
   settings: AddSettings;
   survey: ServerSurvey;
+  proposed: ProposedChecks | null;
   /** That of the health check, if one was entered. */
   token: Uint8Array | undefined;
 }
 
 /** @returns `typed` has the passphrases that the user entered, keyed by their names in the system file. */
 export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work: BackupSearch) {
-  const { scan, settings, covers, sandbox, earlyImages, survey, token } = confirmed;
+  const { scan, settings, covers, sandbox, earlyImages, survey, token, proposed } = confirmed;
   const { by, signal } = work;
   const system = scan.existing?.definition.system ?? systemIdOf(settings.name);
   const request = { ...scan.source, settings: { ...scan.source.settings, exclude: settings.exclude } };
@@ -62,6 +64,7 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
     const about = {
       host: scan.host,
       tls: survey.tls,
+      clientChecks: proposed?.checks,
       measured: scan.measured?.measurement.databases.flatMap(({ kind, item }) => (kind === 'database' ? item : [])),
       snapshot: scan.source.settings,
       deployment: reading.deployment,
@@ -110,6 +113,7 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
       // The proposal does not show what changed since an earlier snapshot, so only a first one counts as reviewed.
       if (isFirst) acceptSnapshot(folder, system, id, by);
       if (isFirst) noteKeys(new CheckNotes(folder.dataDir, system), id, confirmed);
+      if (proposed !== null) new SnapshotStore(folder.dataDir).recordProductionHealth(system, proposed.health);
       return { ...planned, ...describeAdded(folder, plans[0], systemPath, id) };
     } catch (thrown) {
       if (isFirst && outcome === 'stored') attempt(() => discardSnapshot(folder, system, id));

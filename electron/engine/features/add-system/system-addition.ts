@@ -9,6 +9,7 @@ import {
   withCover,
   withUsedSnapshots,
 } from '../../../contract/add-system.ts';
+import { type ClientCheck, listHealthChecks, mainCheckOf, titleOfCheck } from '../../../contract/health-checks.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { shellWord } from '../../../contract/quoting.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
@@ -61,6 +62,7 @@ import { proposeTemplate } from './propose-template.ts';
 import { listBuckets, planCopy } from './bucket-copy.ts';
 import type { BucketCopy } from '../../../contract/check.ts';
 import { SmallFolders } from './small-folders.ts';
+import { proposeChecks, type ProposedChecks } from '../health-checks/propose-checks.ts';
 
 /** What the row learns from the other systems. */
 export interface Surroundings {
@@ -94,6 +96,7 @@ export class SystemAddition {
   #unmatched: SystemProposal['unmatched_backups'] = [];
   #health: ProposedCheck = { settings: NO_CHECK, note: '' };
   #survey = NOT_SURVEYED;
+  #clientChecks: ProposedChecks | null = null;
   #isCheckInDoubt = false;
   #token: Uint8Array | undefined;
 
@@ -123,6 +126,7 @@ export class SystemAddition {
     return {
       ...described,
       health_note: this.#health.note,
+      ...(this.#clientChecks && { client_checks: this.#clientChecks.checks.map(titleOfCheck) }),
       tls: this.#survey.tls,
       template: adoption && proposeTemplate(adoption, this.system),
       settings: this.#proposed,
@@ -233,8 +237,25 @@ export class SystemAddition {
   async start(search: BackupSearch): Promise<void> {
     const { existing, access, reading } = this.#scan;
     report(search, 'read', 'Looking for TLS on the server');
-    this.#survey = await surveyServer(access, reading, search.signal);
+    [this.#survey, this.#clientChecks] = await Promise.all([
+      surveyServer(access, reading, search.signal),
+      this.#proposeClientChecks(search.signal),
+    ]);
     if (existing !== null && this.#openItems().length > 0) await this.#backups.searchOwn(existing, search);
+  }
+
+  /** A system that has snapshots keeps its list, because its user may have removed a check. */
+  async #proposeClientChecks(signal: AbortSignal): Promise<ProposedChecks | null> {
+    const { existing, reading, measured, source } = this.#scan;
+    if (source.copy !== undefined || existing?.definition.snapshot !== undefined) return null;
+    const production = { deployment: reading.deployment, measurement: measured?.measurement };
+    return proposeChecks(this.#folder, production, listHealthChecks(existing?.definition), signal);
+  }
+
+  /** Returns the proposed client checks that the user has not deselected. */
+  clientChecks(): ClientCheck[] {
+    const { without_checks: deselected = [] } = this.settings;
+    return (this.#clientChecks?.checks ?? []).filter((check) => !deselected.includes(titleOfCheck(check)));
   }
 
   /** @throws EngineError `refused` if no verified backup at the location can hold the item, or another backup covers it. */
@@ -348,7 +369,8 @@ export class SystemAddition {
   }
 
   async #findDoubt(search: BackupSearch): Promise<Doubt | null> {
-    const { works, snapshot } = this.#scan.existing?.definition ?? {};
+    const { snapshot } = this.#scan.existing?.definition ?? {};
+    const works = mainCheckOf(this.#scan.existing?.definition);
     const isReviewed =
       snapshot !== undefined && works !== undefined && isSameCheck(checkSettingsOf(works), this.settings);
     return isReviewed ? null : findDoubt(this.settings, this.#evidence(this.settings.covers), search);
@@ -403,6 +425,7 @@ export class SystemAddition {
         sandbox,
         token: this.#token,
         survey: this.#survey,
+        proposed: this.#clientChecks && { ...this.#clientChecks, checks: this.clientChecks() },
       },
       search,
     );

@@ -24,9 +24,9 @@ import { findPlannedRehearsal } from '../../data-folder/exercises/due-drills.ts'
 import {
   defaultsOf,
   followHost,
-  withAddress,
+  listAddressFields,
+  replaceAddress,
   HEALTH_CHECK_ADDRESS,
-  wordsOf,
 } from '../../runbooks/system-file/health-check-address.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { requireDependencies } from '../../data-folder/open/system-dependencies.ts';
@@ -214,13 +214,11 @@ function loginOf({ runbook }: RunbookFileEditor, name: string): string {
 
 function setHealthCheckAddress(files: RunbookFileEditor, was: string, now: string): void {
   const { system } = files.runbook;
-  if (system?.definition.works === undefined) return;
-  const moved = withAddress(system.definition.works, was, escapeTemplate(now));
-  files.edit(system.file, (text) =>
-    'http' in moved
-      ? withField(text, ['works', 'http'], moved.http)
-      : wordsOf(moved).reduce((edited, word, index) => withField(edited, ['works', 'run', String(index)], word), text),
-  );
+  if (system === undefined) return;
+  for (const { path, word } of listAddressFields(system.definition)) {
+    const moved = replaceAddress(word, was, escapeTemplate(now));
+    if (moved !== word) files.edit(system.file, (text) => withField(text, path, moved));
+  }
 }
 
 /** An unquoted phone number would be written back without its plus sign or leading zero. */

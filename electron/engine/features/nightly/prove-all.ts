@@ -74,9 +74,9 @@ import { isOpen } from '../../../contract/findings.ts';
 import { applyAcceptances, readAcceptances } from '../../findings/acceptances.ts';
 import { findingsOfCheck } from '../../findings/of-check.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
-import { refreshInventories } from '../servers/refresh-inventory.ts';
 import { readServerStatus } from '../servers/server-status.ts';
 import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
+import { checkProduction, scanServers } from './scan-servers.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -165,6 +165,7 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
   const unwatched = await watchKeys(folder.escrow.host, { env: folder.options.env, signal: request.signal }).catch(
     (thrown: unknown) => [{ key: 'escrow', text: describeError(thrown) }],
   );
+  const unchecked = await checkProduction(folder, refreshed, request.signal);
   const work = await examineSnapshots(folder, refreshed, request);
   for (const [system, problem] of altered) work.set(system, { refresh: null, rehearsal: null, problems: [problem] });
   for (const { system, problem } of await checkRemoteDisks(folder, skip, request.signal)) {
@@ -187,7 +188,7 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
     not_included: [...skipped, ...new Set(loose)],
   };
   const earlierScans = readServerStatus(folder, ownRunbooksIn(folder.library.list()));
-  const scanned = withWarning(result, await scanServers(folder, refreshed, request.signal));
+  const scanned = withWarning(withWarning(result, unchecked), await scanServers(folder, refreshed, request.signal));
   const complete = withEscrowedKeys(await withFindings(scanned, folder, work, earlierScans), folder, unwatched);
   const { wrong } = judgeClock(folder.journal, folder.options.clock);
   const dated = withWarning(complete, wrong && warnOfClock(wrong));
@@ -218,22 +219,6 @@ function withWarning(result: NightlyResult, warning: string | null): NightlyResu
   if (warning === null) return result;
   const outcome = result.outcome === 'pass' ? 'warn' : result.outcome;
   return { ...result, outcome, summary: `${result.summary} ${warning}` };
-}
-
-/** Returns why the scan failed, or null. */
-async function scanServers(
-  folder: DataFolder,
-  refreshed: ReadonlyMap<OwnSystemFile, RefreshResult>,
-  signal: AbortSignal,
-): Promise<string | null> {
-  // A failed refresh is reported already, and more failed logins could get this laptop banned.
-  const reached = [...refreshed].flatMap(([file, { error }]) => (error === null ? file : []));
-  try {
-    if (refreshed.size > 0) await refreshInventories(folder, reached, signal);
-    return null;
-  } catch (thrown) {
-    return `The servers were not scanned. ${describeError(thrown)}`;
-  }
 }
 
 /** Returns the work by system. All systems are checked first, so that one rehearsal serves all that are due. */

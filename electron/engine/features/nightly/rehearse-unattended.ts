@@ -29,6 +29,7 @@ import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import { createIncidents } from '../../recovery/incident/create-incidents.ts';
 import { conductRehearsal } from '../rehearsal/conduct-rehearsal.ts';
 import { recordSandboxRestore } from '../../recovery/run/manager/record-sandbox-restore.ts';
+import { describeHealth } from '../../../contract/health-results.ts';
 
 export interface NightlyApplication {
   runbook: Runbook;
@@ -223,6 +224,9 @@ function judgeRebuild(run: RunState, { front }: Runbook): ProbeResult {
     return fail(`The rebuild does not work with ${used}: step ${faulty.plan.path} failed. ${next}`);
   const comparison = comparisonOf(run);
   if (comparison?.has_failed === true) return fail(`The system was rebuilt from ${used}, but differs from production.`);
+  const { health } = measureCoverage(run);
+  if (health !== undefined && health.unknown > 0)
+    return unknown('not-started', `The system was rebuilt from ${used}, but ${describeHealth(health)} ${next}`);
   const stepOf = (verb: RebuildVerb) => order.findLast(({ plan }) => plan.block.at?.verb === verb);
   const healthCheck = stepOf('health-check');
   const check = healthCheck ?? stepOf('compare');

@@ -1,5 +1,6 @@
 /** Finds the addresses of a system's sites, and the ports that serve them in a rehearsal. */
 import { SANDBOX_ADDRESS } from '../../../contract/application.ts';
+import { mainCheckOf } from '../../../contract/health-checks.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { firstSite, type MeasuredSites } from '../../baselines/sites/measured.ts';
@@ -77,7 +78,7 @@ export function routesOfBaseline(sites: MeasuredSites): SiteRoute[] {
 
 /** @param requested The URL with its parameters filled in, if the check has run. */
 function routesOfHealthCheck({ system }: Runbook, snapshot: Snapshot, requested: string | undefined): SiteRoute[] {
-  const works = system?.definition.works;
+  const works = mainCheckOf(system?.definition);
   if (works === undefined || !('http' in works)) return [];
   const url = parseWebUrl(works.http.includes('{{') ? (requested ?? 'http://localhost') : works.http);
   if (url === null) return [];

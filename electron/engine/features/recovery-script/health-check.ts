@@ -1,6 +1,8 @@
-/** The health check of a rebuild. It connects to the new site, whatever DNS says. */
+/** The health checks of a printed procedure. Those of a rebuild connect to the new site, whatever DNS says. */
 import { isIP } from 'node:net';
 import type { HealthCheck } from '../../../contract/application.ts';
+import { listClientChecks, listDirectChecks, titleOfCheck } from '../../../contract/health-checks.ts';
+import { toSentence } from '../../../contract/wording.ts';
 import { describeAssertion } from '../../../contract/describe-assertion.ts';
 import { DEFAULT_HEALTH_CHECK_TIMEOUT, withoutSql } from '../../runbooks/system-file/health-check.ts';
 import { expectations } from '../../runbooks/system-file/step-placer.ts';
@@ -43,7 +45,14 @@ function addManualLogin({ values }: Procedure, list: StepList, { http, contains 
 }
 
 /** For a system that stays at its address. */
-export function addHealthCheck(procedure: Procedure, list: StepList, check: HealthCheck): void {
+export function addHealthChecks(procedure: Procedure, list: StepList, checks: readonly HealthCheck[]): void {
+  for (const check of checks) {
+    if (check.name !== undefined) list.say(toSentence(procedure.values.show(check.name)));
+    addHealthCheck(procedure, list, check);
+  }
+}
+
+function addHealthCheck(procedure: Procedure, list: StepList, check: HealthCheck): void {
   const { values, resolver, targets } = procedure;
   const works = withoutSql(check, resolver);
   if ('http' in works) {
@@ -58,9 +67,23 @@ export function addHealthCheck(procedure: Procedure, list: StepList, check: Heal
   list.mark({ isJudged: true }).expect(`Repeat it until ${expected.join(', and ') || 'it succeeds'}.`);
 }
 
-export function addRebuildHealthCheck({ procedure, system, settings, snapshot }: Rebuild, list: StepList): void {
-  const { works } = system;
-  if (works === undefined) return;
+export function addRebuildHealthChecks(rebuild: Rebuild, list: StepList): void {
+  for (const [index, check] of listDirectChecks(rebuild.system).entries()) {
+    if (check.name !== undefined) list.say(toSentence(rebuild.procedure.values.show(check.name)));
+    addRebuildHealthCheck(rebuild, list, check, index);
+  }
+}
+
+/** A script is encrypted in the kit, so only Blackstart runs it. */
+export function addClientChecks({ system }: Rebuild, list: StepList): void {
+  list.mark({ isManual: true }).say("On a client that uses the new site's DNS, check each of these.");
+  for (const check of listClientChecks(system))
+    list.say('script' in check ? `Your script ${check.script} passes.` : toSentence(titleOfCheck(check)));
+}
+
+function addRebuildHealthCheck(rebuild: Rebuild, list: StepList, works: HealthCheck, index: number): void {
+  const { procedure, settings, snapshot } = rebuild;
+  const suffix = index === 0 ? '' : `-${index + 1}`;
   if (!('http' in works)) return addHealthCheck(procedure, list, works);
   if (works.auth !== undefined) {
     list.say("In the hosts file of this computer, point the site's name at the new address.");
@@ -102,7 +125,7 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
     const target = `::${endpoint.address.includes(':') ? '[::1]' : endpoint.address}:${port}`;
     const curl = ['curl', '-K', variable('settings'), '--cacert', variable('ca'), '--connect-to', target, url.href];
     const request = expectPage(procedure, list, works, curl);
-    const script = procedure.file('health-check.sh', () =>
+    const script = procedure.file(`health-check${suffix}.sh`, () =>
       shellScript([
         `settings=$(mktemp) ca=$(mktemp); trap 'rm -f "$settings" "$ca"' EXIT`,
         `printf '%s\\n' ${quote(settingsOfCurl)} > "$settings"`,
@@ -117,7 +140,7 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
   const curl = [
     'curl',
     '-K',
-    procedure.file('curl.conf', () => `${settingsOfCurl}\n`),
+    procedure.file(`curl${suffix}.conf`, () => `${settingsOfCurl}\n`),
     ...(url.protocol === 'https:'
       ? ['--cacert', procedure.file('ca.pem', () => trustAnchorsOf(procedure.facts.store, snapshot))]
       : []),

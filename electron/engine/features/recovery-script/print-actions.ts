@@ -116,7 +116,7 @@ export class ActionPrinter {
     const { stage, task, rds, by_hand: _byHand, run_with_feeder: _withFeeder, ...others } = work;
     if (rds !== undefined) throw unprintable('a restore on RDS');
     const { verify = [], capture = {}, wait_until: wait, hides_rows: hidesRows, ...program } = others;
-    const { run, pipe, stdin, env, cwd, ok_exit_codes: statuses, ...rest } = program;
+    const { run, pipe, stdin, env, cwd, ok_exit_codes: statuses, health_check: _check, ...rest } = program;
     requireAllPrinted(rest);
     if (statuses !== undefined) throw unprintable('its own list of exit statuses');
     if (stage !== undefined) {

@@ -10,7 +10,7 @@ import { hostNames } from '../../rebuild/on-host.ts';
 import { changesSinceAccepted } from '../../rebuild/select-snapshot.ts';
 import { ClusterSteps } from '../../platforms/kubernetes/script/steps.ts';
 import { addAccounts, addPreparation, databasesOf } from './database-steps.ts';
-import { addRebuildHealthCheck } from './health-check.ts';
+import { addClientChecks, addRebuildHealthChecks } from './health-check.ts';
 import type { Procedure } from './procedure.ts';
 import { type Rebuild, requireSnapshot } from './recorder.ts';
 import type { SiteSteps } from './site-steps.ts';
@@ -22,6 +22,7 @@ import type { SourceKind } from '../../../contract/system.ts';
 import { JobSteps } from '../../platforms/jobs/script/steps.ts';
 import { withOwnPage } from '../../runbooks/system-file/health-check.ts';
 import { ServerSteps } from '../../platforms/server/script/steps.ts';
+import { mainUrlOf } from '../../runbooks/system-file/health-check-address.ts';
 
 const SITE_STEPS: Readonly<Record<SourceKind, new (rebuild: Rebuild) => SiteSteps>> = {
   compose: ComposeSteps,
@@ -83,7 +84,7 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
       site.start(list);
       return list.steps;
     case 'health-check':
-      addRebuildHealthCheck({ ...rebuild, system: withOwnPage(rebuild.system, step.written) }, list);
+      addRebuildHealthChecks({ ...rebuild, system: withOwnPage(rebuild.system, step.written) }, list);
       return list.steps;
     case 'compare':
       site.compare(list);
@@ -91,6 +92,9 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
     case 'hand-over':
       // Jobs have neither data nor a host name.
       return modelOf(rebuild.snapshot).hasOnlyJobs ? [] : [listCutover(rebuild)];
+    case 'client-checks':
+      addClientChecks(rebuild, list);
+      return list.steps;
     case 'update-system-file':
       return releaseSteps(site, list.steps[0]?.where ?? null);
   }
@@ -128,9 +132,10 @@ export function addReview(procedure: Procedure, list: StepList): void {
   list.run(procedure.line(['cat', file]));
 }
 
-function listCutover({ procedure, system: { works, master_key: key }, snapshot }: Rebuild): PrintedStep {
+function listCutover({ procedure, system, snapshot }: Rebuild): PrintedStep {
+  const { master_key: key } = system;
   const { routes = [] } = runtimeFacts(snapshot);
-  const url = works !== undefined && 'http' in works ? procedure.values.show(works.http) : '';
+  const url = procedure.values.show(mainUrlOf(system) ?? '');
   const routed = routes.map(({ name }) => name);
   const names = [...new Set([...routed, ...hostNames(snapshot, url, procedure.facts.store.dataDir)])];
   return printedStep('List the DNS changes', {

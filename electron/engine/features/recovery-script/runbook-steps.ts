@@ -1,5 +1,6 @@
 /** Translates each step of a runbook into printed steps. */
 import { HEALTH_CHECK } from '../../../contract/application.ts';
+import { listDirectChecks } from '../../../contract/health-checks.ts';
 import { describeExpectation } from '../../../contract/describe-assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Step } from '../../../contract/runbook.ts';
@@ -11,7 +12,7 @@ import { dryRunClaimPods } from '../../platforms/kubernetes/script/claim-pods.ts
 import { addVeleroRestore } from '../../platforms/kubernetes/script/velero-steps.ts';
 import { describeProviderRestores } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
 import { isVeleroPath } from '../../../contract/velero.ts';
-import { addHealthCheck, PRINT_STATUS } from './health-check.ts';
+import { addHealthChecks, PRINT_STATUS } from './health-check.ts';
 import type { Procedure } from './procedure.ts';
 import { ProgramSteps, type SourceStep } from './program-steps.ts';
 import { addReview, describeOldSite, rebuildSteps } from './rebuild-steps.ts';
@@ -183,7 +184,8 @@ function addCheck(
   { check }: Extract<SourceStep, { kind: 'check' }>,
 ): void {
   const { runbook, system, values } = procedure;
-  if (check === HEALTH_CHECK && system?.works !== undefined) return addHealthCheck(procedure, list, system.works);
+  const direct = listDirectChecks(system);
+  if (check === HEALTH_CHECK && direct.length > 0) return addHealthChecks(procedure, list, direct);
   const named = runbook.checks.find(({ id }) => id === check);
   const probe = typeof check === 'string' ? (named?.written ?? named?.block) : check;
   if (probe?.kind === 'command') {

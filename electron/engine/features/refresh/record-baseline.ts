@@ -13,6 +13,7 @@ import { findSiteHints } from '../../snapshots/sources/site/site-address.ts';
 import { fillerOf, type SourceRequest } from '../../snapshots/sources/source-request.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
+import { mainUrlOf } from '../../runbooks/system-file/health-check-address.ts';
 
 interface ProductionRequest {
   system: string;
@@ -40,8 +41,7 @@ export async function measureProduction(
   const previous = new BaselineStore(folder.dataDir).latest(system);
   const key = earlier?.key ?? previous?.key ?? randomBytes(32);
   const now = folder.options.clock.now();
-  const { works } = request.definition;
-  const url = healthUrl ?? (works !== undefined && 'http' in works ? works.http : undefined);
+  const url = healthUrl ?? mainUrlOf(request.definition);
   const catalog = new SnapshotCatalog(folder.dataDir);
   const wanted: MeasureRequest = {
     deployment: reading.deployment,

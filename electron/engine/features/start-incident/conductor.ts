@@ -14,6 +14,7 @@ import { runsOf } from '../../recovery/incident/join-incident.ts';
 import {
   correctionsOf,
   isRecovered,
+  listCompany,
   listPendingPlans,
   listStartable,
   paramsOfNextAttempt,
@@ -36,6 +37,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { refuseForeignNamespace, withOwnNamespace } from './cluster-plans.ts';
 import { prepareHandover } from './hand-over-incident.ts';
 import { recordStart, type StartOptions } from './record-start.ts';
+import { SharedChecks } from './shared-checks.ts';
 import { SharedInputs } from './shared-inputs.ts';
 import { findSiteAnswer, shareSiteAnswer } from './site-answers.ts';
 import { JointRehearsals } from './joint-rehearsals.ts';
@@ -67,6 +69,7 @@ export class IncidentConductor {
   /** Keyed by incident and runbook. */
   readonly #starting = new Map<string, Promise<StartFailure>>();
   readonly #resuming = new Set<string>();
+  readonly #sharedChecks = new SharedChecks();
   readonly #rehearsals: JointRehearsals;
   readonly #readIncidents: () => readonly IncidentRecord[];
   readonly #news: JournalEvent[] = [];
@@ -308,6 +311,11 @@ export class IncidentConductor {
       this.#isClosed
         ? NONE_AWAITED
         : findAwaitedSystems(findIncident(journal, id), live.runState, verb, runs.incidentStates(), isActive);
+    live.company = {
+      list: () =>
+        this.#isClosed ? [] : listCompany(findIncident(journal, id), live.runState, runs.incidentStates(), isActive),
+      share: (key, work) => this.#sharedChecks.run(`${id} ${key}`, live.id, work),
+    };
     this.#options.onRun?.(live);
   }
 

@@ -1,6 +1,7 @@
 /** Owns the throwaway hosts and namespaces of a joint rehearsal, and decides whether each system can be rebuilt there. */
 import { join } from 'node:path';
 import { dependenciesOf, dependsOnAll } from '../../../contract/recovery-order.ts';
+import { listClientChecks } from '../../../contract/health-checks.ts';
 import { TARGET_OPTION } from '../../../contract/ssh-place.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -13,6 +14,7 @@ import type { Placement } from '../../recovery/run/manager/shared-host.ts';
 import { showArgv } from '../../recovery/run/rules/template-variables.ts';
 import { defaultsOf } from '../../runbooks/system-file/health-check-address.ts';
 import { parseAddressMap } from '../../rebuild/addresses.ts';
+import { chooseClientAddress } from '../../health/client-address.ts';
 import { HostGroup } from '../../sandbox/host-group.ts';
 import { Machine } from '../../sandbox/machine.ts';
 import { readGuest } from '../../sandbox/rebuild-host.ts';
@@ -43,7 +45,14 @@ export class RehearsalHosts {
     this.#namespaces = new NamespaceGroup(folder, systems);
     const guests = systems.flatMap((system) => toGuest(folder, system) ?? []);
     for (const own of Map.groupBy(guests, machineKeyOf).values()) {
-      const group = new HostGroup(new Machine(own[0]?.on, folder.runs.sandboxAccess()), planHosts(own));
+      const plans = planHosts(own);
+      const checked = systems.filter(({ runbook }) => listClientChecks(runbook.system?.definition).length > 0);
+      const client = chooseClientAddress(
+        folder.dataDir,
+        own.flatMap(({ system }) => (checked.some((one) => one.system === system) ? system : [])),
+        plans.flatMap(({ addresses }) => addresses),
+      );
+      const group = new HostGroup(new Machine(own[0]?.on, folder.runs.sandboxAccess()), plans, client);
       for (const { system } of own) this.#groups.set(system, group);
     }
     this.#systems = systems.filter(({ system }) => this.#groups.has(system));

@@ -18,6 +18,7 @@ import { dependenciesInUse } from '../../data-folder/open/system-dependencies.ts
 import { isOnCluster } from '../../../contract/system.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { resolveServerPart } from '../../data-folder/open/server-parts.ts';
+import { listClientChecks } from '../../../contract/health-checks.ts';
 
 export interface SelectedSystem {
   system: string;
@@ -144,7 +145,9 @@ function selectWithDependencies(folder: DataFolder, request: IncidentRequest): S
   for (const one of selected) {
     if (!hasSandboxSite(one.runbook)) continue;
     const isAlike = rebuildsHost(one.runbook) ? rebuildsHost : rebuildsNamespace;
-    const needed = new Set([...one.depends_on, ...(rebuildsServer(one) ? listUsedServers(folder, one.system) : [])]);
+    const used = rebuildsServer(one) ? listUsedServers(folder, one.system) : [];
+    const checked = listClientChecks(one.runbook.system?.definition).flatMap(({ systems = [] }) => systems);
+    const needed = new Set([...one.depends_on, ...used, ...checked]);
     for (const name of [...needed].filter((need) => !selected.some(({ system }) => system === need))) {
       const found = findRebuild(folder, name, isAlike);
       if (found instanceof EngineError) one.problem ??= found;

@@ -10,6 +10,7 @@ import type { Finding } from '../../../contract/findings.ts';
 import { actionFor, createFinding, type FindingDraft } from '../../findings/create-finding.ts';
 import { findingsOfComparison } from '../../findings/of-comparison.ts';
 import type { VerdictFacts } from './verdict-facts.ts';
+import { describeHealth, type HealthSummary } from '../../../contract/health-results.ts';
 
 const REHEARSAL_VALID_DAYS = 90;
 /** A rehearsal this far in the future was recorded with a different clock setting, so its age is unknown. */
@@ -57,12 +58,13 @@ function listDifferences(facts: VerdictFacts): Finding[] {
 function findFailure({ system, attempts, now }: VerdictFacts): FindingDraft | null {
   const attempt = findFailedRehearsal(attempts);
   if (attempt === undefined) return null;
-  const { snapshot: id, failed_step: step } = attempt.coverage;
+  const { snapshot: id, failed_step: step, health } = attempt.coverage;
   return {
     code: 'rehearsal-failed',
     level: 'not-ready',
     subject: step ?? 'Rehearsal',
     text: `The rehearsal of snapshot ${id ?? ''} failed ${formatAgo(attempt.at, now)}${step === null ? '' : ` at “${step}”`}.`,
+    ...(health?.problem !== undefined && { evidence: health.problem }),
     since: attempt.at,
     action: actionFor(system, 'rehearse', 'Fix the rebuild of'),
   };
@@ -116,6 +118,8 @@ function describeEarlier(id: string, { snapshot }: VerdictFacts): string {
   return ` That was snapshot ${id}${change}.`;
 }
 
+const hasSeveralChecks = ({ passed, skipped }: HealthSummary): boolean => passed + skipped > 1;
+
 export function describeReady(facts: VerdictFacts): string {
   const { system, snapshot, isFromLocalFile, links, now } = facts;
   const [passed] = listPassed(facts);
@@ -124,8 +128,10 @@ export function describeReady(facts: VerdictFacts): string {
   const how = `${snapshot === undefined ? 'Started' : 'Rebuilt'} in a ${scope === 'live' ? 'live recovery' : 'rehearsal'}`;
   const changed = id === null || id === snapshot?.latest ? '' : describeEarlier(id, facts);
   const blind = isFromLocalFile ? ' The snapshot is from a local file, so drift is not checked.' : '';
+  const { health } = passed.coverage;
+  const checks = health === undefined || !hasSeveralChecks(health) ? '' : ` ${describeHealth(health)}`;
   const routes = (links?.outside_routes ?? []).map((route) => ` Not compared: ${describeOutsideRoute(route)}.`);
-  return `${how} ${formatAgo(passed.at, now)}, and ${describePass(passed, facts)}${routes.join('')}${changed}${blind}`;
+  return `${how} ${formatAgo(passed.at, now)}, and ${describePass(passed, facts)}${checks}${routes.join('')}${changed}${blind}`;
 }
 
 function describePass(passed: Attempt, facts: VerdictFacts): string {
@@ -156,6 +162,8 @@ function whyNotRehearsed(facts: VerdictFacts): string {
   if (last === undefined) return 'No full rehearsal has started the application yet.';
   if (last.result === 'outdated')
     return 'The runbook, the dependencies, the backups or the health check changed after the last full rehearsal.';
+  if (last.result === 'unchecked' && last.coverage.health !== undefined)
+    return `In the last rehearsal, ${describeHealth(last.coverage.health)} ${last.coverage.health.problem ?? ''}`.trim();
   if (last.result === 'unconfirmed') {
     const advice = facts.hasHealthCheck ? WEAK_HEALTH_CHECK : NO_HEALTH_CHECK;
     return `${advice} ${whyNotCompared(last, facts)}`.trim();

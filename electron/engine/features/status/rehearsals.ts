@@ -12,6 +12,7 @@ import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summa
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Acceptances } from '../../findings/acceptances.ts';
 import type { NightlyRehearsal } from '../../rebuild/nightly-rehearsals.ts';
+import { hasOpenChecks } from '../../../contract/health-results.ts';
 
 export interface Attempt {
   at: string;
@@ -19,9 +20,10 @@ export interface Attempt {
    * - `different`: the comparison found a difference that nobody has accepted.
    * - `partial`: it found none, but not every step ran.
    * - `unconfirmed`: every step ran, but neither the comparison nor a health check has shown that the data is there.
+   * - `unchecked`: every step ran, but a health check has no result.
    * - `outdated`: no runbook has that procedure any more.
    */
-  result: 'passed' | 'different' | 'partial' | 'unconfirmed' | 'outdated' | 'failed';
+  result: 'passed' | 'different' | 'partial' | 'unconfirmed' | 'unchecked' | 'outdated' | 'failed';
   coverage: RunCoverage;
   time: RecoveryTime | null;
 }
@@ -91,6 +93,7 @@ function toAttempt(recorded: RecordedAttempt, acceptances: Acceptances): Attempt
   const time = hasRunInFull && recorded.time !== null ? judgeAgain(recorded.time, acceptances) : null;
   if (listOpenDifferences(coverage, acceptances).length > 0) return [{ at, coverage, time, result: 'different' }];
   if (!hasRunInFull) return coverage.comparison === undefined ? [] : [{ at, coverage, time, result: 'partial' }];
+  if (hasOpenChecks(coverage.health)) return [{ at, coverage, time, result: 'unchecked' }];
   const isConfirmed = coverage.is_content_verified || isFullyCompared(coverage);
   return [{ at, coverage, time, result: isConfirmed ? 'passed' : 'unconfirmed' }];
 }

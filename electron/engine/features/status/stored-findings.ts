@@ -16,6 +16,7 @@ import { findSinglePoints, type HostNames } from './single-points.ts';
 import { listCarriedFindings } from '../../recovery/incident/carried-findings.ts';
 import { findingsOfUnrestored } from '../../snapshots/store/unrestored-files.ts';
 import { findingsOfExclusions } from './exclusions.ts';
+import { listCheckFindings } from '../health-checks/check-findings.ts';
 
 export interface StoredSystem {
   system: string;
@@ -27,12 +28,14 @@ export interface StoredSystem {
 export function listStoredFindings(stored: StoredSystem, known: KnownWays): Finding[] {
   const filled = stored.runbooks.map((runbook) => fillRunbook(runbook, stored.store.dataDir));
   const exclude = stored.runbooks.map(({ system }) => system?.definition.snapshot?.exclude).find(Boolean);
+  const definition = stored.runbooks.find(({ system }) => system !== undefined)?.system?.definition;
   return [
     ...findSinglePoints(filled, known, readHostNames(stored)),
     ...listKeyFindings(stored.system, stored.runbooks, known.escrowed),
     ...listRefreshNotes(stored),
     ...listDirectoryNotes(stored),
     ...listDraftFindings(stored),
+    ...(definition === undefined ? [] : listCheckFindings(definition, stored.store)),
     ...findingsOfExclusions(stored.system, exclude),
     ...listCarriedFindings(stored.journal, stored.system),
     ...stored.store.unrestored(stored.system).flatMap((backup) => findingsOfUnrestored(stored.system, backup)),

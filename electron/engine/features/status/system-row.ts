@@ -1,5 +1,6 @@
 /** Builds the row of one system from the facts that the caller has collected. No side effects. */
 import { factsOf } from '../../../contract/backup-facts.ts';
+import { mainCheckOf } from '../../../contract/health-checks.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { compareTitles } from '../../runbooks/format/compare-titles.ts';
 import type { ScheduledExercise } from '../../../contract/drill.ts';
@@ -202,7 +203,7 @@ function buildRow(
     notNeeded: definition?.not_needed ?? {},
     snapshot: settings === undefined ? undefined : facts.snapshotOf(system),
     isFromLocalFile: isFromLocalFile(settings),
-    hasHealthCheck: settings === undefined || inherited?.definition.works !== undefined,
+    hasHealthCheck: settings === undefined || mainCheckOf(inherited?.definition) !== undefined,
     isInCluster: modelOf(settings)?.site === 'cluster',
     lacksSandbox: modelOf(settings)?.sandbox === 'namespace' && sandboxOf(definition) === null,
     sandboxObstacle: obstacleOf(inherited, facts),

@@ -2,6 +2,13 @@
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { AddSettings, TlsSurvey } from '../../../contract/add-system.ts';
+import {
+  type ClientCheck,
+  listHealthChecks,
+  mainCheckOf,
+  toWorks,
+  withMainCheck,
+} from '../../../contract/health-checks.ts';
 import { unitsOf } from '../../../contract/prove.ts';
 import type { Site } from '../../../contract/rebuild.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -53,6 +60,8 @@ export interface AddedSystemRequest {
   deployment: Deployment;
   settings: AddSettings;
   tls: TlsSurvey;
+  /** The proposed ones, which are added to the list. */
+  clientChecks?: readonly ClientCheck[] | undefined;
   covers: readonly { item: string; offer: OfferedBackup }[];
   /** The ids of the databases whose tables are in the baseline. */
   measured?: readonly string[] | undefined;
@@ -146,7 +155,7 @@ export function planRestores(
   const excluded = Object.keys(settings.exclude);
   const planWith = (restores: Restores, hasHealthCheck: boolean, outside: OutsideSettings): RebuildPlan =>
     planRebuild({ deployment, host, restores, hasHealthCheck, outside, excluded, existing: plan.existing?.places });
-  const before = planWith(earlier, plan.existing?.works !== undefined, {
+  const before = planWith(earlier, mainCheckOf(plan.existing) !== undefined, {
     provider_snapshots: providerSnapshotsOf(plan.existing?.snapshot),
   });
   const placed = added.map((restore) => ({ ...restore, on: earlier.find(({ item }) => item === restore.item)?.on }));
@@ -308,6 +317,7 @@ function setFields(plan: SystemPlan, request: AddedSystemRequest, on: string): v
   const isWithoutTls = request.tls.ends === 'nowhere' && settings.no_tls === NO_TLS_ON_SERVER;
   const reason = isWithoutTls ? '' : settings.no_tls;
   const { existing } = plan;
+  const withMain = withMainCheck(existing, planHealthCheck(plan, request, on));
   const fields: Partial<SystemFile> = {
     title: existing?.title ?? systemTitleOf(settings.name, system),
     targets: { ...existing?.targets, ...targetsOf(settings) },
@@ -323,7 +333,7 @@ function setFields(plan: SystemPlan, request: AddedSystemRequest, on: string): v
     },
     master_key: key ?? undefined,
     not_needed: reason === '' ? undefined : { ...existing?.not_needed, tls: reason },
-    works: planHealthCheck(plan, request, on),
+    works: toWorks([...listHealthChecks({ works: withMain }), ...(request.clientChecks ?? [])]),
     rehearsal: withSandbox({ ...existing }, on, request.sandbox, settings.sandbox_registry),
   };
   const before = new Map<string, unknown>(Object.entries(existing ?? {}));

@@ -10,7 +10,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withMap } from '../../runbooks/authoring/extend-text.ts';
 import { providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
 import type { BackupSearch, FoundBackups } from '../add-system/found-backups.ts';
-import { checkSettingsOf } from '../system-plan/health-check/plan-health-check.ts';
+import { mainSettingsOf } from '../system-plan/health-check/plan-health-check.ts';
 import { type OfferedBackup, proposeCovers } from '../system-plan/offer-backups.ts';
 import { describeExports, offerWithImports } from '../system-plan/offer-imports.ts';
 import { requireFreeRunbook } from '../system-plan/own-systems.ts';
@@ -98,7 +98,7 @@ export function setCover(
     settings: {
       name: definition.title,
       exclude: Object.fromEntries(Object.entries(settings.exclude ?? {}).filter(([id]) => !included.includes(id))),
-      check: definition.works === undefined ? 'none' : checkSettingsOf(definition.works).check,
+      check: mainSettingsOf(definition).check,
       provider_snapshots: providerSnapshotsOf(settings),
     },
     covers: [cover],

@@ -1,11 +1,19 @@
-/** Adds, changes or removes the health check of a saved system, together with the steps that run it. */
+/** Writes the health checks of a saved system, together with their secrets and the steps that run them. */
 import { parseDocument } from 'yaml';
 import { HEALTH_CHECK, type HealthCheck } from '../../../contract/application.ts';
+import {
+  isDirectCheck,
+  type ListedCheck,
+  listHealthChecks,
+  mainCheckOf,
+  toWorks,
+  withMainCheck,
+} from '../../../contract/health-checks.ts';
 import type { CheckSettings } from '../../../contract/check-settings.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import type { RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { withEntries, withMap } from '../../runbooks/authoring/extend-text.ts';
+import { withEntries, withList, withMap, withTopField } from '../../runbooks/authoring/extend-text.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { parseOutline } from '../../runbooks/format/outline.ts';
 import { authOf } from '../../runbooks/system-file/health-check-token.ts';
@@ -19,15 +27,19 @@ import { checkSettingsOf, TOKEN_SECRET, tokenSpecOf } from '../system-plan/healt
 import { HEALTH_STEPS } from '../system-plan/plan-rebuild.ts';
 import { editSystemFile, readEditedSystem } from '../editing/edit-system.ts';
 import type { StoredSystem } from './stored-system.ts';
+import type { SecretSpec } from '../../../contract/front-matter.ts';
+import { SCRIPT_SECRET } from './read-script.ts';
 
 /** Returns why the expected text of a page may not come from the data, or null. */
 export async function findTextDoubt(
   folder: DataFolder,
-  { scan, definition: { system, snapshot, works } }: StoredSystem,
+  { scan, definition }: StoredSystem,
   check: CheckSettings,
   backups: FoundBackups,
   search: BackupSearch,
 ): Promise<string | null> {
+  const { system, snapshot } = definition;
+  const works = mainCheckOf(definition);
   if (check.check !== 'page' || check.text === '' || snapshot === undefined) return null;
   const page = works !== undefined && 'http' in works ? works : undefined;
   if (page?.http === check.url && page.contains === check.text && page.unverified !== true) return null;
@@ -42,19 +54,52 @@ export async function findTextDoubt(
 
 export function setHealthCheck(files: RunbookFileEditor, check: CheckSettings, isInDoubt: boolean): void {
   const system = readEditedSystem(files);
-  const works = toHealthCheck(check, system, isInDoubt);
-  editSystemFile(files, (text) => withMap(text, HEALTH_CHECK, () => ({ ...works })));
-  if (authOf(works)?.secret === TOKEN_SECRET && system.secrets?.[TOKEN_SECRET] === undefined)
-    editSystemFile(files, (text) => withEntries(text, 'secrets', { [TOKEN_SECRET]: tokenSpecOf(system.system) }));
-  if (authOf(works) === undefined && authOf(system.works)?.secret === TOKEN_SECRET)
-    editSystemFile(files, (text) => withMap(text, 'secrets', ({ [TOKEN_SECRET]: _, ...others }) => others));
-  if ((works === undefined) === (system.works === undefined)) return;
-  for (const file of files.listRunbookFiles()) files.edit(file, (text) => withHealthSteps(text, works !== undefined));
+  const main = toHealthCheck(check, system, mainCheckOf(system), isInDoubt);
+  const specs = { [TOKEN_SECRET]: tokenSpecOf(system.system) };
+  writeChecks(files, listHealthChecks({ works: withMainCheck(system, main) }), specs);
+}
+
+const listSecrets = (checks: readonly ListedCheck[]): string[] =>
+  checks.flatMap((check) =>
+    'script' in check ? check.secret : isDirectCheck(check) ? (authOf(check)?.secret ?? []) : [],
+  );
+
+/** Those that Blackstart has named. A person may use any other secret elsewhere too. */
+const isOwnSecret = (name: string): boolean => name === TOKEN_SECRET || name.startsWith(SCRIPT_SECRET);
+
+/**
+ * Replaces the list, and adjusts the secrets and the steps to it.
+ * @param specs Those of the secrets that the system may not have yet.
+ */
+export function writeChecks(
+  files: RunbookFileEditor,
+  checks: readonly ListedCheck[],
+  specs: Readonly<Record<string, SecretSpec>>,
+): void {
+  const system = readEditedSystem(files);
+  const works = toWorks(checks);
+  editSystemFile(files, (text) =>
+    works === undefined ? withList(text, HEALTH_CHECK, []) : withTopField(text, HEALTH_CHECK, works),
+  );
+  const needed = listSecrets(checks);
+  const added = Object.entries(specs).filter(([name]) => needed.includes(name) && system.secrets?.[name] === undefined);
+  editSystemFile(files, (text) => withEntries(text, 'secrets', Object.fromEntries(added)));
+  const unused = listSecrets(listHealthChecks(system)).filter((name) => isOwnSecret(name) && !needed.includes(name));
+  const withoutUnused = (secrets: object): object =>
+    Object.fromEntries(Object.entries(secrets).filter(([name]) => !unused.includes(name)));
+  if (unused.length > 0) editSystemFile(files, (text) => withMap(text, 'secrets', withoutUnused));
+  const hasCheck = checks.some(isDirectCheck);
+  if (hasCheck === (mainCheckOf(system) !== undefined)) return;
+  for (const file of files.listRunbookFiles()) files.edit(file, (text) => withHealthSteps(text, hasCheck));
 }
 
 /** What the form does not show, such as a status or a timeout, is kept as long as the kind of check stays the same. */
-function toHealthCheck(check: CheckSettings, system: SystemFile, isInDoubt: boolean): HealthCheck | undefined {
-  const { works, snapshot, values = {} } = system;
+export function toHealthCheck(
+  check: CheckSettings,
+  { snapshot, values = {} }: SystemFile,
+  works: HealthCheck | undefined,
+  isInDoubt: boolean,
+): HealthCheck | undefined {
   const before = works && checkSettingsOf(works);
   const own = before?.check === check.check ? works : undefined;
   // The form shows templates, so parameters and escaped braces stay as they are. Other braces are literal.

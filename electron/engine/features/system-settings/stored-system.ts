@@ -8,6 +8,7 @@ import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/open/o
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { withMeasuredDatabases } from '../add-system/measured-databases.ts';
 import type { Scan } from '../add-system/scan-production.ts';
+import type { ProductionHealth } from '../../../contract/health-results.ts';
 
 /** Its reading has no files and no secrets, because those are encrypted. */
 export type StoredScan = Scan & { existing: OwnSystemFile; snapshot: Snapshot };
@@ -15,12 +16,14 @@ export type StoredScan = Scan & { existing: OwnSystemFile; snapshot: Snapshot };
 export interface StoredSystem extends OwnSystemFile {
   /** Null if this laptop has no snapshot of it. */
   scan: StoredScan | null;
+  health: ProductionHealth | null;
 }
 
 /** Returns null if the system has no system file. */
 export function readStoredSystem({ library, dataDir }: DataFolder, system: string): StoredSystem | null {
   const file = listOwnSystemFiles(library).find(({ definition }) => definition.system === system);
-  return file === undefined ? null : { ...file, scan: toScan(dataDir, file) };
+  if (file === undefined) return null;
+  return { ...file, scan: toScan(dataDir, file), health: new SnapshotCatalog(dataDir).productionHealth(system) };
 }
 
 function toScan(dataDir: string, existing: OwnSystemFile): StoredScan | null {

@@ -1,5 +1,6 @@
 /** Lists the settings of a system, with the values that each can take. */
 import { CheckKind, NO_CHECK } from '../../../contract/check-settings.ts';
+import { listHealthChecks, mainCheckOf } from '../../../contract/health-checks.ts';
 import { OtherSource } from '../../../contract/check.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
@@ -18,9 +19,11 @@ import { listSettledRestores, restoredFrom } from '../system-plan/plan-added.ts'
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
 import type { StoredScan, StoredSystem } from './stored-system.ts';
 import { listBuckets } from '../add-system/bucket-copy.ts';
+import { listUncovered } from '../../health/uncovered.ts';
+import { listChecks } from '../health-checks/list-checks.ts';
 
 export function viewSettings(stored: StoredSystem): SystemSettings {
-  const { definition, runbooks, scan } = stored;
+  const { definition, runbooks, scan, health } = stored;
   const { snapshot } = definition;
   return {
     backups: Object.entries(definition.backups ?? {}).map(([name, backup]) => ({ name, ...locationsOf(backup) })),
@@ -30,6 +33,9 @@ export function viewSettings(stored: StoredSystem): SystemSettings {
     exclusions: viewExclusions(stored),
     master_key: definition.master_key ?? null,
     ...viewCheck(definition),
+    checks: listChecks(definition, health),
+    uncovered: scan === null ? [] : listUncovered(scan.snapshot, listHealthChecks(definition)),
+    checked_at: health?.at ?? null,
     parameters: Object.keys(definition.values ?? {}).flatMap((name) => {
       const param = runbooks[0]?.front.params?.[name];
       return param === undefined ? [] : { name, label: param.prompt ?? name, value: String(param.default ?? '') };
@@ -101,7 +107,9 @@ function viewExclusions({ scan, definition }: StoredSystem): SystemSettings['exc
   return [...titles].map(([id, title]) => ({ id, title, reason: reasons.get(id) ?? '' }));
 }
 
-function viewCheck({ works, places = {}, snapshot }: SystemFile) {
+function viewCheck(system: SystemFile) {
+  const { places = {}, snapshot } = system;
+  const works = mainCheckOf(system);
   const queried = works !== undefined && 'sql' in works ? works.on : '';
   const check = works === undefined ? NO_CHECK : { ...checkSettingsOf(works), query_database: queried };
   const sql_databases = Object.entries(places).flatMap(([id, place]) => {

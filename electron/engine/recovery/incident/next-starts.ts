@@ -1,5 +1,6 @@
 /** Pure rules that decide which planned systems of an incident may start now. */
 import type { AwaitedSystems } from '../run/state/awaited-systems.ts';
+import type { CompanySystem } from '../../rebuild/run-clients.ts';
 import type { RunState } from '../run/state/state.ts';
 import { hasRecoveredSystem, listAwaited, hasHandedOver, hasStartedServices } from './admit-run.ts';
 import { runsOf } from './join-incident.ts';
@@ -96,6 +97,34 @@ export function findAwaitedSystems(
   });
   const ofSite = site.includes(system) ? starting.filter((name) => site.includes(name)) : [];
   return { starting: [...listStartingTenants(incident, system, runs, isActive), ...ofSite], stopped: [] };
+}
+
+/** A live rebuild corrects the site's DNS and starts its tunnels before it has handed over. */
+const isReadyForClients = (run: RunState): boolean =>
+  run.mode === 'live' ? hasHandedOver(run) || hasRecoveredSystem(run) : isServing(run);
+
+export function listCompany(
+  incident: IncidentRecord,
+  { created }: RunState,
+  runs: readonly RunState[],
+  isActive: IsActive,
+): CompanySystem[] {
+  const working = listWorking(incident, runs, isActive);
+  const startable = listStartable(incident, runs).map(({ runbook }) => runbook);
+  const pending = listPendingPlans(incident, runs).flatMap(({ runbook, failure }) => (failure === null ? runbook : []));
+  const stateOf = (runbook: string, run: RunState | undefined): CompanySystem['state'] => {
+    if (run !== undefined && isReadyForClients(run)) return 'serving';
+    if (startable.includes(runbook) || (run !== undefined && working.includes(run))) return 'starting';
+    if (pending.includes(runbook)) return 'later';
+    return run !== undefined && hasStartedServices(run) ? 'serving' : 'stopped';
+  };
+  return incident.members
+    .filter(({ system }) => system !== created.system)
+    .map(({ system, runbook: { id } }) => {
+      const run = runsOfMember(incident, id, runs).at(-1);
+      const values = Object.fromEntries((run?.order ?? []).flatMap(({ captures }) => Object.entries(captures)));
+      return { system, state: stateOf(id, run), values };
+    });
 }
 
 /**

@@ -26,7 +26,7 @@ import { SystemJoiner } from '../system-file/join-system.ts';
 import { expandListed, listedIds } from '../system-file/rebuild/listed-steps.ts';
 import { findSystem, type SystemLookup } from '../system-file/read-system.ts';
 import { withSharedFront } from '../system-file/shared-values.ts';
-import { findImpliedComparison } from '../system-file/rebuild/implied-comparison.ts';
+import { findImpliedStep, IMPLIED_VERBS, type ImpliedVerb } from '../system-file/rebuild/implied-steps.ts';
 
 export interface Assembled {
   /** The blocks that could be parsed, or null if the front matter is invalid. */
@@ -117,7 +117,7 @@ export class Assembly {
     const { audience, inject, symptoms, findings } = this.lists;
     const steps = [...this.steps.keys()];
     fillNeeds(steps, this.statesNeeds);
-    this.insertComparison(steps);
+    for (const verb of IMPLIED_VERBS) this.insertImplied(verb, steps);
     const named = [
       ...this.parts.flatMap(({ value }) => value.checks ?? []),
       ...inject.flatMap(({ value }) => value.affects ?? []),
@@ -155,12 +155,12 @@ export class Assembly {
     };
   }
 
-  private insertComparison(steps: Step[]): void {
-    const implied = findImpliedComparison(steps, this.lookup.system?.definition);
+  private insertImplied(verb: ImpliedVerb, steps: Step[]): void {
+    const implied = findImpliedStep(verb, steps, this.lookup.system?.definition);
     if (implied === null) return;
     const { id, previous, next } = implied;
     const { phase, line } = previous;
-    const { title, ...written } = expandListed('compare');
+    const { title, ...written } = expandListed(verb);
     const locate: FieldLocator = () => ({ line, column: 1 });
     const block = this.joiner.step({ ...written, id }, locate);
     if (block === null) return;

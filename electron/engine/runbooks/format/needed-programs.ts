@@ -6,7 +6,7 @@ import { programBaseName } from '../../base/shell/placed-command.ts';
 import { ASSIGNMENT, localProgramsOf, isShell, inlineShellScript } from './commands.ts';
 
 /** Shell builtins and keywords. */
-const SHELL_BUILTINS: ReadonlySet<string> = new Set([
+export const SHELL_BUILTINS: ReadonlySet<string> = new Set([
   '.',
   ':',
   '[',

@@ -1,6 +1,6 @@
 /**
- * In a rehearsal, the `start` step starts the application on this laptop, and the `works` step runs the health check
- * against it.
+ * In a rehearsal, the `start` step starts the application on this laptop, and the `works` step runs the main health
+ * check against it.
  */
 import {
   ASKS_APPLICATION,
@@ -9,6 +9,7 @@ import {
   VARIABLE_PREFIX,
   type HealthCheck,
 } from '../../../contract/application.ts';
+import { mainCheckOf } from '../../../contract/health-checks.ts';
 import type { Step } from '../../../contract/runbook.ts';
 import { COMMON_STEP_FIELDS, type StepBlock } from '../../../contract/step.ts';
 import { WrittenStep, type WrittenStepOf } from '../../../contract/written-step.ts';
@@ -39,7 +40,8 @@ export function compileApplicationCheck(
   written: WrittenStepOf<'check'>,
   { resolver, system, before }: RehearsalContext,
 ): StepBlock {
-  const { application, works } = system.definition;
+  const { application } = system.definition;
+  const works = mainCheckOf(system.definition);
   if (application === undefined || works === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
   if ('sql' in works || authOf(works) !== undefined)
     throw new NoHealthCheckTarget(

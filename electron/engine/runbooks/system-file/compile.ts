@@ -16,7 +16,7 @@ import { describePlace, machineOf, type ResolvedTargets } from './resolved-targe
 import { probeOfRestoredData } from './snapshot-checks.ts';
 import { expectations, StepPlacer } from './step-placer.ts';
 import { compileStopOrStart } from './stop-and-start.ts';
-import { isHealthCheckStep, asWaitStep } from './health-check.ts';
+import { asWaitStep, isHealthCheckStep, listAskedChecks, pollActions } from './health-check.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -31,8 +31,14 @@ const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = {
 /** @throws TargetError, or NoSandbox in a rehearsal. */
 export function compileStep(written: WrittenStep, resolver: ResolvedTargets): StepBlock {
   if (!isHealthCheckStep(written, resolver.system)) return compileWith(written, resolver, compileWork);
-  const { wait, env } = asWaitStep(written, resolver);
-  return compileWith(wait, resolver, (step, placer) => compileResults(step, placer, { env }));
+  const checks = listAskedChecks(resolver);
+  const { wait, env } = asWaitStep(written, checks[0], resolver);
+  if (checks.length === 1) return compileWith(wait, resolver, (step, placer) => compileResults(step, placer, { env }));
+  return compileWith({ ...wait, wait_until: undefined }, resolver, (step, placer) => {
+    const { verify, ...results } = compileResults(step, placer);
+    const verifying = verify === undefined ? [] : [{ title: 'Verify the result', verify }];
+    return { ...results, kind: 'run', actions: [...pollActions(checks, placer), ...verifying] };
+  });
 }
 
 function compileWith(written: WrittenStep, resolver: ResolvedTargets, work: typeof compileWork): StepBlock {

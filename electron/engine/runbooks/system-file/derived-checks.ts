@@ -1,6 +1,7 @@
 /** Derives implicit checks from the system file and the runbook's steps. */
 import { deriveRdsChecks } from './rds.ts';
 import { escrowSourcesOf } from '../../../contract/front-matter.ts';
+import { listClientChecks, programsOfCheck } from '../../../contract/health-checks.ts';
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { Check, Runbook, Step } from '../../../contract/runbook.ts';
 import { isRebuild, stageRequestOf } from '../../../contract/step.ts';
@@ -49,7 +50,7 @@ export function deriveChecks(runbook: Unfinished, system: SystemFile, named: rea
     ...rdsChecks(steps, runbook, system),
     ...keyChecks(steps, system),
     ...targetChecks(placed, system),
-    ...toolChecks(steps, runbook),
+    ...toolChecks(steps, runbook, system),
   ]
     .filter(
       ({ block, steps: from, isNamed = false }) =>
@@ -184,11 +185,18 @@ function programsOfScripts({ block }: Step): string[] {
   return into === 'folder' && isOnLaptop ? FOLDER_PROGRAMS : [];
 }
 
-function toolChecks(steps: readonly Step[], { checks }: Unfinished): Derived[] {
+/** A check that the scan has proposed is left out if its client is missing. */
+function programsOfClientChecks({ block }: Step, system: SystemFile): string[] {
+  if (block.at?.verb !== 'client-checks') return [];
+  return listClientChecks(system).flatMap((check) => (check.proposed === true ? [] : programsOfCheck(check)));
+}
+
+function toolChecks(steps: readonly Step[], { checks }: Unfinished, system: SystemFile): Derived[] {
   const users = new Map<string, Step[]>();
   for (const step of steps) {
     const lines = commandLinesOf(step.block).filter(({ use }) => use !== 'rehearsal' && use !== 'alternate');
-    for (const program of new Set([...lines.flatMap(({ argv }) => neededPrograms(argv)), ...programsOfScripts(step)]))
+    const named = lines.flatMap(({ argv }) => neededPrograms(argv));
+    for (const program of new Set([...named, ...programsOfScripts(step), ...programsOfClientChecks(step, system)]))
       if (/^[a-z][\w.+-]*$/iu.test(program)) users.set(program, [...(users.get(program) ?? []), step]);
   }
   return [...users]

@@ -18,7 +18,7 @@ export function runbookForMode(read: Runbook, mode: Mode, given: readonly string
   // Only a runbook that rebuilds the system can be rehearsed on an empty host.
   const isHosted = isRebuild(runbook);
   const lastOf = (verb: RebuildVerb) => runbook.steps.findLast(({ block }) => block.at?.verb === verb)?.id;
-  const lastCheck = lastOf('health-check') ?? lastOf('compare');
+  const lastCheck = lastOf('client-checks') ?? lastOf('health-check') ?? lastOf('compare');
   const chosen = runbook.steps.map(({ rehearsed, hosted, written: _, ...step }) => {
     const instead = (isHosted ? hosted : undefined) ?? rehearsed;
     return isRehearsal && instead !== undefined ? { ...step, block: { ...instead, ...ofPart(step, lastCheck) } } : step;

@@ -3,6 +3,15 @@
  * is replaced.
  */
 import type { HealthCheck } from '../../../contract/application.ts';
+import {
+  isDirectCheck,
+  listDirectChecks,
+  type ListedCheck,
+  listHealthChecks,
+  mainCheckOf,
+  pathOfCheck,
+  toWorks,
+} from '../../../contract/health-checks.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import type { SystemFile } from '../../../contract/system.ts';
@@ -48,9 +57,10 @@ function listServers({ places = {} }: Pick<SystemFile, 'places'>): { host: strin
     .toSorted((a, b) => Number(b.isSsh) - Number(a.isSsh));
 }
 
-/** Returns the first URL in the health check or, if it has no literal URL, the first server that it mentions. */
+/** Returns the first URL in the main health check or, if it has no literal URL, the first server that it mentions. */
 export function findAddress(system: SystemFile, defaults: Values): string | undefined {
-  const text = system.works === undefined ? '' : wordsOf(system.works).join(' ');
+  const main = mainCheckOf(system);
+  const text = main === undefined ? '' : wordsOf(main).join(' ');
   const [url] = URL_IN_TEXT.exec(text) ?? [];
   const hosts = listServers(system).map(({ host }) => fillValues(host, defaults));
   return [...(url === undefined ? [] : [url]), ...hosts].find(
@@ -58,17 +68,41 @@ export function findAddress(system: SystemFile, defaults: Values): string | unde
   );
 }
 
-export function withAddress(works: HealthCheck, address: string, replacement: string): HealthCheck {
+export const replaceAddress = (word: string, address: string, replacement: string): string =>
+  word.replace(asToken(address), () => replacement);
+
+function withAddress(works: HealthCheck, address: string, replacement: string): HealthCheck {
   if ('sql' in works) return works;
-  const replace = (word: string): string => word.replace(asToken(address), () => replacement);
+  const replace = (word: string): string => replaceAddress(word, address, replacement);
   return 'http' in works ? { ...works, http: replace(works.http) } : { ...works, run: works.run.map(replace) };
+}
+
+/** Replaces the address in every direct check. */
+export function withAddressInChecks(system: SystemFile, address: string, replacement: string): SystemFile['works'] {
+  const replace = (check: ListedCheck) => (isDirectCheck(check) ? withAddress(check, address, replacement) : check);
+  return toWorks(listHealthChecks(system).map(replace));
+}
+
+/** Returns the path of each word of the direct checks that may name a server. */
+export function listAddressFields(system: Pick<SystemFile, 'works'>): { path: string[]; word: string }[] {
+  return listDirectChecks(system).flatMap((check) => {
+    const at = pathOfCheck(system, check).map(String);
+    const pathOf = (index: number): string[] => ('http' in check ? [...at, 'http'] : [...at, 'run', String(index)]);
+    return wordsOf(check).map((word, index) => ({ path: pathOf(index), word }));
+  });
+}
+
+/** Returns the URL of the main health check, if that is a request. */
+export function mainUrlOf(system: Pick<SystemFile, 'works'> | undefined): string | undefined {
+  const main = mainCheckOf(system);
+  return main !== undefined && 'http' in main ? main.http : undefined;
 }
 
 /** Returns the parameters that contain the host that the address points to. */
 export function findFollowedHosts(system: SystemFile, address: string, defaults: Values): string[] {
   const isLocal = LOOPBACK.test(hostOf(address));
   // A loopback address requested on a server always refers to that server, regardless of its name.
-  if (isLocal && (system.works?.on ?? THIS_LAPTOP) !== THIS_LAPTOP) return [];
+  if (isLocal && (mainCheckOf(system)?.on ?? THIS_LAPTOP) !== THIS_LAPTOP) return [];
   const same = listServers(system).filter(
     ({ host, isSsh }) => (isSsh || !isLocal) && normalize(fillValues(host, defaults)) === hostOf(address),
   );
@@ -105,7 +139,8 @@ export function describeHostMismatch(
   runbook: Pick<Runbook, 'system' | 'front' | 'steps'>,
   values: Values,
 ): string | null {
-  const { works, places } = runbook.system?.definition ?? {};
+  const { places } = runbook.system?.definition ?? {};
+  const works = mainCheckOf(runbook.system?.definition);
   // The health check of a rebuild connects to the new host, whatever its address says.
   if (works === undefined || isRebuild(runbook)) return null;
   const text = fillValues(wordsOf(works).join(' '), values);

@@ -1,7 +1,16 @@
 /** Validation rules for `works` and `application` that their schemas cannot express. */
 import type { HealthCheck } from '../../../contract/application.ts';
+import {
+  type ClientCheck,
+  listClientChecks,
+  listDirectChecks,
+  listHealthChecks,
+  pathOfCheck,
+  titleOfCheck,
+} from '../../../contract/health-checks.ts';
 import type { Param } from '../../../contract/front-matter.ts';
-import type { SystemFile } from '../../../contract/system.ts';
+import { isOnCluster, type SystemFile } from '../../../contract/system.ts';
+import type { FieldPath } from '../../base/files/lint-finding.ts';
 import type { SystemFault } from './system.ts';
 import { THIS_LAPTOP } from './resolved-targets.ts';
 import { isDataTarget } from './isolation-args.ts';
@@ -12,33 +21,70 @@ import { authOf } from './health-check-token.ts';
 type Values = Readonly<Record<string, Param>>;
 
 export function* checkHealthCheck(system: SystemFile, values: Values): Iterable<SystemFault> {
-  const { works, application, rehearsal, places = {} } = system;
-  for (const [path, on] of [
-    [['works', 'on'], works?.on],
-    [['rehearsal', 'works', 'on'], rehearsal?.works?.on],
-  ] as const)
-    if (on !== undefined && on !== THIS_LAPTOP && !(on in places))
-      yield {
-        path,
-        message: `Unknown target: ${on}.`,
-        fix: 'Add the target to the "places" field, or correct the name.',
-      };
-  const auth = authOf(works);
-  if (auth !== undefined && system.secrets?.[auth.secret] === undefined)
-    yield { path: ['works', 'auth'], message: `Unknown secret: ${auth.secret}.`, fix: 'Add it to the secrets field.' };
+  const { application, rehearsal } = system;
+  const live = listDirectChecks(system);
+  for (const check of live) yield* checkDirect(system, check, pathOfCheck(system, check));
+  for (const check of listClientChecks(system)) yield* checkClient(system, check);
+  yield* checkTitles(system);
   yield* checkApplication(system, values);
-  if (works === undefined && (application ?? rehearsal?.works) !== undefined)
+  if (live.length === 0 && (application ?? rehearsal?.works) !== undefined)
     yield {
       path: application === undefined ? ['rehearsal', 'works'] : ['application'],
       message: 'The system file does not define a health check.',
       fix: 'Add works: { http: ADDRESS }.',
     };
-  if (works !== undefined && rehearsal?.works !== undefined && asksTheSame(works, rehearsal.works, values))
+  for (const check of listDirectChecks(rehearsal)) {
+    const path = ['rehearsal', ...pathOfCheck(rehearsal, check)];
+    yield* checkDirect(system, check, path);
+    if (live.some((one) => asksTheSame(one, check, values)))
+      yield {
+        path,
+        message: 'This health check points to the production system, which a rehearsal never queries.',
+        fix: 'Specify a sandbox address, or remove the line.',
+      };
+  }
+}
+
+function* checkSecret({ secrets }: SystemFile, name: string | undefined, path: FieldPath): Iterable<SystemFault> {
+  if (name !== undefined && secrets?.[name] === undefined)
+    yield { path, message: `Unknown secret: ${name}.`, fix: 'Add it to the secrets field.' };
+}
+
+function* checkDirect(system: SystemFile, check: HealthCheck, path: FieldPath): Iterable<SystemFault> {
+  const { on = THIS_LAPTOP } = check;
+  if (on !== THIS_LAPTOP && !(on in (system.places ?? {})))
     yield {
-      path: ['rehearsal', 'works'],
-      message: 'This health check points to the production system, which a rehearsal never queries.',
-      fix: 'Specify a sandbox address, or remove the line.',
+      path: [...path, 'on'],
+      message: `Unknown target: ${on}.`,
+      fix: 'Add the target to the "places" field, or correct the name.',
     };
+  yield* checkSecret(system, authOf(check)?.secret, [...path, 'auth']);
+}
+
+function* checkClient(system: SystemFile, check: ClientCheck): Iterable<SystemFault> {
+  const path = pathOfCheck(system, check);
+  if ('script' in check) yield* checkSecret(system, check.secret, [...path, 'secret']);
+  if (system.snapshot === undefined)
+    yield {
+      path,
+      message: 'Only a system with snapshots can be checked from a client.',
+      fix: 'Use a check with http, run or sql instead.',
+    };
+  else if (isOnCluster(system.snapshot) && ('dns' in check || 'protocol' in check))
+    yield { path, message: 'This check needs a server, but the system is a namespace.', fix: 'Use a script instead.' };
+}
+
+/** Results are matched with their checks by title. */
+function* checkTitles(system: SystemFile): Iterable<SystemFault> {
+  const checks = listHealthChecks(system);
+  const titles = checks.map(titleOfCheck);
+  for (const [index, check] of checks.entries())
+    if (titles.indexOf(titleOfCheck(check)) < index)
+      yield {
+        path: pathOfCheck(system, check),
+        message: `Another health check is also called “${titleOfCheck(check)}”.`,
+        fix: 'Give one of them another name in the name field.',
+      };
 }
 
 function* checkApplication(system: SystemFile, values: Values): Iterable<SystemFault> {

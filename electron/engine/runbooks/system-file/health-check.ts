@@ -1,16 +1,19 @@
-/** Compiles the health check step. */
+/** Compiles the step that runs the direct health checks. */
 import { SANDBOX_ADDRESS, HEALTH_CHECK, type HealthCheck } from '../../../contract/application.ts';
+import { listDirectChecks, titleOfCheck } from '../../../contract/health-checks.ts';
 import type { OutputAssertion } from '../../../contract/assertion.ts';
 import type { Target, SystemFile } from '../../../contract/system.ts';
 import type { WrittenStep, WrittenStepOf } from '../../../contract/written-step.ts';
 import { databaseOf } from '../../databases/registry.ts';
 import { NoSandbox, type ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';
-import { expectations } from './step-placer.ts';
-import type { EnvValue } from '../../../contract/step.ts';
+import { expectations, type StepPlacer } from './step-placer.ts';
+import type { EnvValue, StepAction } from '../../../contract/step.ts';
 import { authOf, tokenEnv, withToken } from './health-check-token.ts';
 import { TargetError } from './targets/target-behaviour.ts';
 
 export const DEFAULT_HEALTH_CHECK_TIMEOUT = '5m';
+/** The first check has waited for the application to start. */
+const FURTHER_CHECK_TIMEOUT = '30s';
 const TO_SANDBOX = ['--connect-to', `::${SANDBOX_ADDRESS}:`];
 export const WHAT_TO_ADD = 'The application or rehearsal.works field in the system file.';
 
@@ -24,19 +27,35 @@ export function isHealthCheckStep(
   step: WrittenStep,
   system: SystemFile | null,
 ): step is WrittenStepOf<'check'> & IsHealthCheck {
-  return step.kind === 'check' && step.check === HEALTH_CHECK && system?.works !== undefined;
+  return step.kind === 'check' && step.check === HEALTH_CHECK && listDirectChecks(system).length > 0;
 }
 type IsHealthCheck = { check: typeof HEALTH_CHECK };
 
 /** A status code alone also passes on an installer's page or an empty database. */
-export function expectsContent({ works, rehearsal }: SystemFile): boolean {
-  return [works, rehearsal?.works ?? works].every(
-    (one) =>
-      one !== undefined &&
-      ('http' in one
-        ? one.contains !== undefined && one.unverified !== true && !isEchoed(one.contains, one.http)
-        : one.expect !== undefined),
-  );
+function findsContent(check: HealthCheck): boolean {
+  if (!('http' in check)) return check.expect !== undefined;
+  return check.contains !== undefined && check.unverified !== true && !isEchoed(check.contains, check.http);
+}
+
+export function expectsContent(system: SystemFile): boolean {
+  const rehearsed = system.rehearsal?.works === undefined ? system : system.rehearsal;
+  return [system, rehearsed].every((one) => listDirectChecks(one).some(findsContent));
+}
+
+/** Gives every check but the first a shorter default timeout. */
+export const withTimeouts = (checks: readonly HealthCheck[]): HealthCheck[] =>
+  checks.map((check, index) => (index === 0 ? check : { within: FURTHER_CHECK_TIMEOUT, ...check }));
+
+/** The titles of actions identify them in the journal, so those of a list begin with the number of their check. */
+export function asActionsOfCheck(actions: StepAction[], checks: readonly HealthCheck[], index: number): StepAction[] {
+  const check = checks[index];
+  if (check === undefined) throw new Error(`there is no health check ${index}`);
+  const title = titleOfCheck(check);
+  return actions.map((action) => ({
+    ...action,
+    title: checks.length === 1 ? action.title : `Check ${index + 1}: ${action.title}`,
+    health_check: { index, title },
+  }));
 }
 
 /** Links repeat the host name, and a search page its query. A path without data normally gives status 404 instead. */
@@ -46,42 +65,61 @@ export function isEchoed(text: string, address: string): boolean {
 }
 
 /**
- * Converts the health check to the equivalent `wait` step, and the variables of its command.
+ * Returns the direct checks that a run of this mode asks. There is at least one.
  * @throws NoHealthCheckTarget
  */
+export function listAskedChecks(resolver: ResolvedTargets): [HealthCheck, ...HealthCheck[]] {
+  const checks = resolver.isRehearsal ? listRehearsedChecks(resolver) : listDirectChecks(resolver.system);
+  const [first, ...others] = withTimeouts(checks);
+  if (first === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
+  return [first, ...others];
+}
+
+function pollOf(check: HealthCheck, resolver: ResolvedTargets) {
+  const poll = healthCheckPoll(withoutSql(check, resolver));
+  if (resolver.hosted !== undefined && 'http' in check) poll.run = [...poll.run, ...TO_SANDBOX];
+  return { ...poll, on: check.on ?? THIS_LAPTOP };
+}
+
+/** Converts a health check to the equivalent `wait` step, and the variables of its command. */
 export function asWaitStep(
   step: WrittenStepOf<'check'>,
+  check: HealthCheck,
   resolver: ResolvedTargets,
 ): { wait: WrittenStepOf<'wait'>; env: Record<string, EnvValue> } {
-  const works = resolver.isRehearsal ? rehearsedHealthCheck(resolver) : resolver.system?.works;
-  if (works === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
   const { check: _, ...own } = step;
-  const question = healthCheckPoll(withoutSql(works, resolver));
-  if (resolver.hosted !== undefined && 'http' in works) question.run = [...question.run, ...TO_SANDBOX];
-  const wait: WrittenStepOf<'wait'> = {
-    budget: question.within,
-    ...own,
-    kind: 'wait',
-    on: works.on ?? step.on,
-    wait_until: { ...question, on: works.on ?? THIS_LAPTOP },
-  };
-  return { wait, env: tokenEnv(authOf(works)) };
+  const poll = pollOf(check, resolver);
+  const on = check.on ?? step.on;
+  const wait: WrittenStepOf<'wait'> = { budget: poll.within, ...own, kind: 'wait', on, wait_until: poll };
+  return { wait, env: tokenEnv(authOf(check)) };
+}
+
+/** Returns an action that polls for each check of a list. */
+export function pollActions(checks: readonly HealthCheck[], placer: StepPlacer): StepAction[] {
+  return checks.flatMap((check, index) => {
+    const wait = placer.wait(pollOf(check, placer.resolver), { env: tokenEnv(authOf(check)) });
+    return asActionsOfCheck([{ title: titleOfCheck(check), wait_until: wait }], checks, index);
+  });
 }
 
 /**
- * On a throwaway host, production's own health check runs inside the host.
+ * On a throwaway host, production's own checks run inside the host.
  * @throws NoHealthCheckTarget
  */
-function rehearsedHealthCheck(resolver: ResolvedTargets): HealthCheck | undefined {
-  const { works, places = {}, rehearsal } = resolver.system ?? {};
-  if (resolver.hosted === undefined || works === undefined) return rehearsal?.works;
+function listRehearsedChecks(resolver: ResolvedTargets): HealthCheck[] {
+  const { places = {}, rehearsal } = resolver.system ?? {};
+  const { hosted } = resolver;
+  if (hosted === undefined) return listDirectChecks(rehearsal);
   const [outside] =
     Object.entries(places).find(([name, place]) => isDatabase(place) && !resolver.isOnThrowawayHost(name)) ?? [];
   if (outside !== undefined)
     throw new NoHealthCheckTarget(
       `A live rebuild. The database ${outside} is on another host, which the sandbox cannot reach.`,
     );
-  return { ...works, on: works.on !== undefined && resolver.isOnThrowawayHost(works.on) ? works.on : resolver.hosted };
+  return listDirectChecks(resolver.system).map((check) => ({
+    ...check,
+    on: check.on !== undefined && resolver.isOnThrowawayHost(check.on) ? check.on : hosted,
+  }));
 }
 
 const isDatabase = (place: Target): boolean => (databaseOf(place)?.by ?? 'path') !== 'path';
@@ -126,7 +164,7 @@ export function healthCheckPoll(works: PageOrCommand) {
   return { run: withToken(run, works.auth), expect, ...patience };
 }
 
-/** A health check of a rebuild can request its own URL instead of the system's. */
+/** A health check step of a rebuild can request its own URL instead of running the system's checks. */
 export function withOwnPage<S extends Pick<SystemFile, 'works'>>(system: S, step: WrittenStep | undefined): S {
   return step?.kind === 'rebuild' && step.url !== undefined ? { ...system, works: { http: step.url } } : system;
 }

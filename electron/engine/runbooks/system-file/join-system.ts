@@ -3,6 +3,7 @@
  * checks.
  */
 import { HEALTH_CHECK } from '../../../contract/application.ts';
+import { listDirectChecks } from '../../../contract/health-checks.ts';
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { LintFinding, Runbook, Step, InheritedSystem } from '../../../contract/runbook.ts';
 import { isRebuild, type StepBlock } from '../../../contract/step.ts';
@@ -46,7 +47,7 @@ export class SystemJoiner {
   /** Returns null if the check is invalid. */
   check(written: WrittenCheck, locate: FieldLocator): CheckBlock | null {
     this.#checks.push(written);
-    if (written.id === HEALTH_CHECK && this.#live.system?.works !== undefined)
+    if (written.id === HEALTH_CHECK && listDirectChecks(this.#live.system).length > 0)
       this.#findings.push(
         errorAt(locate(['id']), 'system', 'The id "works" is reserved by the system file.', 'Choose another id.'),
       );

@@ -22,7 +22,7 @@ import {
   defaultsOf,
   findAddress,
   findFollowedHosts,
-  withAddress,
+  withAddressInChecks,
   HEALTH_CHECK_ADDRESS,
 } from './health-check-address.ts';
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
@@ -152,11 +152,11 @@ class ParamExposer {
   works(system: SystemFile, front: Runbook['front']): SystemFile {
     const defaults = defaultsOf({ params: { ...front.params, ...this.params } });
     const address = findAddress(system, defaults);
-    if (system.works === undefined || address === undefined || !this.#isWanted(HEALTH_CHECK_ADDRESS)) return system;
+    if (address === undefined || !this.#isWanted(HEALTH_CHECK_ADDRESS)) return system;
     const prompt = 'Health check address';
     this.params[HEALTH_CHECK_ADDRESS] = { type: 'string', default: address, pattern: ADDRESS_PATTERN, prompt };
     this.opened[HEALTH_CHECK_ADDRESS] = { follows: findFollowedHosts(system, address, defaults) };
-    return { ...system, works: withAddress(system.works, address, `{{${HEALTH_CHECK_ADDRESS}}}`) };
+    return { ...system, works: withAddressInChecks(system, address, `{{${HEALTH_CHECK_ADDRESS}}}`) };
   }
 
   step(written: WrittenStep): WrittenStep {

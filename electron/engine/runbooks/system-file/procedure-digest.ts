@@ -1,6 +1,7 @@
 /** Identifies what a rehearsal tests, so that its result stops counting when that changes. */
 import { hash } from 'node:crypto';
 import { isIP } from 'node:net';
+import { type ListedCheck, listHealthChecks, toWorks } from '../../../contract/health-checks.ts';
 import { isOnCluster, type SystemFile, usesRootlessDocker } from '../../../contract/system.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
 import { listOutsideDatabases } from '../../platforms/kubernetes/steps/outside-databases.ts';
@@ -14,6 +15,14 @@ function affectsResult(step: WrittenStep): boolean {
   return step.kind === 'rebuild' ? step.do !== 'compare' : !FOR_PEOPLE.has(step.kind);
 }
 
+const withoutWording = (check: ListedCheck | undefined) => ({
+  ...check,
+  name: undefined,
+  within: undefined,
+  timeout: undefined,
+  safe: undefined,
+});
+
 /**
  * Leaves out wording, objectives and thresholds. It also leaves out SSH addresses, because a rebuild changes those.
  * @param defaults The default values of the parameters.
@@ -23,8 +32,9 @@ function digest(
   steps: readonly WrittenStep[],
   defaults: Readonly<Record<string, string>>,
 ): string {
+  const checks = listHealthChecks({ works });
   const text = JSON.stringify([
-    { ...works, within: undefined },
+    checks.length > 1 ? checks.map(withoutWording) : withoutWording(checks[0]),
     { ...application, nightly: undefined },
     Object.entries(backups).map(([name, { at, only, database, stanza }]) => [name, at, only, database, stanza]),
     Object.entries(places).filter(([, place]) => typeof place === 'object' && !('ssh' in place)),
@@ -49,18 +59,18 @@ function withoutClusterAddresses(system: SystemFile): SystemFile {
   return { ...system, places };
 }
 
-/** A rebuild replaces the server's IP address in the health check. */
+/** A rebuild replaces the server's IP address in the health checks. */
 function withoutServerAddress(system: SystemFile, defaults: Readonly<Record<string, string>>): SystemFile {
-  const { works, snapshot } = system;
-  if (snapshot === undefined || works === undefined || 'sql' in works) return system;
+  if (system.snapshot === undefined) return system;
   const strip = (word: string): string => {
     const url = fillValues(word, defaults);
     return /^https?:/u.test(url) && isIP(hostOf(url)) !== 0 ? withHost(url, '') : word;
   };
-  return {
-    ...system,
-    works: 'http' in works ? { ...works, http: strip(works.http) } : { ...works, run: works.run.map(strip) },
+  const stripCheck = (check: ListedCheck): ListedCheck => {
+    if ('http' in check) return { ...check, http: strip(check.http) };
+    return 'run' in check ? { ...check, run: check.run.map(strip) } : check;
   };
+  return { ...system, works: toWorks(listHealthChecks(system).map(stripCheck)) };
 }
 
 export function digestProcedure(...[system, steps, defaults]: Parameters<typeof digest>) {

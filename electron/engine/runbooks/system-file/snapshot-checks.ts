@@ -11,7 +11,7 @@ import { engineOfKind, databaseOf } from '../../databases/registry.ts';
 import { restoredTargetOf } from './rebuild/data-of-target.ts';
 import type { ResolvedTargets } from './resolved-targets.ts';
 import { StepPlacer } from './step-placer.ts';
-import { defaultsOf, findAddress } from './health-check-address.ts';
+import { defaultsOf, findAddress, mainUrlOf } from './health-check-address.ts';
 
 const TITLES: Readonly<Record<Prerequisite, string>> = {
   backups: 'All data in production has a backup',
@@ -85,8 +85,7 @@ export function restoresOf(
 /** No certificate is issued for a loopback address. */
 function hostNamesOf(system: SystemFile, front: FrontMatter): string[] {
   const defaults = defaultsOf(front);
-  const address =
-    system.works !== undefined && 'http' in system.works ? system.works.http : findAddress(system, defaults);
+  const address = mainUrlOf(system) ?? findAddress(system, defaults);
   const url = URL.parse((address ?? '').replace(/\{\{(\w+)\}\}/gu, (whole, name: string) => defaults[name] ?? whole));
   const host = url?.protocol === 'https:' ? url.hostname.replace(/^\[|\]$/gu, '') : '';
   return /^(?:localhost|127\.[\d.]+|::1|)$|\{/u.test(host) ? [] : [host];

@@ -9,6 +9,7 @@ import { withVeleroNeed } from './cluster-links.ts';
 import { linkSystems, type LinkedSystem, type SystemLinks } from './link-systems.ts';
 import { isOnHostOf, offers } from './provides.ts';
 import { clusterNeedsOf } from './cluster-links.ts';
+import { mainUrlOf } from '../../runbooks/system-file/health-check-address.ts';
 
 type OfSystem = { system?: { definition: SystemFile } | undefined };
 
@@ -32,7 +33,7 @@ export function linkStoredSystems(catalog: SnapshotCatalog, runbooks: readonly O
   for (const { system, snapshot: settings, depends_on, works, backups, not_needed } of definitions) {
     const deployment = settings === undefined || snapshots.has(system) ? null : catalog.latest(system);
     if (deployment === null) continue;
-    const healthUrl = works !== undefined && 'http' in works ? works.http : undefined;
+    const healthUrl = mainUrlOf({ works });
     snapshots.set(system, deployment);
     systems.push({
       system,

@@ -15,6 +15,7 @@ import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { MANIFEST_FILE, systemFolder, systemsFolder } from './paths.ts';
 import { DatedSnapshot, pairSnapshots } from '../../../contract/snapshot-pairing.ts';
+import { ProductionHealth } from '../../../contract/health-results.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
 import { UnrestoredFiles } from './unrestored-files.ts';
@@ -40,6 +41,7 @@ const NOTES = {
   hosts: z.array(HostSighting),
   exclusions: z.array(z.string()),
   unrestored: z.array(UnrestoredFiles),
+  health: ProductionHealth,
   rebuilt: z.object({ at: z.number(), cluster_id: z.string().nullable() }),
   /** Exists once a nightly server has supplied anything. The digests in the manifests are then only its claims. */
   fetched: z.object({
@@ -289,6 +291,15 @@ export class SnapshotCatalog {
     this.#write(system, 'unrestored', backups);
   }
 
+  /** Returns null if the client checks have never run on production. */
+  productionHealth(system: string): ProductionHealth | null {
+    return NOTES.health.safeParse(this.#read(system, 'health')).data ?? null;
+  }
+
+  recordProductionHealth(system: string, health: ProductionHealth): void {
+    this.#write(system, 'health', health);
+  }
+
   recordAccepted(system: string, id: string): void {
     this.#write(system, 'accepted', { id });
   }
@@ -356,6 +367,9 @@ export class SnapshotCatalog {
     const tests = [...other.unrestored(system), ...this.unrestored(system)].toSorted((a, b) => a.made_at - b.made_at);
     const unrestored = new Map(tests.map((one) => [one.check, one]));
     if (unrestored.size > 0) this.recordUnrestored(system, [...unrestored.values()]);
+    const health = other.productionHealth(system);
+    if (health !== null && health.at > (this.productionHealth(system)?.at ?? ''))
+      this.recordProductionHealth(system, health);
     const [rebuilt, rebuiltThere] = [this, other].map(
       (one) => NOTES.rebuilt.safeParse(one.#read(system, 'rebuilt')).data,
     );

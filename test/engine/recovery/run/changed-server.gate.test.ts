@@ -10,6 +10,7 @@ import { z } from 'zod';
 import { NOTHING_SAID } from '../../../../electron/contract/closing.ts';
 import { listKeepOffers } from '../../../../electron/contract/keep-offers.ts';
 import type { RunCommand } from '../../../../electron/contract/run.ts';
+import { judgeRun } from '../../../../electron/contract/run/outcome.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { closeOutage } from '../../../../electron/engine/features/after-incident/close-incident.ts';
@@ -111,6 +112,28 @@ describe('the health check', () => {
     expect((await run.change('health_check_address', `http://${NEW}:${port}/up`)).open_warnings).toBeUndefined();
     await run.send(CONFIRM);
     expect(asked).toEqual([NEW]);
+  });
+});
+
+describe('a list of health checks', () => {
+  it('runs every check on the new server, and fails the recovery if one fails', async () => {
+    const { port, asked } = await startServers();
+    const works = [
+      { name: 'The shop opens', http: `http://${OLD}:${port}/up` },
+      { name: 'Orders exist', run: ['echo', '0'], expect: { min: 1 }, within: '1s' },
+      { run: ['curl', '--fail', `http://${OLD}:${port}/up`] },
+    ];
+    const system = { places: { server: { ssh: `root@${OLD}` } }, works };
+    const run = await begin(makeFolder(), system, [HEALTH_CHECK], { server_host: NEW });
+    expect(asked).toEqual([NEW, NEW]);
+    expect(run.view.health_checks?.rows.map(({ name, result }) => [name, result])).toEqual([
+      ['The shop opens', 'passed'],
+      ['Orders exist', 'failed'],
+      [`curl --fail http://${NEW}:${port}/up`, 'passed'],
+    ]);
+    const outcome = judgeRun(await run.send({ do: 'override', step: 'works', reason: 'A test' }));
+    expect(outcome).toMatchObject({ title: 'Recovery not verified', ok: false });
+    expect(outcome?.summary).toContain('1 of 3 health checks failed. Failed: “Orders exist”.');
   });
 });
 

@@ -1,5 +1,6 @@
 /** Converts between the health check in a system file and the settings that a person edits. */
 import type { AddSettings } from '../../../../contract/add-system.ts';
+import { mainCheckOf } from '../../../../contract/health-checks.ts';
 import type { HealthCheck, HealthCheckAuth } from '../../../../contract/application.ts';
 import { type CheckSettings, isSameCheck, NO_CHECK } from '../../../../contract/check-settings.ts';
 import { shellCommand } from '../../../../contract/quoting.ts';
@@ -10,6 +11,7 @@ import { authOf } from '../../../runbooks/system-file/health-check-token.ts';
 import { serverOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { RebuildTargets } from '../rebuild-targets.ts';
 import type { SystemPlan } from '../system-plan.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
 import type { SecretSpec } from '../../../../contract/front-matter.ts';
 
 /** A database file is left out, because a new server need not have a client for it. */
@@ -35,6 +37,11 @@ export function checkSettingsOf(works: HealthCheck): CheckSettings {
   return { ...NO_CHECK, check: 'command', command: isScript ? script : shellCommand(works.run), text };
 }
 
+export function mainSettingsOf(system: Pick<SystemFile, 'works'> | undefined): CheckSettings {
+  const main = mainCheckOf(system);
+  return main === undefined ? NO_CHECK : checkSettingsOf(main);
+}
+
 interface Request {
   settings: AddSettings;
   deployment: Deployment;
@@ -46,7 +53,7 @@ export function planHealthCheck(
   { settings, deployment }: Request,
   host: string,
 ): HealthCheck | undefined {
-  const own = plan.existing?.works;
+  const own = mainCheckOf(plan.existing);
   const contains = escapeTemplate(settings.text) || undefined;
   const expect = contains === undefined ? undefined : { contains };
   const unverified = contains !== undefined && settings.accepts_unverified_text ? { unverified: true } : {};

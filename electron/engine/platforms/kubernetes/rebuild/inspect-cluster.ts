@@ -1,5 +1,6 @@
 /** Checks a cluster as the target of a rebuild. */
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
+import { listDirectChecks } from '../../../../contract/health-checks.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
@@ -84,7 +85,11 @@ export function judgeNodes({ images }: Snapshot, nodes: readonly Fields[] | null
 export async function inspectCluster(request: CheckRequest, files: SnapshotFiles): Promise<TargetReport> {
   const { snapshot, system, args, env, isLive } = request;
   const pushers = requestedAddress(request) === null ? ['skopeo'] : [];
-  const programs = ['kubectl', ...pushers, ...(system.works !== undefined && 'http' in system.works ? ['curl'] : [])];
+  const programs = [
+    'kubectl',
+    ...pushers,
+    ...(listDirectChecks(system).some((check) => 'http' in check) ? ['curl'] : []),
+  ];
   const lacking = programs.filter((name) => findProgramPath(name, env) === null);
   const map = parseHostMap(args.addresses);
   const [cluster, registry, servers, tool] = await Promise.all([

@@ -14,6 +14,7 @@ import { traefikName } from './namespace-renamer.ts';
 import { type Fields, fieldsAt, nameOf, recordsAt } from './objects.ts';
 import { listRehearsedControllers, listWatchedNamespaces, TRAEFIK_GROUPS } from './sandbox-controller.ts';
 import type { PlannedObject } from './phases.ts';
+import { mainUrlOf } from '../../../runbooks/system-file/health-check-address.ts';
 
 const ANNOTATIONS = 'traefik.ingress.kubernetes.io/';
 /** These depend on the internet, another system or the client's address. A chain may contain one. */
@@ -46,7 +47,7 @@ async function readMiddlewares(context: ClusterContext): Promise<string[]> {
 
 /** Its TLS may end at a load balancer, or its certificate may come from ACME. */
 function findUncertifiedHost({ snapshot, system }: TaskContext, id: string, controller: Snapshot): string | undefined {
-  const url = URL.parse(system.works !== undefined && 'http' in system.works ? system.works.http : '');
+  const url = URL.parse(mainUrlOf(system) ?? '');
   const certificates = [...snapshot().certificates, ...controller.certificates];
   const isCovered = (host: string): boolean =>
     certificates.some(({ chain }) => attempt(() => new X509Certificate(chain).checkHost(host.replace('*', 'any'))));

@@ -4,7 +4,8 @@
  * Events are always processed in the same order: persist the event, apply it to the state, notify watchers, and only
  * then execute the next actions.
  */
-import type { FindAwaitedSystems } from '../state/awaited-systems.ts';
+import type { SandboxClient } from '../../../sandbox/host-group.ts';
+import type { Company, FindAwaitedSystems } from '../state/awaited-systems.ts';
 import { z } from 'zod';
 import { errorMessage } from '../../../../contract/error-message.ts';
 import { EngineError } from '../../../../contract/errors.ts';
@@ -124,6 +125,7 @@ export class LiveRun implements StepExecutorContext {
   #waiters: (() => void)[] = [];
   checkpointWords: string | null = null;
   findAwaitedSystems?: FindAwaitedSystems;
+  company?: Company;
 
   constructor(runState: RunState, deps: LiveRunDeps) {
     this.id = runState.id;
@@ -148,6 +150,10 @@ export class LiveRun implements StepExecutorContext {
     this.escrow = deps.escrow;
     this.exerciseSources = deps.exerciseSources;
     this.scratchResources = deps.scratch;
+  }
+
+  sandboxClient(): SandboxClient | null {
+    return this.#deps.scratch.client();
   }
 
   rebuildRecords(runbook: string): ReturnType<StepExecutorContext['rebuildRecords']> {

@@ -24,11 +24,13 @@ import type { RunContext } from '../steps/run-context.ts';
 import { temporaryFolderOf } from '../steps/confinement.ts';
 import { discardOutput } from '../steps/run-helper.ts';
 import { type HostKeeper, offerHost } from './kept-host.ts';
-import { startSystemHost } from './throwaway-hosts.ts';
+import { startCheckedHost, startSystemHost } from './throwaway-hosts.ts';
 import type { TemporaryServer } from './guard-clients.ts';
 import { errorMessage } from '../../../../contract/error-message.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { SharedHost } from './shared-host.ts';
+import { listClientChecks } from '../../../../contract/health-checks.ts';
+import type { SandboxClient } from '../../../sandbox/host-group.ts';
 
 type SiteSpec = Extract<ScratchSpec, { kind: 'host' | 'namespace' }>;
 
@@ -38,6 +40,7 @@ interface Resource {
   /** Describes what remains of the resource, or returns null if it is gone. */
   left(): string | null;
   server?: TemporaryServer & { isolated: boolean };
+  client?: SandboxClient | undefined;
   /** Offers the resource to a new owner, and returns true if it was taken. */
   offer?(keeper: HostKeeper): boolean;
   /** Other runs use it too, so `stop` only gives up this run's share. */
@@ -54,12 +57,14 @@ export interface ScratchResources {
   stop(host: RunContext, why: 'end' | 'left'): Promise<void>;
   /** Returns the running database servers. */
   servers(): TemporaryServer[];
+  client(): SandboxClient | null;
 }
 
 export function createScratchResources(keeper: HostKeeper, shared?: SharedHost): ScratchResources {
   const resources = new Map<string, { spec: ScratchSpec; resource: Resource }>();
   let cancelRemoval: (() => void) | undefined;
   return {
+    client: () => [...resources.values()].find(({ resource }) => resource.client)?.resource.client ?? null,
     servers: () => [...resources.values()].flatMap(({ resource }) => resource.server ?? []),
     async start(host) {
       const renewed: string[] = [];
@@ -160,17 +165,19 @@ async function startSite(context: RunContext, spec: SiteSpec, shared: SharedHost
       return { values: shared.values, stop: shared.hold(context.id), left: () => null, isShared: true };
     const share = { connect: shared.connect, stop: shared.hold(context.id), isShared: true } as const;
     const offer = (keeper: HostKeeper): boolean => !shared.isDependency && offerHost(context, share, keeper);
-    return { ...share, values: { path: shared.path }, left: () => null, offer };
+    return { ...share, values: { path: shared.path }, client: shared.client, left: () => null, offer };
   }
   if (shared === undefined && (created.rehearsed_with ?? []).length > 0)
     throw new EngineError('refused', 'The systems that this one depends on were removed when the rehearsal stopped.', {
       hint: 'Start the rehearsal again.',
     });
   if (spec.kind === 'namespace') return startNamespace(context, spec);
-  const host = await startSystemHost(spec, context, context.templateVariables(''));
+  const definition = context.runState.plan.snapshot.root.runbook.system?.definition;
+  const start = listClientChecks(definition).length === 0 ? startSystemHost : startCheckedHost;
+  const host = await start(spec, context, context.templateVariables(''));
   // A run that is only resumed in order to abort it leaves its new host empty.
   const offer = (keeper: HostKeeper): boolean => aborted === null && offerHost(context, host, keeper);
-  return { values: { path: host.path }, stop: host.stop, left: () => null, offer };
+  return { values: { path: host.path }, client: host.client, stop: host.stop, left: () => null, offer };
 }
 
 async function startOne(context: RunContext, name: string, spec: Exclude<ScratchSpec, SiteSpec>): Promise<Resource> {

@@ -4,8 +4,9 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { withToolbox } from '../../../checks/readiness/readiness.ts';
 import { withoutThrowawayHost } from '../../../runbooks/system-file/for-mode.ts';
-import type { SystemHost, SizedHostSpec } from '../../../sandbox/rebuild-host.ts';
-import { MissingPrerequisiteError } from '../../../sandbox/throwaway-host.ts';
+import type { GuestHost } from '../../../sandbox/host-group.ts';
+import type { SizedHostSpec } from '../../../sandbox/rebuild-host.ts';
+import { MissingPrerequisiteError, type ThrowawayHost } from '../../../sandbox/throwaway-host.ts';
 import { showArgv, type TemplateVariables } from '../rules/template-variables.ts';
 import { simulateUnstartableApplications } from './leave-out-application.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
@@ -31,15 +32,28 @@ export function sandboxAccessOf({ dataDir, processEnv, runTool, journal, folderJ
   return { dataDir, runTool, env, listNewSites };
 }
 
+type StartedHost = Omit<GuestHost, 'client'> & Partial<GuestHost> & Pick<ThrowawayHost, 'stop'>;
+
 /** @throws MissingPrerequisiteError, or EngineError if a sandbox server is refused. */
 export async function startSystemHost(
   spec: SizedHostSpec,
   laptop: Laptop,
   names: TemplateVariables,
   isTrial = false,
-): Promise<SystemHost> {
+): Promise<StartedHost> {
   const { startHostFor } = await import('../../../sandbox/rebuild-host.ts');
   return startHostFor({ ...spec, on: spec.on && showArgv(spec.on, names) }, sandboxAccessOf(laptop), isTrial);
+}
+
+/** Like `startSystemHost`, for a system with client checks. */
+export async function startCheckedHost(
+  spec: SizedHostSpec,
+  laptop: Laptop,
+  names: TemplateVariables,
+): Promise<StartedHost> {
+  const { startHostWithClient } = await import('../../../health/host-with-client.ts');
+  const placed = { ...spec, on: spec.on && showArgv(spec.on, names) };
+  return startHostWithClient(placed, sandboxAccessOf(laptop), names.values['addresses'] ?? '');
 }
 
 /** Leaves out the steps that this laptop cannot rehearse, so that they count as not verified instead of failed. */

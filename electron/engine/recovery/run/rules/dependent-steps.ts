@@ -1,7 +1,7 @@
 /** Pure rules that find the work that a parameter change makes stale. */
 import type { RebuildVerb } from '../../../../contract/rebuild.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
-import { isPartOfRebuild, stageRequestOf } from '../../../../contract/step.ts';
+import { hasHealthActions, isPartOfRebuild, stageRequestOf } from '../../../../contract/step.ts';
 import { valuesFilledInto } from '../../../runbooks/format/template.ts';
 import { pathInScope } from '../state/plan.ts';
 import { type RunState, stepAndCallers, type StepState } from '../state/state.ts';
@@ -99,7 +99,9 @@ function findRestart({ order }: RunState, restore: StepState): StaleStep[] {
   const later = done.filter(({ plan }) => plan.index > restore.plan.index);
   const starts = later.filter(({ plan }) => plan.block.at?.does === 'start');
   const stops = starts.length === 0 ? [] : done.filter(({ plan }) => plan.block.at?.does === 'stop');
-  const checks = later.filter(({ plan: { block } }) => block.kind === 'wait' && block.restores_service === true);
+  const checks = later.filter(
+    ({ plan: { block } }) => (block.kind === 'wait' || hasHealthActions(block)) && block.restores_service === true,
+  );
   return [...stops, ...starts, ...checks].map((step) => ({ step, only_with: [restore.plan.path], isUnchanged: true }));
 }
 

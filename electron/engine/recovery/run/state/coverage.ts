@@ -8,6 +8,7 @@ import { runbookOf } from './plan.ts';
 import { comparisonOf, type RunState, stepAndCallers, type StepState } from './state.ts';
 import { actionsOf, isRebuild as rebuilds } from '../../../../contract/step.ts';
 import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
+import { summariseHealthOf } from './health-results.ts';
 import { lacksServer, listUnrestored } from './unrestored.ts';
 
 /** A call is represented by its steps. The others take no machine time. */
@@ -80,6 +81,7 @@ export function measureCoverage(run: RunState): RunCoverage {
     (spec) => spec.kind === 'namespace' || (spec.kind === 'host' && spec.on !== undefined),
   );
   const unrestored = listUnrestored(run);
+  const health = summariseHealthOf(run);
   return {
     scope: run.mode === 'live' ? 'live' : scopeOfRehearsal(run, counted, { untested, hasStarted, isRebuild }),
     untested_steps: untested,
@@ -93,6 +95,7 @@ export function measureCoverage(run: RunState): RunCoverage {
     ...(lacksServer(run) && { lacks_server: true }),
     ...(procedure === undefined ? {} : { procedure, depends_on: definition?.depends_on ?? [] }),
     ...(comparison === undefined ? {} : { comparison }),
+    ...(health === undefined ? {} : { health }),
     ...transfersOf(run),
   };
 }

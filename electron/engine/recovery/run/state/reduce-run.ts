@@ -277,6 +277,9 @@ function applyRun(
     case 'run.compared':
       run.compared = event.data;
       return;
+    case 'run.health-checked':
+      run.healthChecked = { ...run.healthChecked, [event.data.step]: event.data };
+      return;
     case 'host.accepted':
       return continueAfterHostKey(run, event.data, at);
     case 'target.marked':

@@ -27,6 +27,7 @@ export function toRunDocument(view: RunView): RunDocument {
     ...(server_isolated === undefined ? {} : { server_isolated }),
     ...(tabletop === undefined ? {} : { tabletop }),
     ...(view.rebuild === undefined ? {} : { rebuild: view.rebuild }),
+    ...(view.health_checks === undefined ? {} : { health_checks: view.health_checks }),
     steps: view.steps.map(toStepDocument),
   };
 }
@@ -55,6 +56,6 @@ function toStepDocument(step: StepView): RunStepDocument {
 }
 
 export function toRunSummary(view: RunView): RunSummary {
-  const { steps: _steps, rebuild: _rebuild, ...rest } = toRunDocument(view);
+  const { steps: _steps, rebuild: _rebuild, health_checks: _checks, ...rest } = toRunDocument(view);
   return { ...rest, title: view.title, system: view.system };
 }

@@ -181,6 +181,8 @@ export interface RunState {
   sentImages: RunEventOf<'run.sent'>['data'][];
   /** The last comparison with production. */
   compared?: RunEventOf<'run.compared'>['data'];
+  /** The last results of each step that runs health checks. */
+  healthChecked?: Record<string, RunEventOf<'run.health-checked'>['data']>;
   findings: Map<string | null, RunEventOf<'run.findings'>['data']['findings']>;
   /** The data that restores have moved aside. It stays on the target when a step is repeated. */
   keptData: { step: string; copy: string; values: Record<string, string> }[];

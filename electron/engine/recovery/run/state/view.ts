@@ -32,6 +32,7 @@ import { formatClusterAddress } from '../../../../contract/cluster-address.ts';
 import { formatHostAddress } from '../../../../contract/host-address.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { effectOf, ProductionComparison } from '../../../../contract/production-comparison.ts';
+import { loadHealthReport } from './health-results.ts';
 import { findJobsOnlyCheck, lacksServer, listOmittedRestores, listRestores } from './unrestored.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
@@ -59,6 +60,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
   const restores = new Set(listRestores(run).map(({ step }) => step));
   const isJobsOnly = findJobsOnlyCheck(run) !== undefined;
   const isDown = lacksServer(run);
+  const health = loadHealthReport(run, (blob) => sources.load(blob));
   const expected = isDown || run.restoredAt !== null ? null : forecast.restored;
   return {
     ...head(run, sources, now, forecast),
@@ -95,6 +97,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     restored: [...run.restoredCopies.values()],
     ...(run.createdRoles.length === 0 ? {} : { created_roles: [...run.createdRoles] }),
     ...ofRebuild,
+    ...(health === undefined ? {} : { health_checks: health }),
     ...(run.created.what === undefined ? {} : { what: run.created.what }),
     ...viewEnding(run),
     ...(run.approvalHistory.length === 0 ? {} : { approval_history: [...run.approvalHistory] }),

@@ -1,5 +1,6 @@
 /** Executes the task of a rebuild action, with access to the run's snapshot, secrets and host. */
 import { describeError, EngineError } from '../../../../contract/errors.ts';
+import { listDirectChecks } from '../../../../contract/health-checks.ts';
 import type { SnapshotTask } from '../../../../contract/rebuild.ts';
 import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { runbookOf } from '../state/plan.ts';
@@ -21,6 +22,7 @@ import { requireStep } from '../state/state.ts';
 import { systemName, joinWithAnd } from '../../../../contract/wording.ts';
 import { type Attempt, judgeProgram, runPreparedProgram } from './program-step.ts';
 import { PackedSize } from '../../../base/tool/packed-size.ts';
+import { clientsOfRun } from './run-clients.ts';
 import { reachesHost } from './reaches-host.ts';
 import { findRestorePointOfRun } from './restore-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
@@ -172,6 +174,7 @@ export async function createTaskContext(
     },
     records: isLive ? context.rebuildRecords(runbook.front.id) : null,
     comparing: comparisonOfRun(context, step),
+    clients: clientsOfRun(context, execution),
     serving: { dataDir, nodePath, clock, journal, incident: context.runState.created.incident?.id ?? null },
     mask,
     print: (line) => print(`${mask(line)}\n`),
@@ -232,13 +235,14 @@ export async function judgeHealthCommand(
   execution: StepExecution,
   outcome: ToolOutcome,
   action: ActionAttempt,
+  index: number,
 ): ReturnType<typeof judgeProgram> {
   const { withRebuiltServices } = await import('../../../platforms/rebuilt-services.ts');
   const { watchHealthCommand } = await import('../../../rebuild/service-watch.ts');
   const channels = channelsOf(context, execution, action);
   return withRebuiltServices(await createTaskContext(context, execution, {}, channels), async (task) => {
-    const watch = watchHealthCommand(task);
-    const { works } = task.system;
+    const works = listDirectChecks(task.system)[index];
+    const watch = watchHealthCommand(task, works);
     const query = works !== undefined && 'sql' in works ? works : undefined;
     const deadline =
       query === undefined || query.within !== undefined ? Infinity : task.clock.uptime() + QUERY_PATIENCE_MS;

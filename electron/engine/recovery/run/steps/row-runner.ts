@@ -1,5 +1,5 @@
 /** Runs and journals the rows of one attempt of a step, and collects their output and assertions. */
-import type { AssertionResult } from '../../../../contract/assertion.ts';
+import type { AssertionResult, WaitUntil } from '../../../../contract/assertion.ts';
 import type { BlobReference } from '../../../../contract/run/events.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { toSentence } from '../../../../contract/wording.ts';
@@ -7,6 +7,7 @@ import type { SentStream } from '../../../base/tool/sent-stream.ts';
 import type { OutputSink, ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillForDisplay } from '../rules/template-variables.ts';
+import { pollUntil } from './evaluate-assertions.ts';
 import type { FolderTurn } from './folder-turn.ts';
 import { type Attempt, judgeProgram, prepareProgram, type ProgramOptions, runPreparedProgram } from './program-step.ts';
 import { executeTaskAction, judgeHealthCommand } from './rebuild-task.ts';
@@ -182,6 +183,18 @@ export class RowRunner {
       return { data, results: [] };
     }
     if (onlyVerifies(action)) return this.#verify(execution);
+    if (action?.wait_until !== undefined && (action.run ?? action.pipe) === undefined)
+      return this.#poll(execution, attempt, action.wait_until);
+    return this.#judgeCommand(action, execution, attempt, streams);
+  }
+
+  async #judgeCommand(
+    action: StepAction | undefined,
+    execution: StepExecution,
+    attempt: Attempt,
+    streams?: RowStreams,
+  ): Promise<Judged> {
+    const { context, print } = this;
     const hides = action?.hides_rows;
     const options: ProgramOptions = {
       sink: hides === undefined ? this.#rowSink() : discardOutput(),
@@ -203,7 +216,7 @@ export class RowRunner {
     const outcome = hides === undefined ? printed : withoutRows(printed, hides);
     if (hides !== undefined && !outcome.ok) print(outcome.stderr.text);
     return execution.step.plan.block.at?.verb === 'health-check'
-      ? judgeHealthCommand(context, execution, outcome, { attempt, print })
+      ? judgeHealthCommand(context, execution, outcome, { attempt, print }, action?.health_check?.index ?? 0)
       : judgeProgram(context, execution, attempt, outcome);
   }
 
@@ -217,6 +230,16 @@ export class RowRunner {
     const results = await verifyWithoutOutput(context, step, step.plan.block.verify ?? [], { attempt, signal });
     const reason = describeFailures(results);
     return { results, data: { ...emptyResult(step, attempt, 'work'), ok: reason === null, reason } };
+  }
+
+  async #poll(
+    { step, signal }: StepExecution,
+    { number: attempt, prepared }: Attempt,
+    wait: WaitUntil,
+  ): Promise<Judged> {
+    const given = { env: prepared.env, cwd: prepared.cwd, files: prepared.files.paths, attempt, signal };
+    const { ok, reason, results } = await pollUntil(this.context, step, wait, given);
+    return { results, data: { ...emptyResult(step, attempt, 'work'), ok, reason } };
   }
 
   /** Keeps the step's output open when a row ends. */

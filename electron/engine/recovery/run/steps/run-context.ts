@@ -1,5 +1,6 @@
 /** The context shared by the modules of an active run: its state, journal access and the dependencies of effects. */
-import type { FindAwaitedSystems } from '../state/awaited-systems.ts';
+import type { SandboxClient } from '../../../sandbox/host-group.ts';
+import type { Company, FindAwaitedSystems } from '../state/awaited-systems.ts';
 import type { CopySlot } from '../../../../contract/copies.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import type { RunState, StepState } from '../state/state.ts';
@@ -39,6 +40,9 @@ export interface RunContext {
   rebuildRecords(runbook: string): RebuildRecords | null;
   /** The conductor of an incident sets it. */
   findAwaitedSystems?: FindAwaitedSystems;
+  company?: Company;
+  /** Returns null unless the run's sandbox has a network for a client. */
+  sandboxClient(): SandboxClient | null;
   /** Invalidates the redactor after the secrets have changed. */
   secretsChanged(): void;
   /** When this returns, the events are durable and applied to the state. */

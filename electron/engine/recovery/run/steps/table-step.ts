@@ -2,11 +2,12 @@
  * Executes a step with `for_each` or multiple actions. Rows run in order, and a retry resumes at the first unfinished
  * row.
  */
-import { stageRequestOf, startsOver } from '../../../../contract/step.ts';
+import { hasHealthActions, stageRequestOf, startsOver } from '../../../../contract/step.ts';
 import { findSurvivors, killSurvivors } from '../../../base/tool/find-survivors.ts';
 import { tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import { findRunningAttempt, prepareProgram, recordIntent } from './program-step.ts';
 import { selectPrograms, showStages } from './programs.ts';
+import { runHealthRows } from './health-rows.ts';
 import { restoreDuringSoftware } from './restore-during-software.ts';
 import { executeRestoreRows } from './restore-rows.ts';
 import { restoreEvents, withStagingFolder } from './restore-step.ts';
@@ -40,6 +41,13 @@ async function removeClaimPod(runner: RowRunner, rows: readonly RowStep[]): Prom
   if (isMounted && removal !== undefined) await runner.run(removal).catch(() => null);
 }
 
+function runRows(runner: RowRunner, rows: readonly RowStep[], folder: string): ReturnType<typeof executeRestoreRows> {
+  const { block } = runner.execution.step.plan;
+  const request = stageRequestOf(block);
+  if (request !== undefined) return executeRestoreRows(runner, request, rows, folder);
+  return hasHealthActions(block) ? runHealthRows(runner, rows) : restoreDuringSoftware(runner, rows);
+}
+
 async function executeRows(context: RunContext, execution: StepExecution, folder: string): Promise<void> {
   const { step } = execution;
   // A restore or rebuild step starts over, because its staged data is gone and the target may have changed.
@@ -67,10 +75,7 @@ async function executeRows(context: RunContext, execution: StepExecution, folder
   const runner = new RowRunner(context, execution, attempt);
   for (const { name } of rows.filter(({ isDone }) => isDone))
     runner.results.push({ ok: true, title: name, expected: 'done', actual: 'done in an earlier attempt' });
-  const request = stageRequestOf(step.plan.block);
-  const work =
-    request === undefined ? restoreDuringSoftware(runner, open) : executeRestoreRows(runner, request, open, folder);
-  const data = await work.catch(async (thrown: unknown) => {
+  const data = await runRows(runner, open, folder).catch(async (thrown: unknown) => {
     if (thrown instanceof RestoreHeld) return thrown;
     const stored = await runner.output.finish();
     if (thrown instanceof ConnectionLost) thrown.output = stored;

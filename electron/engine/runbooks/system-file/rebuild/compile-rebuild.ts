@@ -7,7 +7,7 @@ import type { StepPlacer } from '../step-placer.ts';
 import { clusterActions, clusterTarget } from '../../../platforms/kubernetes/steps/cluster-target.ts';
 import { composeTarget, containerEngineOf } from '../../../platforms/compose/steps/compose-target.ts';
 import { databaseActions, unsealActions, listDatabaseServers } from './database-actions.ts';
-import { healthActions } from './health-actions.ts';
+import { CLIENT_CHECKS, healthActions } from './health-actions.ts';
 import { hostActions, reviewedPackageActions } from './host-actions.ts';
 import type { RebuildSite, RebuildTarget, SiteActions } from './rebuild-target.ts';
 import { systemdTarget } from '../../../platforms/systemd/steps/systemd-target.ts';
@@ -33,6 +33,7 @@ export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   'health-check': '5m',
   compare: '1m',
   'hand-over': '30s',
+  'client-checks': '2m',
   'update-system-file': '30s',
 };
 
@@ -111,6 +112,8 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
       return target.compare();
     case 'hand-over':
       return [...(target.beforeHandOver?.() ?? []), ...handOverActions(target)];
+    case 'client-checks':
+      return [CLIENT_CHECKS];
     case 'update-system-file':
       return [...moveActions(site, target), ...(target.afterCutover?.() ?? [])];
   }

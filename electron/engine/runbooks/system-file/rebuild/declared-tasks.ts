@@ -74,6 +74,7 @@ const COMMON = {
   'database-restart': { args: Place, printed: 'substitute' },
   compare: { args: Site, printed: 'steps' },
   'hand-over': { args: Site, printed: 'steps' },
+  'client-checks': { args: None, printed: 'steps' },
   'move-site': { args: Site, printed: 'never' },
   // A restore in place needs the rest too, and has no snapshot that would select a platform.
   'claim-pod': { args: Claim, printed: 'substitute' },

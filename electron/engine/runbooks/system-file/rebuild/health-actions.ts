@@ -1,33 +1,53 @@
-/** The health check of a rebuild. It connects to the new site, so the old server can never answer it. */
+/** The health checks of a rebuild. They connect to the new site, so the old server can never answer them. */
 import { HEALTH_CHECK, type HealthCheck } from '../../../../contract/application.ts';
+import { listDirectChecks } from '../../../../contract/health-checks.ts';
 import { HEALTH_CERTIFICATE } from '../../../../contract/rebuild.ts';
 import type { EnvValue, StepAction } from '../../../../contract/step.ts';
 import { TargetError, type ResolvedTarget } from '../targets/target-behaviour.ts';
 import { script } from '../../../databases/core/load-target.ts';
-import { DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll, withoutSql } from '../health-check.ts';
+import {
+  asActionsOfCheck,
+  DEFAULT_HEALTH_CHECK_TIMEOUT,
+  healthCheckPoll,
+  withoutSql,
+  withTimeouts,
+} from '../health-check.ts';
 import type { RebuildSite, SiteActions } from './rebuild-target.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { tokenEnv, withToken } from '../health-check-token.ts';
-import type { TaskArgs, WithTask } from './declared-tasks.ts';
+import { task, type TaskArgs, type WithTask } from './declared-tasks.ts';
 import { taskCaptures } from './task-values.ts';
 
 /** The last line of stderr if the page could only be read without verifying the certificate. */
 export const UNVERIFIED_MARK = 'certificate-not-verified';
 
-const REQUEST = [`unverified_mark=${UNVERIFIED_MARK}`, scriptFile(new URL('./request-page.sh', import.meta.url))];
+export const REQUEST_PAGE = [
+  `unverified_mark=${UNVERIFIED_MARK}`,
+  scriptFile(new URL('./request-page.sh', import.meta.url)),
+];
 
 export const ENDPOINT_CAPTURES = { health_endpoint: 'string', health_scheme: 'string', health_url: 'string' } as const;
 
 export function healthActions(site: RebuildSite, actions: SiteActions): StepAction[] {
-  const { works } = site.system;
-  if (works === undefined)
+  const checks = withTimeouts(listDirectChecks(site.system));
+  if (checks.length === 0)
     throw new TargetError('The system file does not define a health check.', `Add ${HEALTH_CHECK}: { http: URL }.`, [
       'do',
     ]);
-  if ('http' in works) return actions.requestUrl(works);
-  if ('run' in works) requireNewSite(site, works);
-  return [runCommand(site, works)];
+  return checks.flatMap((check, index) => asActionsOfCheck(actionsOfCheck(site, actions, check), checks, index));
 }
+
+function actionsOfCheck(site: RebuildSite, actions: SiteActions, check: HealthCheck): StepAction[] {
+  if ('http' in check) return actions.requestUrl(check);
+  if ('run' in check) requireNewSite(site, check);
+  return [runCommand(site, check)];
+}
+
+export const CLIENT_CHECKS: StepAction = {
+  title: 'Run each check from outside the new site',
+  by_hand: "On a client that uses the new site's DNS, do what each check describes, and run each script.",
+  ...task('client-checks'),
+};
 
 /**
  * Requests the page from the endpoint that the action before it has captured.
@@ -59,7 +79,7 @@ export function requestAction(
   ];
   return {
     title: 'Request the page from the new site',
-    run: from(script(REQUEST, ...withToken(curl, auth)), tokenEnv(auth)),
+    run: from(script(REQUEST_PAGE, ...withToken(curl, auth)), tokenEnv(auth)),
     by_hand: `The input is the public root certificates and the chains in snapshot.json. Repeat until the status is ${status}${contains === '' ? '' : ` and the page contains ${contains}`}.`,
     ...taskFor({ status: String(status), contains, within }),
     ...taskCaptures({ [HEALTH_CERTIFICATE]: 'string' }),

@@ -58,6 +58,7 @@ const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
   compare: automated('compare', 'Compare with production'),
   'hand-over': automated('hand-over', 'List DNS changes and paused services', { when: LIVE }),
   'hand-over-jobs': { ...automated('hand-over', 'List the paused jobs', { when: LIVE }), restores_service: true },
+  'client-checks': automated('client-checks', 'Run the health checks as a client'),
   cutover: {
     ...manual('cutover', 'Switch users to the new site', 'Users reach the new site.', LIVE),
     budget: '15m',

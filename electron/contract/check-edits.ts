@@ -1,0 +1,62 @@
+/** The list of health checks as a person sees and edits it. */
+import { z } from 'zod';
+import { CheckName } from './application.ts';
+import { CheckSettings } from './check-settings.ts';
+import { PageCheck, ProtocolCheck, ZoneCheck } from './health-checks.ts';
+import { CheckOrigin, HealthRow } from './health-results.ts';
+import { Typed } from './method-shapes.ts';
+
+export const CheckListing = z.object({
+  title: z.string(),
+  /** What it does, if it has a name of its own. */
+  description: z.string().optional(),
+  origin: CheckOrigin,
+  /** A direct check asks the new site itself, and never runs on production. */
+  position: z.enum(['direct', 'client']),
+  is_safe: z.boolean(),
+  /** The other systems that share it. */
+  systems: z.array(z.string()),
+  programs: z.array(z.string()),
+  /** Empty if it has not run there. */
+  production: z.array(HealthRow),
+});
+export type CheckListing = z.infer<typeof CheckListing>;
+
+export const NewScript = z.strictObject({
+  path: z.string().min(1),
+  /** What the script needs in its working folder, such as a certificate. */
+  files: z.array(z.string()).max(50),
+  variables: z.array(z.strictObject({ name: z.string(), value: Typed })).max(50),
+  name: CheckName.optional(),
+  safe: z.boolean().optional(),
+});
+export type NewScript = z.infer<typeof NewScript>;
+
+export const NewCheck = z.union([
+  z.strictObject({ direct: CheckSettings, name: CheckName }),
+  z.strictObject({ client: z.union([ZoneCheck, PageCheck, ProtocolCheck]) }),
+  z.strictObject({ script: NewScript }),
+]);
+export type NewCheck = z.infer<typeof NewCheck>;
+
+/** Checks are named by their titles. */
+export const CheckEdit = z.object({
+  /** A script that is added to several systems is a check of their site. */
+  systems: z.array(z.string()).min(1),
+  /** Replaces the check with the same title. */
+  add: NewCheck.optional(),
+  remove: z.array(z.string()).optional(),
+  /** Whether each may run on production. */
+  safe: z.record(z.string(), z.boolean()).optional(),
+  /** Tries the checks that need no secret on production, and adds those that pass. */
+  propose: z.boolean().optional(),
+});
+export type CheckEdit = z.infer<typeof CheckEdit>;
+
+export const SavedChecks = z.object({
+  signed: z.boolean(),
+  warnings: z.array(z.string()),
+  /** The results on production of the checks that are new there. */
+  production: z.array(HealthRow),
+});
+export type SavedChecks = z.infer<typeof SavedChecks>;

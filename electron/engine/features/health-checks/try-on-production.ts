@@ -1,0 +1,82 @@
+/** Runs the client checks that are safe on production, so that a failure in a rebuild can be told from a broken check. */
+import { type ClientCheck, isSafeOnProduction, listClientChecks } from '../../../contract/health-checks.ts';
+import type { HealthRow } from '../../../contract/health-results.ts';
+import { isLostAddress } from '../../../contract/lost-server.ts';
+import { iso } from '../../../contract/wording.ts';
+import { BaselineStore } from '../../baselines/store.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
+import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
+import type { CheckedSite } from '../../health/checked-site.ts';
+import { findOwnAddress } from '../../health/client-address.ts';
+import { digestOfCheck } from '../../health/check-digest.ts';
+import { runCheck } from '../../health/run-check.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { hostOfSite, siteOfSystem } from '../../runbooks/system-file/site-of.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { describeProduction } from './production-site.ts';
+
+export interface ProductionTrial {
+  signal: AbortSignal;
+  /** The checks that have a result keep it. */
+  isOnlyNew?: boolean;
+  /** After a cutover, every name must resolve, and none to one of these old addresses. */
+  moves?: CheckedSite['moves'];
+}
+
+/** The scripts that have run, so that one which several systems share runs once. */
+type ScriptRuns = Map<string, Promise<HealthRow[]>>;
+
+async function trySystem(folder: DataFolder, file: OwnSystemFile, trial: ProductionTrial, scripts: ScriptRuns) {
+  const { definition, runbooks } = file;
+  const { system } = definition;
+  const catalog = new SnapshotCatalog(folder.dataDir);
+  const safe = listClientChecks(definition).filter(isSafeOnProduction);
+  const { results: earlier = {} } = catalog.productionHealth(system) ?? {};
+  const due = safe.filter((check) => trial.isOnlyNew !== true || !Object.hasOwn(earlier, digestOfCheck(check)));
+  const deployment = due.length === 0 ? null : catalog.latest(system);
+  const address = siteOfSystem(runbooks);
+  if (deployment === null || isLostAddress(address)) return [];
+  const isServer = modelOf(deployment).site === 'server' && address !== null;
+  const host = isServer ? hostOfSite(address).replace(/^\[|\]$/gu, '') : '';
+  const measurement = new BaselineStore(folder.dataDir).latest(system)?.measurement;
+  const production = await describeProduction(folder, { deployment, measurement, host }, trial.signal);
+  const data = { system, checks: due.map(digestOfCheck) };
+  folder.journal.append({ type: 'health.trying', run: null, actor: 'engine', data });
+  const withSecrets = due.some((check) => 'script' in check) ? runbooks[0] : undefined;
+  const tried = await withRunbookSecrets(folder, withSecrets, (secrets) => {
+    const site: CheckedSite = {
+      ...production,
+      moves: trial.moves ?? {},
+      usesRealDns: trial.moves !== undefined || !isServer,
+      readSecret: (name) => Promise.resolve(secrets.get(name)?.bytes() ?? null),
+    };
+    const run = async (check: ClientCheck): Promise<[string, HealthRow[]]> => {
+      const digest = digestOfCheck(check);
+      const rows = scripts.get(digest) ?? runCheck(check, site);
+      if ('script' in check) scripts.set(digest, rows);
+      return [digest, await rows];
+    };
+    return Promise.all(due.map(run));
+  });
+  trial.signal.throwIfAborted();
+  const kept = Object.entries(earlier).filter(([digest]) => safe.some((check) => digestOfCheck(check) === digest));
+  catalog.recordProductionHealth(system, {
+    at: iso(folder.options.clock.now()),
+    client: production.address === '' ? undefined : await findOwnAddress(production.address),
+    results: Object.fromEntries([...kept, ...tried]),
+  });
+  return tried.flatMap(([, rows]) => rows);
+}
+
+/** Returns the rows of the checks that ran. A script that several systems share has its rows once. */
+export async function tryOnProduction(
+  folder: DataFolder,
+  files: readonly OwnSystemFile[],
+  trial: ProductionTrial,
+): Promise<HealthRow[]> {
+  const scripts: ScriptRuns = new Map();
+  const rows: HealthRow[] = [];
+  for (const file of files) rows.push(...(await trySystem(folder, file, trial, scripts)));
+  return [...new Set(rows)];
+}

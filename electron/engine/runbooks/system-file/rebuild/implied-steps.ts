@@ -1,0 +1,63 @@
+/**
+ * Every rebuild is compared with production and runs its system's client checks, also if its runbook was written and
+ * signed without those steps.
+ */
+import { listClientChecks } from '../../../../contract/health-checks.ts';
+import type { Step } from '../../../../contract/runbook.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
+
+/** In the order in which they are inserted. */
+export const IMPLIED_VERBS = ['compare', 'client-checks'] as const;
+export type ImpliedVerb = (typeof IMPLIED_VERBS)[number];
+
+interface ImpliedStep {
+  id: string;
+  /** The step is listed after this one, in the same stage. */
+  previous: Step;
+  /** The step that must wait for it. */
+  next: Step | undefined;
+}
+
+interface Rule {
+  isWanted(system: SystemFile): boolean;
+  /** It comes after the last step with one of these verbs. */
+  follows: readonly unknown[];
+  isNext(block: Step['block']): boolean;
+  /** Used if another step has the verb as its id. */
+  otherId: string;
+}
+
+const RULES: Readonly<Record<ImpliedVerb, Rule>> = {
+  compare: {
+    isWanted: () => true,
+    follows: ['start', 'health-check'],
+    isNext: (block) => block.at?.verb === 'hand-over' || block.restores_service === true,
+    otherId: 'compare-with-baseline',
+  },
+  // The comparison explains a failure, and the hand-over lists what must change, so both come first.
+  'client-checks': {
+    isWanted: (system) => listClientChecks(system).length > 0,
+    follows: ['compare', 'hand-over'],
+    isNext: (block) => block.at?.verb === 'update-system-file' || block.restores_service === true,
+    otherId: 'checks-from-a-client',
+  },
+};
+
+/** Returns null if the runbook lists the step, does not need it, or does not start a system. */
+export function findImpliedStep(
+  verb: ImpliedVerb,
+  steps: readonly Step[],
+  system: SystemFile | undefined,
+): ImpliedStep | null {
+  const rule = RULES[verb];
+  if (system?.snapshot === undefined || !rule.isWanted(system)) return null;
+  const main = steps.filter(({ block }) => block.teardown !== true);
+  const verbs = main.map(({ block }) => block.at?.verb);
+  if (verbs.includes(verb) || !verbs.includes('check-target')) return null;
+  const last = verbs.findLastIndex((one) => rule.follows.includes(one));
+  if (last === -1) return null;
+  const next = main.slice(last + 1).find(({ block }) => rule.isNext(block));
+  const previous = next === undefined ? main.at(-1) : main[main.indexOf(next) - 1];
+  if (previous === undefined) return null;
+  return { id: steps.some(({ id }) => id === verb) ? rule.otherId : verb, previous, next };
+}
