@@ -19,7 +19,6 @@ import { digestOfCheck } from '../../health/check-digest.ts';
 import { runCheck } from '../../health/run-check.ts';
 import { listOpenPorts } from '../../health/uncovered.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
-import { isLoopback } from '../../runbooks/system-file/site-of.ts';
 import { describeProduction, type Production } from './production-site.ts';
 
 const MAX_PAGES = 30;
@@ -32,10 +31,10 @@ export interface ProposedChecks {
 
 /** A page that a container serves is missing when the server is rehearsed without it. */
 function pageCheckOf({ url, page, service, is_published: isPublished }: MeasuredSite, own: readonly string[]) {
-  const host = URL.parse(url)?.hostname.replace(/^\[|\]$/gu, '') ?? 'localhost';
+  const host = URL.parse(url)?.hostname.replace(/^\[|\]$/gu, '') ?? '';
   if (page === null || page.status >= 500 || !isPublished || !own.includes(service)) return [];
-  // An address changes with a rebuild.
-  if (isLoopback(host) || isIP(host) !== 0) return [];
+  // An address changes with a rebuild, and a name without a domain is usually the machine's own.
+  if (isIP(host) !== 0 || !host.includes('.')) return [];
   const status = page.redirects[0]?.status ?? page.status;
   return PageCheck.safeParse({ page: url, status: status === 200 ? undefined : status }).data ?? [];
 }
