@@ -29,6 +29,7 @@ export interface CheckListOptions extends CheckOptions {
   checkDns?: string;
   expectRefusal?: boolean;
   checkName?: string;
+  checkWithin?: string;
   safe?: boolean;
   markSafe: string[];
   markUnsafe: string[];
@@ -48,6 +49,7 @@ const DETAILS: Readonly<Record<string, readonly string[]>> = {
   '--expect-refusal': ['--check-page', '--check-protocol'],
   '--check-database': ['--check-query'],
   '--check-name': [...ADDING, ...DIRECT],
+  '--check-within': ADDING,
   '--safe': ADDING,
 };
 const CHANGING = ['--mark-safe', '--mark-unsafe', '--remove-check', '--propose-checks'];
@@ -66,6 +68,7 @@ export function withCheckListOptions(command: CliCommand): CliCommand {
     .option('--check-protocol <name[:port]>', `add an exchange from a client: ${Protocol.options.join(', ')}`)
     .option('--expect-refusal', 'the page or the port must turn the client away')
     .option('--check-dns <zone>', "add a check of the zone's names that lead to your servers")
+    .option('--check-within <duration>', 'repeat the new check on a new site for this long (default: 30s)')
     .option('--safe', 'the new check changes nothing, so it may also run on production')
     .repeatableOption('--mark-safe <check>', 'let a check run on production')
     .repeatableOption('--mark-unsafe <check>', 'keep a check away from production')
@@ -92,7 +95,7 @@ function requireValidFlags(flags: readonly string[]): void {
 /** The schema of the edit validates the values. */
 function readNewCheck({ io }: Session, folder: DataFolder, system: string, options: CheckListOptions): unknown {
   const { checkScript: script, checkPage: page, checkProtocol: exchange, checkDns: dns } = options;
-  const common = { name: options.checkName, safe: options.safe };
+  const common = { name: options.checkName, safe: options.safe, within: options.checkWithin };
   const refused = options.expectRefusal;
   if (script !== undefined) {
     const encoder = new TextEncoder();
@@ -139,7 +142,7 @@ export async function editCheckList(
   });
   if (edit === undefined)
     throw new EngineError('usage', 'A value of the health check is invalid.', {
-      hint: 'Check its name, URL, status, port or zone. To list the options, run: blackstart system set --help',
+      hint: 'Check its name, URL, status, port, zone or duration. To list the options, run: blackstart system set --help',
       cause: error,
     });
   const saved = await editChecks(folder, edit, { by: actorName(options.by), signal });

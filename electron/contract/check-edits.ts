@@ -5,6 +5,7 @@ import { CheckSettings } from './check-settings.ts';
 import { PageCheck, ProtocolCheck, ZoneCheck } from './health-checks.ts';
 import { CheckOrigin, HealthRow } from './health-results.ts';
 import { Typed } from './method-shapes.ts';
+import { Duration } from './scalars.ts';
 
 export const CheckListing = z.object({
   title: z.string(),
@@ -29,6 +30,7 @@ export const NewScript = z.strictObject({
   variables: z.array(z.strictObject({ name: z.string(), value: Typed })).max(50),
   name: CheckName.optional(),
   safe: z.boolean().optional(),
+  within: Duration.optional(),
 });
 export type NewScript = z.infer<typeof NewScript>;
 

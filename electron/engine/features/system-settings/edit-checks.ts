@@ -13,6 +13,7 @@ import { joinWithAnd, systemName } from '../../../contract/wording.ts';
 import { findProgram } from '../../base/tool/find-program.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOwnSystemFiles } from '../../data-folder/open/own-system-files.ts';
+import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
 import { invalid, openEditor } from '../editing/edit-system.ts';
 import { proposeChecks } from '../health-checks/propose-checks.ts';
 import { tryOnProduction } from '../health-checks/try-on-production.ts';
@@ -131,6 +132,15 @@ function listWarnings(folder: DataFolder, edit: CheckEdit, { script, proposed }:
   ].filter((line) => line !== false);
 }
 
+/** A script's programs are prerequisites, which would otherwise stay "Not checked". */
+async function checkPrograms(folder: DataFolder, systems: readonly StoredSystem[], { signal }: Work): Promise<void> {
+  for (const runbook of systems.flatMap(({ runbooks }) => runbooks)) {
+    const { checks } = folder.readiness.view(runbook);
+    const only = checks.flatMap(({ id, kind, checked_at: at }) => (kind === 'tool' && at === null ? id : []));
+    if (only.length > 0) await runReadinessChecks(folder, runbook, { only, signal });
+  }
+}
+
 /** A check that is new on production runs there at once. The values of the edit's variables are wiped. */
 export async function editChecks(folder: DataFolder, edit: CheckEdit, work: Work): Promise<SavedChecks> {
   const { add } = edit;
@@ -144,6 +154,7 @@ export async function editChecks(folder: DataFolder, edit: CheckEdit, work: Work
     const additions = { script, proposed: await proposeFor(folder, edit.propose === true ? systems : [], work) };
     const signed = await folder.exclusively(() => save(folder, edit, additions, work));
     const saved = edit.systems.map((system) => requireStored(folder, system));
+    await checkPrograms(folder, saved, work);
     const production = await tryOnProduction(folder, saved, { signal: work.signal, isOnlyNew: true });
     return { signed, warnings: listWarnings(folder, edit, additions), production };
   } finally {

@@ -49,7 +49,7 @@ export function listPrograms(text: string): string[] {
 }
 
 /** @throws EngineError if a file cannot be read, or the whole is too large. */
-export function readScript({ path, files, variables, name, safe }: NewScript): ReadScript {
+export function readScript({ path, files, variables, name, safe, within }: NewScript): ReadScript {
   const script = basename(path);
   const { text } = readTextFile(path, { largest: MAX_CREDENTIAL_BYTES });
   if (text.trim() === '') throw invalid(`The script ${path} is empty.`, 'Check the path.');
@@ -76,7 +76,7 @@ export function readScript({ path, files, variables, name, safe }: NewScript): R
   const id = sha256.slice(0, 12);
   const entry = `health-check/script-${id}`;
   return {
-    check: { name, script, secret: `${SCRIPT_SECRET}${id}`, sha256, programs: listPrograms(text), safe },
+    check: { name, script, secret: `${SCRIPT_SECRET}${id}`, sha256, programs: listPrograms(text), safe, within },
     entry,
     bytes,
     spec: { sources: [{ keychain: entry }], prompt: 'Script of a health check' },
