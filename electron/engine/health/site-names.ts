@@ -19,7 +19,7 @@ export interface SiteNames {
   /** Empty if the site has no DNS server for its clients. */
   nameservers: string[];
   search: string[];
-  /** The zones that those servers answer for. */
+  /** The zones of the DNS servers that were rebuilt. */
   zones: string[];
   /** The addresses of the names that DNS will only have after the cutover. */
   pins: ReadonlyMap<string, string>;
@@ -63,7 +63,8 @@ export function planSiteNames(servers: readonly SiteServer[], moves: AddressMap,
   const used = recovered.flatMap(listResolvers).filter((server) => dnsAddresses.includes(server));
   const nameservers = [...new Set(used.map((server) => moves[server] ?? server))];
   const baselines = new BaselineStore(dataDir);
-  const zones = (nameservers.length === 0 ? [] : ofDns).flatMap(({ system }) =>
+  // A DNS server that has survived keeps the old addresses until the cutover.
+  const zones = (nameservers.length === 0 ? [] : recovered.filter(servesDns)).flatMap(({ system }) =>
     listServedZones(baselines.latest(system)?.measurement).map(({ zone }) => zone),
   );
   const pins = new Map<string, string>();

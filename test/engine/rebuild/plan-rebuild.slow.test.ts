@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { Runbook } from '../../../electron/contract/runbook.ts';
 import { actionsOf } from '../../../electron/contract/step.ts';
-import { withStepsAt } from '../../../electron/engine/runbooks/authoring/extend-text.ts';
+import { withStepsAt, withTopField } from '../../../electron/engine/runbooks/authoring/extend-text.ts';
 import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
 import { type ParsedRunbook, parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../electron/engine/runbooks/format/rules/order-rules.ts';
@@ -151,6 +151,15 @@ describe('the list of rebuild steps', () => {
     const own = '### Compare the totals\n\n```yaml step\n{ id: compare, kind: manual, confirm: Done. }\n```';
     const extended = sound(edited(withStepsAt(earlier, 'after', 'health-check', own)));
     expect(stepOf(extended, 'compare-with-baseline').needs).toEqual(['compare']);
+  });
+
+  it('runs the client checks between the hand-over and the cutover, which is another procedure', () => {
+    const works = [{ http: 'https://shop.example.com/' }, { protocol: 'smtp' }];
+    const runbook = sound({ ...files, 'system.yaml': withTopField(files['system.yaml'] ?? '', 'works', works) });
+    expect(stepOf(runbook, 'client-checks').needs).toEqual(['hand-over']);
+    expect(stepOf(runbook, 'cutover').needs).toContain('client-checks');
+    expect(runbook.system?.procedure).not.toBe(sound().system?.procedure);
+    expect(sound().steps.map(({ id }) => id)).not.toContain('client-checks');
   });
 
   it('does not count as edited if an earlier release wrote it', () => {
