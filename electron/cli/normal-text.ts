@@ -34,6 +34,8 @@ const SIGNS: Readonly<Record<NormalState | 'manual', readonly [Colour, string]>>
 
 function argsOf({ id, kind, server = '' }: NormalItem): string[] {
   switch (kind) {
+    case 'dns':
+      return ['verify-dns'];
     case 'job':
       return ['release', id];
     case 'images':
@@ -67,7 +69,7 @@ export function withCommands({ command }: Output, list: ReturnToNormal) {
 
 function listDetails(journal: SiteJournal, incident: string, item: NormalItem): string[] {
   // An answers file confirms the cutover before anybody has seen the records.
-  if (item.dns !== undefined) return describeDnsChanges({ dns: item.dns });
+  if (item.dns !== undefined) return describeDnsChanges({ ...item, dns: item.dns });
   if (item.state === 'done' || item.kind !== 'rotation') return [];
   return formatStolenSecrets(listStolenSecrets({ journal }, incident));
 }
@@ -118,6 +120,11 @@ export function formatNextStep(output: Output, list: ReturnToNormal): string[] {
   return [escapeInvisible(heading), `  ${escapeInvisible(next.command)}`];
 }
 
+export const describeOpenRecords = (list: ReturnToNormal | null): string[] =>
+  (list?.items ?? []).flatMap(({ state, dns = [], dns_commands }) =>
+    state === 'done' ? [] : describeDnsChanges({ dns, dns_commands }),
+  );
+
 /** Until the cutover, it prints only the DNS records to change instead of the list. */
 export function printRemainingWork(output: Output, source: ListSource, { id, closed, members }: IncidentView): void {
   const list = viewNormalList(source, id);
@@ -125,7 +132,7 @@ export function printRemainingWork(output: Output, source: ListSource, { id, clo
   const states = new Set(members.map(({ state }) => state));
   if (closed !== null || (states.has('recovered') && !states.has('open')))
     return printNormalList(output, source.journal, list);
-  const dns = list.items.flatMap((item) => (item.state === 'done' ? [] : (item.dns ?? [])));
-  if (states.has('open') && dns.length > 0)
-    output.terminal.line('', ...describeDnsChanges({ dns }).map((line) => escapeInvisible(line)));
+  const changes = describeOpenRecords(list);
+  if (states.has('open') && changes.length > 0)
+    output.terminal.line('', ...changes.map((line) => escapeInvisible(line)));
 }

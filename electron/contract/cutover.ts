@@ -4,6 +4,7 @@ import type { RunView } from './run.ts';
 import { joinWithAnd, systemName } from './wording.ts';
 import { hasFailedHealthCheck } from './run/outcome.ts';
 import type { ValueView } from './run/unplanned.ts';
+import { mergeRecords } from './handover-lists.ts';
 
 export const CUTOVER_STEP = 'cutover';
 
@@ -33,9 +34,14 @@ export function findTargetToChange(view: RunView, runs: readonly RunView[] = [vi
 /** A proxy and its applications name the same records. */
 export function mergeHandovers(runs: readonly RunView[]): SiteHandover {
   const all = runs.flatMap(({ rebuild }) => rebuild?.handover ?? []);
-  const records = all.flatMap(({ dns }) => dns).map((one) => [`${one.name} ${one.type} ${one.new}`, one] as const);
   return {
-    dns: [...new Map(records).values()],
+    dns: mergeRecords(all.flatMap(({ dns }) => dns)),
+    served_dns: mergeRecords(all.flatMap(({ served_dns = [] }) => served_dns)),
+    dns_commands: all.flatMap(({ dns_commands = [] }) => dns_commands),
+    databases: all.flatMap(({ databases = [] }) => databases),
+    old_addresses: Object.fromEntries(all.flatMap(({ old_addresses = {} }) => Object.entries(old_addresses))),
+    unsearched: [...new Set(all.flatMap(({ unsearched = [] }) => unsearched))],
+    elsewhere: [...new Set(all.flatMap(({ elsewhere = [] }) => elsewhere))],
     paused: all.flatMap(({ paused }) => paused),
     action_items: [...new Set(all.flatMap(({ action_items }) => action_items))],
   };

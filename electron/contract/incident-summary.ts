@@ -113,6 +113,7 @@ const Attempt = z.object({
   cutover_at: z.string().optional(),
   /** What a rebuild left to be done. */
   dns: SiteHandover.shape.dns.optional(),
+  old_address_lists: z.array(z.object({ title: z.string(), lines: z.array(z.string()) })).optional(),
   action_items: z.array(z.string()).optional(),
 });
 export type Attempt = z.infer<typeof Attempt>;

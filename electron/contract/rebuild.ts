@@ -42,6 +42,7 @@ export const REBUILD_PARAMS = {
   host_keys: "SSH host keys (old: production's, from the cutover on; empty: the new server's own)",
   renew:
     'Jobs that renew certificates before the cutover (names separated by commas, or due: those of expiring certificates)',
+  correct_dns: 'Old addresses in a rebuilt Samba or PowerDNS server (yes: correct them; empty: only list them)',
   hold_back: 'Objects to hold back until you release them (KIND.GROUP or KIND.GROUP/NAME, separated by commas)',
   ...CLUSTER_PARAMS,
 } as const;
@@ -189,6 +190,10 @@ export const RebuildCheck = z.object({
   public_key: z.string().optional(),
   /** Omitted in a rehearsal, and if the target is the old site. */
   old_site: OldSiteProbe.optional(),
+  /** The DNS programs whose zones the recovery can correct. */
+  correctable_dns: z.array(z.string()).optional(),
+  /** What may have to change on machines that survived. */
+  elsewhere: z.array(z.string()).optional(),
   /** The disks of a host that receive data, in bytes. */
   disks: z.array(DiskUse).optional(),
   /** Only for a cluster. `database_hosts` are the servers outside it, which `addresses` can replace. */
@@ -250,10 +255,50 @@ export type PausedJob = z.infer<typeof PausedJob>;
 /** The hand-over adds the destination, which is in the encrypted part of the snapshot. */
 export const WAL_ARCHIVE: PausedJob['backup'] = { destination: null, is_wal: true };
 
+/**
+ * `old` is empty if the old address is not known, and `new` if it must be removed. They are also the addresses of a record that
+ * has more than that, such as TXT. `server` is the program on the rebuilt server that has the record.
+ */
+export const DnsRecord = z.object({
+  name: z.string(),
+  type: z.string(),
+  old: z.string(),
+  new: z.string(),
+  server: z.string().optional(),
+});
+export type DnsRecord = z.infer<typeof DnsRecord>;
+
+export const NameRecordType = z.enum(['A', 'AAAA', 'CNAME']);
+/** It leads a client from a name to a host. */
+export type NameRecord = DnsRecord & { type: z.infer<typeof NameRecordType> };
+
+export const isNameRecord = (record: DnsRecord): record is NameRecord => NameRecordType.safeParse(record.type).success;
+
+/** `holder` is the database server or file. The other parts are empty where it has none, or does not tell. */
+export const AddressInDatabase = z.object({
+  holder: z.string(),
+  database: z.string(),
+  table: z.string(),
+  column: z.string(),
+});
+export type AddressInDatabase = z.infer<typeof AddressInDatabase>;
+
 /** What remains to be done when the new site has passed its health check. */
 export const SiteHandover = z.object({
-  /** `old` is empty if the old address is not known, and `new` if it must be removed. */
-  dns: z.array(z.object({ name: z.string(), type: z.enum(['A', 'AAAA', 'CNAME']), old: z.string(), new: z.string() })),
+  /** The records to change. */
+  dns: z.array(DnsRecord),
+  /** The records that the site's rebuilt DNS servers already have with their new address. */
+  served_dns: z.array(DnsRecord).optional(),
+  dns_commands: z.array(z.object({ host: z.string(), commands: z.array(z.string()) })).optional(),
+  /** The run can execute those commands. */
+  can_correct_dns: z.literal(true).optional(),
+  databases: z.array(AddressInDatabase).optional(),
+  /** What the databases were searched for, with the successors. */
+  old_addresses: z.record(z.string(), z.string()).optional(),
+  /** A sentence for each search that did not reach its end. */
+  unsearched: z.array(z.string()).optional(),
+  /** What to change on machines that survived. */
+  elsewhere: z.array(z.string()).optional(),
   paused: z.array(PausedJob),
   /** Omitted if nothing was replaced. */
   kept: z.array(KeptItem).optional(),
@@ -262,6 +307,10 @@ export const SiteHandover = z.object({
   has_host_keys: z.literal(true).optional(),
 });
 export type SiteHandover = z.infer<typeof SiteHandover>;
+
+/** The part of a hand-over that the list "Return to normal" tracks. */
+export const NormalWork = SiteHandover.pick({ dns: true, served_dns: true, dns_commands: true, paused: true });
+export type NormalWork = z.infer<typeof NormalWork>;
 
 /** What a system is rebuilt on. */
 export const Site = z.enum(['server', 'cluster']);

@@ -25,6 +25,7 @@ export const NormalItem = z.object({
   /** The address of the server to reboot. */
   server: z.string().optional(),
   dns: SiteHandover.shape.dns.optional(),
+  dns_commands: SiteHandover.shape.dns_commands,
   /** The action items that it stands for and that are open, as RUNBOOK/ID. */
   action_items: z.array(z.string()).optional(),
   /** The systems whose read-only key a refresh installs on the new site. */
@@ -75,6 +76,8 @@ export const NORMAL_METHODS = {
   'normal.release': { params: Request.extend({ item: z.string() }), result: Nothing },
   'normal.confirm': { params: Request.extend({ item: z.string(), reason: z.string() }), result: Nothing },
   'normal.move-images': { params: Request.extend({ registry: z.string().max(300) }), result: Nothing },
+  /** Resolves the names of the new sites. */
+  'normal.verify-dns': { params: Request.pick({ incident: true }), result: Nothing },
   'normal.refresh': { params: Request, result: Nothing },
   'normal.reboot': { params: Request.extend({ server: z.string() }), result: Nothing },
   'normal.verify': { params: Request.pick({ incident: true }), result: Nothing },

@@ -21,6 +21,7 @@ import { HostKey } from './host-key.ts';
 import { SnapshotChoice } from './rebuild.ts';
 import { CopyToTest, RestoreTimeline, TimelineRequest } from './restore-timeline.ts';
 import { RefusedLogin } from './host-address.ts';
+import { NameRecordType } from './rebuild.ts';
 
 /** A parameter prompt on the Start screen. */
 export const ParamQuestion = z.object({
@@ -182,9 +183,11 @@ export const RUN_METHODS = {
   'incident.summary': { params: id, result: IncidentSummary },
   /** A record of the cutover, as this laptop's name server has it. */
   'incident.resolve-record': {
-    params: id.extend({ name: z.string().max(253), type: z.enum(['A', 'AAAA', 'CNAME']) }),
+    params: id.extend({ name: z.string().max(253), type: NameRecordType }),
     result: z.object({ values: z.array(z.string()) }),
   },
+  /** Gives the consent to correct the rebuilt DNS servers to all runs of the incident. */
+  'incident.correct-dns': { params: id, result: z.object({}) },
   'run.correct-outage': { params: OutageCorrectionRequest, result: RunView },
   'run.list': { params: none, result: z.object({ runs: z.array(RunSummary) }) },
   'run.view': { params: z.strictObject({ run: z.string() }), result: RunView },

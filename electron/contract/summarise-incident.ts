@@ -17,6 +17,7 @@ import { listRunEvents } from './run/key-events.ts';
 import { isServiceRecovered } from './run/outcome.ts';
 import { recoveryEndOf } from './run/recovery-end.ts';
 import { hasUnrestored } from './recovery-time.ts';
+import { listOldAddressLists } from './handover-lists.ts';
 
 type FollowUp = Pick<IncidentFacts, 'action_items' | 'rotation' | 'normal'>;
 const NO_FOLLOW_UP: FollowUp = { action_items: [], rotation: { secrets: [], incomplete: [] } };
@@ -267,11 +268,21 @@ function toMilestones({ rebuild, steps }: RunView): Pick<Attempt, 'rebuilt_at' |
 
 type AttemptDetails = Pick<
   Attempt,
-  'site' | 'steps' | 'warnings' | 'notes' | 'restored' | 'untested_steps' | 'dns' | 'action_items' | 'comparison'
+  | 'site'
+  | 'steps'
+  | 'warnings'
+  | 'notes'
+  | 'restored'
+  | 'untested_steps'
+  | 'dns'
+  | 'old_address_lists'
+  | 'action_items'
+  | 'comparison'
 >;
 
 function toAttemptDetails({ site, steps, lookout, notes, restored, mode, coverage, rebuild }: RunView): AttemptDetails {
   const { dns, action_items } = rebuild?.handover ?? {};
+  const lists = listOldAddressLists(rebuild?.handover ?? {});
   return {
     ...(site === undefined ? {} : { site }),
     steps: steps
@@ -290,5 +301,6 @@ function toAttemptDetails({ site, steps, lookout, notes, restored, mode, coverag
     ...(mode === 'rehearsal' ? { untested_steps: coverage?.untested_steps ?? 0 } : {}),
     ...(rebuild?.comparison === undefined ? {} : { comparison: rebuild.comparison }),
     ...(mode === 'live' && dns !== undefined ? { dns, action_items } : {}),
+    ...(lists.length > 0 && { old_address_lists: lists }),
   };
 }

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { requireBackupJobs, runBackupJobs } from '../../engine/features/return-to-normal/run-backup-jobs.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
@@ -29,7 +30,8 @@ import { describeServerKeys } from '../../contract/server-key.ts';
 import type { ListSource } from '../../engine/features/return-to-normal/list-preparation.ts';
 import { testReboot } from '../../engine/features/return-to-normal/test-reboot.ts';
 import { Duration, durationSeconds } from '../../contract/scalars.ts';
-import { rebootItem } from '../../engine/recovery/incident/normal-list.ts';
+import { DNS_ITEM, rebootItem } from '../../engine/recovery/incident/normal-list.ts';
+import { verifyDns } from '../../engine/features/return-to-normal/verify-dns.ts';
 
 const INCIDENT_OPTION = ['--incident <id>', 'incident ID (default: the latest one with open items)'] as const;
 const NO_LIST = 'No recovery has left anything to do.';
@@ -49,6 +51,7 @@ export function normalCommand(): CliCommand {
   return new CliCommand('normal')
     .description('return to normal after a recovery: release paused jobs, and protect the new site')
     .addCommand(listCommand(), { isDefault: true })
+    .addCommand(verifyDnsCommand())
     .addCommand(releaseCommand())
     .addCommand(moveImagesCommand())
     .addCommand(refreshCommand())
@@ -63,6 +66,23 @@ function listCommand(): CliCommand {
     .option(...INCIDENT_OPTION)
     .example('blackstart normal list')
     .handle((session, { incident }: Options) => report(session, session.reader(), incident));
+}
+
+function verifyDnsCommand(): CliCommand {
+  return new CliCommand('verify-dns')
+    .description('resolve the names of the new site; the exit status is 1 until all have their new address')
+    .option('--server <address>', "the DNS server that your clients use (default: this laptop's)")
+    .option(...INCIDENT_OPTION)
+    .example('blackstart normal verify-dns')
+    .handle(async (session, options: Options & { server?: string }) => {
+      const { server } = options;
+      if (server !== undefined && isIP(server) === 0)
+        throw new EngineError('usage', '--server is not an IP address.', { hint: 'Use the form 192.0.2.53.' });
+      const folder = session.writer();
+      const { incident } = requireList(folder.journal, options);
+      await verifyDns(folder, incident, server);
+      return report(session, folder, incident, [DNS_ITEM]);
+    });
 }
 
 function releaseCommand(): CliCommand {

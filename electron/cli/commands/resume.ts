@@ -23,6 +23,7 @@ import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
 import { appendParam } from '../option-values.ts';
 import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
 import { requireResumable } from '../../engine/recovery/run/state/plan-version.ts';
+import { CORRECT_DNS, listRunsToAsk } from '../../contract/dns-correction.ts';
 
 interface Options {
   answers?: string;
@@ -53,7 +54,7 @@ export function resumeCommand(): CliCommand {
     .handle(async (session, name: string, options: Options) => {
       const folder = await session.signing();
       const incident = findIncidentToResume(folder, name);
-      if (incident !== undefined && options.param !== undefined)
+      if (incident !== undefined && Object.keys(options.param ?? {}).some((param) => param !== CORRECT_DNS))
         throw new EngineError('usage', '--param changes one run, and this is an incident with several.', {
           hint: "Resume that system's run by its ID, then resume the incident.",
         });
@@ -180,8 +181,11 @@ async function resumeIncident(
   const who = isInteractiveSession(session) ? await askResumingOperator(session, folder, named) : { operator: named };
   const retry = options.retry === true ? (options.operator ?? operator?.name ?? 'unattended') : undefined;
   const runbook = await chooseRunbookVersion(session, folder, open, options.runbook);
+  const prepare = async (live: LiveRun): Promise<void> => {
+    if (listRunsToAsk([live.view()]).length > 0) await changeParams(session, folder, live, options.param);
+  };
   return conductInTerminal(session, folder, { ...options, retry, namesSystems: true, answersOf }, (conductor) =>
-    conductor.resume({ id, ...who, runbook }),
+    conductor.resume({ id, ...who, runbook }, prepare),
   );
 }
 

@@ -13,6 +13,8 @@ import { askImageSource } from './ask-image-source.ts';
 import { askLogin } from './ask-login.ts';
 import { listReplacements } from '../../contract/recovery-map.ts';
 import { readRecoveryMap } from '../../engine/features/status/collect-home.ts';
+import { listChangesOfCheck } from '../../contract/handover-lists.ts';
+import { describeLists } from '../../engine/rebuild/describe-handover.ts';
 
 interface Setting {
   id: string;
@@ -97,6 +99,7 @@ export function printCheck(draft: StartDraft, check: IncidentCheck): void {
   for (const { system, text } of backups) draft.questions.say(draft.about(system, text));
   if (backups.some(({ outcome }) => outcome !== 'warn'))
     draft.questions.say('If the backups have moved, start again with --backups FOLDER.');
+  for (const line of describeLists(listChangesOfCheck(check))) draft.questions.say(line);
   const { passed, of } = judgePreflight(check);
   if (draft.isSeveral) draft.questions.say(`${passed} of ${of} pre-flight checks passed.`);
 }

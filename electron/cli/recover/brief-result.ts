@@ -5,10 +5,9 @@ import type { RunView } from '../../contract/run.ts';
 import { systemName, toSentence } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { viewNormalList } from '../../engine/features/return-to-normal/find-item.ts';
-import { describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
 import { paintSign } from '../comparison-text.ts';
 import { formatHandover } from '../handover-text.ts';
-import { formatNextStep } from '../normal-text.ts';
+import { describeOpenRecords, formatNextStep } from '../normal-text.ts';
 import { toOneLine } from '../printable.ts';
 import type { Session } from '../session.ts';
 import type { Terminal } from '../terminal.ts';
@@ -46,7 +45,7 @@ export function printBriefResult(
 ): void {
   const { terminal, command } = session;
   const list = viewNormalList(folder, incident);
-  const dns = describeDnsChanges({ dns: list?.items.flatMap((item) => item.dns ?? []) ?? [] });
+  const dns = describeOpenRecords(list);
   const handover = runs.flatMap((run) => {
     const [heading, ...rest] = formatHandover(folder, run);
     return heading === undefined

@@ -23,7 +23,7 @@ export interface RecoverOptions extends RunOptions {
 }
 
 const IN_PLACE = 'in-place';
-const SITE_PARAMS = ['addresses', 'host_keys', 'renew'];
+const SITE_PARAMS = ['addresses', 'host_keys', 'renew', 'correct_dns'];
 
 type Values = Record<string, string>;
 type PlannedTargets = ReadonlyMap<string, string>;

@@ -39,6 +39,7 @@ import { findDefaultPoint } from './find-default-point.ts';
 import { findingsFor, nameOwners } from '../../contract/findings.ts';
 import { logInUnattended, readLoginOptions } from './ask-login.ts';
 import { LATEST } from '../../contract/incident-start.ts';
+import { askDnsCorrection, mentionDnsCorrection } from './ask-dns-correction.ts';
 
 export async function recoverSystems(
   session: Session,
@@ -126,6 +127,7 @@ async function askBeforeRecovery(
   await askRestorePoint(draft, options.restorePoint === LATEST);
   await askWhyUnsigned(draft);
   const check = await confirmTargets(draft);
+  await askDnsCorrection(draft, check);
   await askReasons(draft);
   if (isSeveral) await askToBegin(draft, await draft.outlook(), check);
   else await sayEstimate(draft);
@@ -152,6 +154,7 @@ async function previewUnattended(draft: StartDraft): Promise<void> {
   const check = await draft.check();
   for (const line of describeOrder(await draft.outlook())) draft.questions.say(line);
   printCheck(draft, check);
+  mentionDnsCorrection(draft, check);
   if (blocksStart(check) && draft.request.proceed_not_ready === undefined)
     throw new EngineError('waiting', 'Nothing was started, because not all targets passed the pre-flight check.', {
       hint: 'Fix the problems above, or start anyway with --proceed-not-ready REASON.',

@@ -11,11 +11,12 @@ import { switchPace } from './start-stage.ts';
 import { availableStepActions, type StepAction } from './step-actions.ts';
 import { askCommands, askOtherRestorePoint, askStatus, askTerminal, askToChange, printRunbook } from './unplanned.ts';
 import { statementLines } from '../../contract/run/confirm-statement.ts';
+import { canCorrectDns, offerDnsCorrection } from './offer-dns-correction.ts';
 
 /** Maximum number of output bytes to show. */
 const SHOWN_BYTES = 8000;
 /** The actions that a brief menu lists at first. */
-const COMMON_ACTIONS: ReadonlySet<StepAction['way']> = new Set(['retry', 'change', 'leave']);
+const COMMON_ACTIONS: ReadonlySet<StepAction['way']> = new Set(['retry', 'dns', 'change', 'leave']);
 
 export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { questions, terminal } = at;
@@ -47,7 +48,7 @@ export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: S
 /** Each action is selected with one letter. Any other input shows the menu again. */
 export async function chooseStepAction(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { questions, terminal, signal } = at;
-  const actions = availableStepActions(view, step);
+  const actions = availableStepActions(view, step, canCorrectDns(at, view));
   const hasQuestion = step.state === 'waiting' && step.waiting_for !== 'answer' && step.waiting_for !== 'third-party';
   for (let isShort = at.isBrief === true && step.state === 'failed'; ; isShort = false) {
     for (const { key, words } of actions.filter(({ way }) => !isShort || COMMON_ACTIONS.has(way)))
@@ -77,6 +78,9 @@ async function performAction(
       return { command: { do: 'retry', step: id, ask_again: true } };
     case 'change':
       return askToChange(at, view, step);
+    case 'dns':
+      await offerDnsCorrection(at, view);
+      return 'again';
     case 'copy':
       return askOtherRestorePoint(at, view, step);
     case 'command':

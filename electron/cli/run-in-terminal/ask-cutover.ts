@@ -10,7 +10,7 @@ import { describeError } from '../../contract/errors.ts';
 import { CUTOVER_TEXTS, mergeHandovers, describeEffects, findTargetToChange } from '../../contract/cutover.ts';
 import { findingsFor, isOpen, nameOwners, labelOf, describeFinding } from '../../contract/findings.ts';
 import { toOneLine } from '../printable.ts';
-import { describeActionItems, describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
+import { describeActionItems, describeDnsChanges, describeLists } from '../../engine/rebuild/describe-handover.ts';
 import { listCutoverOffers } from '../../contract/rebuild-offers.ts';
 import { DNS_TEXTS } from '../../contract/rebuild.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
@@ -19,6 +19,9 @@ import { findLiveSite, formatPreviewCommands } from '../../engine/features/rebui
 import { formatStolenSecrets } from '../secrets-text.ts';
 import { listStolenSecrets } from '../../engine/audit-log/action-items/listed-secrets.ts';
 import { systemName } from '../../contract/wording.ts';
+import { CORRECTION_TEXTS } from '../../contract/dns-correction.ts';
+import { listOldAddressLists } from '../../contract/handover-lists.ts';
+import { canCorrectDns, offerDnsCorrection } from './offer-dns-correction.ts';
 
 const LOOK_EVERY_MS = 1_000;
 
@@ -90,6 +93,7 @@ export class CutoverPrompt {
     await questions.discardTypedLines();
     const said = (await questions.line('Type yes to confirm (? for more options): ', signal)).trim();
     await this.#toggleOffers(cutover, said.toLowerCase());
+    if (said.toLowerCase() === 'f') await offerDnsCorrection(this.#at, folder.runs.view(cutover.runs[0] ?? ''));
     if (said === '?') await this.#offerOptions(cutover);
     if (/^y(?:es)?$/iu.test(said)) await cutOver(folder.runs, cutover.runs);
   }
@@ -143,6 +147,8 @@ export function describeCutover(
     ...describeActionItems(handover.action_items),
     ...describePreviews(folder, views),
     ...(handover.dns.length === 0 ? [DNS_TEXTS.none] : describeDnsChanges(handover)),
+    ...(canCorrectDns({ folder }, views[0]) ? [`${CORRECTION_TEXTS.offer}: type f.`] : []),
+    ...describeLists(listOldAddressLists(handover)),
     ...(unfinished.length === 0 ? [] : [CUTOVER_TEXTS.leftOut(unfinished)]),
     ...describeEffects(handover),
     ...listCutoverOffers(views).map(

@@ -9,6 +9,7 @@ export interface StepAction {
     | 'retry'
     | 'retype'
     | 'change'
+    | 'dns'
     | 'copy'
     | 'command'
     | 'terminal'
@@ -30,7 +31,7 @@ export interface StepAction {
     | 'leave';
 }
 
-export function availableStepActions(view: RunView, step: StepView): StepAction[] {
+export function availableStepActions(view: RunView, step: StepView, canCorrectDns = false): StepAction[] {
   const needsDecision = step.state === 'failed' || step.state === 'unknown';
   const isDeferred = step.state === 'waiting' && step.waiting_for === 'answer'; // A deferred step is prompted for again at the end.
   const isStopped = needsDecision || isDeferred;
@@ -42,6 +43,7 @@ export function availableStepActions(view: RunView, step: StepView): StepAction[
     [isStillRunning, 'k', 'kill', `stop the processes that are still running (PID ${survivors.join(', ')})`],
     [isStillRunning, 'w', 'look', 'check again whether they are still running'],
     [isStopped && !isStillRunning, 'r', 'retry', isDeferred ? 'run the step now' : 'retry the step'],
+    [canCorrectDns, 'f', 'dns', 'correct the old addresses in the rebuilt DNS servers'],
     [needsDecision && !isStillRunning && typed.length > 0, 't', 'retype', `re-enter ${typed.join(', ')} and retry`],
     [
       view.values.length > 0 && !isStillRunning,

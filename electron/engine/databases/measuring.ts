@@ -24,6 +24,12 @@ interface SharedMeasuring {
    * this exactly if it has SQL.
    */
   listRestored?(query: Query): Promise<string>;
+  /**
+   * Runs like the measuring script, but only on a rebuilt site, and searches all rows for addresses. Its arguments are the
+   * database file or a placeholder, the seconds that it may take, a regular expression, and the addresses that it matches. It
+   * prints `[DATABASE, TABLE, COLUMN]` as JSON for each match, `cut` if it has left something out, and last `done`.
+   */
+  searchScript?: string;
   /** The options without which the engine's dump program leaves out a kind of object. */
   dumpOptions?: Partial<Record<MeasuredObject['kind'], string>>;
   /** Counts the rows in a table of a restored backup that a measurement leaves out because they expire. */

@@ -196,6 +196,7 @@ export const checkTarget: Runner<'check-target'> = async (context) => {
   const { values, print } = context;
   const check = await inspectTarget(context, false);
   for (const finding of check.findings) print(`${LABELS[finding.outcome]}: ${describeFinding(finding)}`);
+  for (const change of check.elsewhere ?? []) print(`Note: ${change}.`);
   if (check.old_site !== undefined) print(`Old site: ${check.old_site.text}`);
   const problems = check.findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
   // The captures let an operator override a failed check.

@@ -1,5 +1,5 @@
 /** Lists what remains to be done when the new site has passed its health check. */
-import { type KeptItem, type PausedJob, SITE_HANDOVER, SiteHandover } from '../../contract/rebuild.ts';
+import { type PausedJob, SITE_HANDOVER, SiteHandover } from '../../contract/rebuild.ts';
 import { listServerWarnings } from '../rebuild/database-tasks.ts';
 import { listRenewals } from '../rebuild/expired-certificates.ts';
 import { platformOf } from './registry.ts';
@@ -8,6 +8,7 @@ import { describeHandover } from '../rebuild/describe-handover.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { PRIVATE_KEY } from '../rebuild/examine-secrets.ts';
 import { searchRestored } from './search-restored.ts';
+import { findAddressesInDatabases } from './addresses-in-databases.ts';
 
 /** A capture has to fit into one event of the audit log. */
 const CAPTURE_BYTES = 7_500;
@@ -18,25 +19,31 @@ const MAX_ENTRIES = 200;
 /** In the order in which they are shortened. The cutover shows the DNS records, so those come last. */
 const LISTS = [
   ['kept', 'kept items'],
+  ['served_dns', 'names with a new address'],
   ['paused', 'paused jobs'],
+  ['dns_commands', 'lists of commands for DNS servers'],
+  ['databases', 'columns with an old address'],
+  ['elsewhere', 'changes on machines that survived'],
+  ['unsearched', 'incomplete searches'],
   ['dns', 'DNS records'],
 ] as const;
 
 /** The step's output has all entries, and the list "Return to normal" has all DNS records and jobs. */
-function shorten(all: SiteHandover & { kept: KeptItem[] }): SiteHandover {
-  const shown = {
-    dns: all.dns.slice(0, MAX_ENTRIES),
-    paused: all.paused.slice(0, MAX_ENTRIES),
-    kept: all.kept.slice(0, MAX_ENTRIES),
-  };
+function shorten(all: SiteHandover): SiteHandover {
+  const shown = structuredClone(all);
+  for (const [list] of LISTS) shown[list]?.splice(MAX_ENTRIES);
   for (;;) {
     const more = LISTS.flatMap(([list, noun]) => {
-      const rest = all[list].length - shown[list].length;
-      return rest === 0 ? [] : `Review ${rest} more ${noun} in the output of the hand-over step`;
+      const rest = (all[list]?.length ?? 0) - (shown[list]?.length ?? 0);
+      // Those names leave nothing to do.
+      return rest === 0 || list === 'served_dns'
+        ? []
+        : `Review ${rest} more ${noun} in the output of the hand-over step`;
     });
-    const kept = shown.kept.length === 0 ? undefined : shown.kept;
-    const handover = { ...all, ...shown, kept, action_items: [...all.action_items, ...more] };
-    const next = LISTS.map(([list]) => shown[list]).find(({ length }) => length > 0);
+    const handover = { ...shown, action_items: [...all.action_items, ...more] };
+    for (const [list] of LISTS)
+      if (list !== 'dns' && list !== 'paused' && shown[list]?.length === 0) handover[list] = undefined;
+    const next = LISTS.map(([list]) => shown[list] ?? []).find(({ length }) => length > 0);
     if (next === undefined || Buffer.byteLength(JSON.stringify(JSON.stringify(handover))) <= CAPTURE_BYTES)
       return handover;
     next.pop();
@@ -75,7 +82,9 @@ export const handOver: Runner<'hand-over'> = async (context) => {
   const action_items = [...renewals, ...listServerWarnings(context), ...ofSite.action_items];
   action_items.push(...(await recordRestoredKeys(context)));
   const paused = await withWalDestination(context, ofSite.paused);
-  const all = { ...ofSite, paused, kept, action_items: [...new Set(action_items)] };
+  const inDatabases = await findAddressesInDatabases(context);
+  const unsearched = [ofSite, inDatabases].flatMap((part) => part.unsearched ?? []);
+  const all = { ...ofSite, ...inDatabases, unsearched, paused, kept, action_items: [...new Set(action_items)] };
   const handover = shorten(all);
   for (const line of describeHandover(all)) print(line);
   records?.openReturnToNormal(all);

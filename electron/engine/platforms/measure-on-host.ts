@@ -18,6 +18,8 @@ import { answers } from '../rebuild/old-site.ts';
 import { isLoopback, type SocketAddress } from '../base/platform/socket-address.ts';
 import type { PlatformMeasuring, Readers, WithReaders } from './measuring.ts';
 import { EarlyHealth } from './early-health.ts';
+import type { DatabaseAccess } from '../snapshots/sources/measure/databases/measure-databases.ts';
+import { readHostFacts } from '../snapshots/sources/host-facts.ts';
 
 interface HostMeasuring<Settings extends SnapshotSettings> {
   access(folder: SourceFolder, request: SourceRequest<Settings>): HostAccess | null;
@@ -27,7 +29,8 @@ interface HostMeasuring<Settings extends SnapshotSettings> {
   rebuiltVerbs?: string;
   server?(host: ProductionHost, request: MeasureRequest): Promise<Measurement['server']>;
   files(host: ProductionHost, request: MeasureRequest<Settings>): Promise<Measurement['files']>;
-  databases(host: ProductionHost, request: MeasureRequest<Settings>): Promise<Measurement['databases']>;
+  /** Returns null if the system has none. */
+  databases(host: ProductionHost, deployment: Deployment): Promise<DatabaseAccess | null>;
 }
 
 export function measureOnHost<Settings extends SnapshotSettings>(
@@ -126,7 +129,17 @@ function readersOf<Settings extends SnapshotSettings>(
     services: (request, instances) => measureServices(host, request, instances),
     sites: (request, instances) => measureSites(host, request, instances),
     files: (request) => own.files(host, { ...request, settings }),
-    databases: (request) => own.databases(host, { ...request, settings }),
+    async databases(request) {
+      const { measureDatabasesWith } = await import('../snapshots/sources/measure/databases/measure-databases.ts');
+      const databases = await own.databases(host, request.deployment);
+      return databases === null ? [] : measureDatabasesWith(host, request, databases);
+    },
+    async searchDatabases(request) {
+      const { searchDatabases } = await import('../snapshots/sources/measure/databases/search-databases.ts');
+      const databases = await own.databases(host, request.deployment);
+      return databases === null ? { found: [], incomplete: [] } : searchDatabases(host, databases, request);
+    },
+    addresses: async () => (await readHostFacts(host)).ip_addresses,
     async host(request, instances) {
       const { site, deployment, signal } = request;
       const server = await own.server?.(host, request);

@@ -9,6 +9,7 @@ import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import type { Instance, Instances } from '../snapshots/sources/measure/services/instance.ts';
 import type { Subject } from '../snapshots/sources/script/read-script.ts';
 import type { SourceRequest } from '../snapshots/sources/source-request.ts';
+import type { DatabaseSearch, SearchRequest } from '../snapshots/sources/measure/databases/search-databases.ts';
 
 /** What a reader cannot measure is returned as an entry with the reason. A reader only throws if the connection fails. */
 export interface Readers {
@@ -22,6 +23,10 @@ export interface Readers {
   sites(request: MeasureRequest, instances: Instances): Promise<Measurement['sites']>;
   files(request: MeasureRequest): Promise<Measurement['files']>;
   databases(request: MeasureRequest): Promise<Measurement['databases']>;
+  /** Only for a rebuilt host. */
+  searchDatabases?(request: SearchRequest): Promise<DatabaseSearch>;
+  /** Returns the IP addresses of a host. */
+  addresses?(): Promise<string[]>;
   /** Missing in a cluster. The instances are listed if they are needed and not given. */
   host?(request: MeasureRequest, instances?: Instances): Promise<Pick<Measurement, 'server' | 'reachability'>>;
   /** Returns the last lines of a log. Production's logs are never read. */

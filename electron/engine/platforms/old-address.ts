@@ -1,13 +1,12 @@
 /** Names the restored files and the pages that still have the address of a lost server. Data is never edited. */
-import { isIP } from 'node:net';
 import { COMPARISON_LIMITS, type ComparisonRow } from '../../contract/production-comparison.ts';
 import { shellWord } from '../../contract/quoting.ts';
 import { joinWithAnd, pluralize } from '../../contract/wording.ts';
 import { different, notCompared } from '../baselines/rows.ts';
 import type { MeasuredSites } from '../baselines/sites/measured.ts';
-import { type AddressMap, mapMovedHost, parseHostMap, reachedAddresses } from '../rebuild/addresses.ts';
+import type { AddressMap } from '../rebuild/addresses.ts';
+import { mapLostAddresses } from '../rebuild/lost-addresses.ts';
 import type { TaskContext } from '../rebuild/task.ts';
-import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { type SearchResult, searchRestored } from './search-restored.ts';
 
 const MAX_FILES = 10;
@@ -21,15 +20,6 @@ interface Mention {
 function toRow(part: ComparisonRow['part'], item: string, found: string, reason: string): ComparisonRow {
   const cells = { part, item, production: 'Its own address', found };
   return { ...different(cells, { identity: [item, 'old-address'], effect: 'at-risk' }), reason };
-}
-
-/** Maps each lost address to its successor, or to an empty string if that is not known. */
-function mapLostAddresses({ snapshot, values }: TaskContext, hostAddresses: string[]): AddressMap {
-  const own = reachedAddresses(snapshot());
-  const target = readValue(values, 'target_address');
-  const moves = { ...mapMovedHost(own, hostAddresses, target), ...parseHostMap(readValue(values, 'addresses')) };
-  const lost = [...own, ...Object.keys(moves)].filter((old) => isIP(old) !== 0 && old !== target && moves[old] !== old);
-  return Object.fromEntries(lost.map((old) => [old, moves[old] ?? '']));
 }
 
 function describeFile(path: string, mentions: readonly Mention[], lost: AddressMap): ComparisonRow {

@@ -1,14 +1,15 @@
 #!/bin/sh
 # The requests that search the small text files of a rebuilt host. They never print a file's content.
 
-# Runs $program with the files. Logs, mail and libraries are left out. Arguments: DEPTH FOLDER...
+# Runs $program with the files. Logs, mail, libraries and a cache that Samba rewrites are left out.
+# Arguments: DEPTH FOLDER...
 visit_small_files() {
   depth=$1
   shift
   timeout 10 find -H "$@" -xdev -maxdepth "$depth" \( -name '*.blackstart-*' -o -name .git -o -name .cache \
     -o -name node_modules -o -name vendor -o -name site-packages -o -name Maildir -o -path /var/mail \
     -o -name log -o -name logs \) -prune -o -type f -size -256k ! -name '*[._]log' ! -name '*[._]log[.-]*' \
-    ! -name 'known_hosts*' ! -name '*history' -exec sh -c "$program; :" "$wanted" {} +
+    ! -name 'known_hosts*' ! -name '*history' ! -name dns_update_cache -exec sh -c "$program; :" "$wanted" {} +
 }
 
 # Fails if it is incomplete. Settings are near the top, so those levels are then searched by themselves.

@@ -1,15 +1,19 @@
 /** Describes what is left to do after a rebuild, as plain text. */
 import { type KeptItem, type SiteHandover, DNS_TEXTS, KEPT_TEXTS } from '../../contract/rebuild.ts';
 import { announceTunnels } from '../../contract/cutover.ts';
+import { type HandoverList, listDnsCommands, listOldAddressLists, nameRecord } from '../../contract/handover-lists.ts';
 
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
 
-export function describeDnsChanges({ dns }: Pick<SiteHandover, 'dns'>): string[] {
-  const records = dns.map(
-    ({ name, type, old, new: now }) => `${name}  ${type}  ${old || DNS_TEXTS.noOld} → ${now || DNS_TEXTS.noNew}`,
+export const describeLists = (lists: readonly HandoverList[]): string[] =>
+  lists.flatMap(({ title, lines }) => section(`${title}:`, lines));
+
+export function describeDnsChanges(handover: Pick<SiteHandover, 'dns' | 'dns_commands'>): string[] {
+  const records = handover.dns.map(
+    (one) => `${nameRecord(one)}  ${one.type}  ${one.old || DNS_TEXTS.noOld} → ${one.new || DNS_TEXTS.noNew}`,
   );
-  return section('DNS records to change:', records);
+  return [...section('DNS records to change:', records), ...describeLists(listDnsCommands(handover))];
 }
 
 export function describeKeptItems(kept: readonly KeptItem[]): string[] {
@@ -23,9 +27,11 @@ export const describePutBackSteps = (steps: readonly string[]): string[] => sect
 
 export const describeActionItems = (titles: readonly string[]): string[] => section('Action items:', titles);
 
-export function describeHandover({ dns, paused, kept = [], action_items }: SiteHandover): string[] {
+export function describeHandover(handover: SiteHandover): string[] {
+  const { paused, kept = [], action_items } = handover;
   return [
-    ...describeDnsChanges({ dns }),
+    ...describeDnsChanges(handover),
+    ...describeLists(listOldAddressLists(handover)),
     ...section(
       'Paused until you release them:',
       paused.map(({ name, release }) => `${name}: ${release}`),

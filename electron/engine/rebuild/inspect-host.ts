@@ -6,7 +6,7 @@ import type { RebuildFinding } from '../../contract/rebuild.ts';
 import { usesRootlessDocker } from '../../contract/system.ts';
 import { waitAtMost } from '../base/platform/answer-timeout.ts';
 import { formatClockOffset, MAX_CLOCK_SKEW_MS } from '../../contract/wrong-clock.ts';
-import { planAddresses } from './addresses.ts';
+import { type AddressMap, planAddresses } from './addresses.ts';
 import { failed, passed, warning } from './findings.ts';
 import { dataFolders, HostFacts, inspectionScript } from './host-facts.ts';
 import { judgeDisks, judgePorts, judgeProcessor, judgePrograms, measureDisks } from './judge-host.ts';
@@ -14,6 +14,10 @@ import type { CheckRequest, HostPlatform, SnapshotFiles, TargetReport } from './
 import { offerPackages } from './offer-packages.ts';
 import { judgeProvisions, listProvisions, testProvisions } from './provisions.ts';
 import type { CommandResult } from './task.ts';
+import { CORRECTED_PROGRAMS, DNS_PROGRAMS } from '../../contract/dns-correction.ts';
+import { BaselineStore } from '../baselines/store.ts';
+import { modelOf } from '../runbooks/system-file/platforms/models.ts';
+import { listAdmittingHosts } from './admitting-hosts.ts';
 
 const PUBLIC_KEY = /^[\w-]{1,40} [\w+/=]{1,1400}$/u;
 const ROOTLESS_LOGIN = 'For rootless Docker, start the daemon as this account, and run "docker context use rootless".';
@@ -43,8 +47,11 @@ export async function inspectHost(
   const filled = withFiles.flatMap(([index]) => dataFolders(snapshot)[Number(index)]?.name ?? []);
   const { map, findings } = planAddresses(snapshot, (await files) ?? [], facts, request.args.addresses);
   const offer = await offerPackages(request, facts, [...judgePrograms(inspected, system), ...report.findings]);
+  const target = (await resolveHost(request.hosts?.now.host ?? null)) ?? facts.addresses[0] ?? null;
+  const moves = { snapshot, store, system, otherSystems, addresses: map, target: target ?? '' };
   return {
     ...offer,
+    ...(request.isLive && { elsewhere: listAdmittingHosts(moves), correctable_dns: listCorrectable(request, map) }),
     findings: [
       passed('login', 'Connected and authenticated.'),
       ...judgeTargetClock(facts, Date.now()),
@@ -61,13 +68,20 @@ export async function inspectHost(
       running: report.running ?? [],
       remote: request.isLive ? report.remote : [],
     },
-    target_address: (await resolveHost(request.hosts?.now.host ?? null)) ?? facts.addresses[0] ?? null,
+    target_address: target,
     target_name: facts.text('name').slice(0, 253),
     addresses: map,
     host_addresses: facts.addresses,
     public_key: PUBLIC_KEY.exec(facts.text('host-key'))?.[0],
     disks: disks.filter(({ free }) => !Number.isNaN(free)),
   };
+}
+
+function listCorrectable({ store, snapshot }: CheckRequest, map: AddressMap): string[] {
+  if (!modelOf(snapshot).isWholeServer || Object.keys(map).length === 0) return [];
+  const zones = new BaselineStore(store.dataDir).latest(snapshot.system)?.measurement.server?.zones ?? [];
+  const programs = CORRECTED_PROGRAMS.filter((one) => zones.some(({ program }) => program === one));
+  return programs.map((program) => DNS_PROGRAMS[program]);
 }
 
 /** Behind NAT, the address that users reach is on none of the host's interfaces. */

@@ -7,7 +7,7 @@ import type { KeptItem } from '../../contract/rebuild.ts';
 import { readMembers } from '../backups/formats/tar/tar-members.ts';
 import { ByteSource } from '../backups/layers/byte-source.ts';
 import { nonEmptyLines } from '../base/files/characters.ts';
-import { LINK_SUFFIX } from '../runbooks/system-file/rebuild/keep-files.ts';
+import { LINK_SUFFIX, listKeptScript } from '../runbooks/system-file/rebuild/keep-files.ts';
 import type { ConfigFile } from '../snapshots/store/source.ts';
 import type { ContextOf, RebuildTask, TaskContext } from './task.ts';
 
@@ -59,8 +59,8 @@ export function keepTask<Args>(listNewFiles: (context: TaskContext<Args>) => Pro
 }
 
 /** @throws EngineError `bad` */
-export async function listKeptFiles({ run }: ContextOf<'hand-over'>): Promise<KeptItem[]> {
-  const { ok, stdout, error } = await run();
+export async function listKeptFiles({ run, system }: ContextOf<'hand-over'>): Promise<KeptItem[]> {
+  const { ok, stdout, error } = await run({ bytes: Buffer.from(`${listKeptScript(system.system)}\n`) });
   if (!ok) throw new EngineError('bad', error, { hint: 'Fix the cause on the target, then retry.' });
   const copies = stdout.split('\0').slice(0, -1);
   return copies.toSorted().map((copy) => ({

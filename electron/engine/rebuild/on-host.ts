@@ -20,16 +20,18 @@ import { findValue, readValue } from '../runbooks/system-file/rebuild/task-value
 import { isLostAddress } from '../../contract/lost-server.ts';
 import { isPausedTunnel } from '../snapshots/inventory/tunnels.ts';
 import { isProvidedBy } from '../snapshots/links/provides.ts';
-import { ownAddresses } from './addresses.ts';
+import { ownAddresses, parseAddressMap } from './addresses.ts';
 import { findEndpoint, requestPage } from './health-tasks.ts';
 import { inspectHost } from './inspect-host.ts';
 import { installTasks } from './install-tasks.ts';
-import { withoutServedRecords } from './site-records.ts';
+import { sortServedRecords } from './site-records.ts';
 import { probeOldHost } from './old-site.ts';
 import type { HostPlatform, PlatformRebuild } from './platform.ts';
 import type { ContextOf, Runners, SiteMove, TaskContext, TaskResult } from './task.ts';
 import { listKeptFiles } from './kept-files.ts';
 import { installKnownPackages, installReviewedPackages } from './install-packages.ts';
+import { mergeRecords } from '../../contract/handover-lists.ts';
+import { listAdmittingHosts } from './admitting-hosts.ts';
 
 // Starts the paused tunnels and VPNs of a live rebuild: after the cutover, or at the hand-over if another system needs them.
 
@@ -74,9 +76,10 @@ async function startTunnels(context: ContextOf<'start-tunnels'>, paused: readonl
   return {};
 }
 
+/** @param listOwnWork What only this platform adds to the hand-over. */
 export function onHost(
   platform: HostPlatform,
-  listActionItems?: (context: TaskContext) => Promise<string[]>,
+  listOwnWork?: (context: TaskContext) => Promise<Partial<SiteHandover>>,
 ): PlatformRebuild {
   const listRemainingWork = (context: TaskContext) => ({
     dns: listDnsRecords(context),
@@ -94,15 +97,30 @@ export function onHost(
     tasks: { ...shared, ...platform.tasks },
     inspect: (request, files) => inspectHost(platform, request, files),
     probeOldSite: probeOldHost,
-    handOver: async (context) => ({
-      ...listRemainingWork(context),
-      dns: await withoutServedRecords(context, listDnsRecords(context)),
-      kept: await listKeptFiles(context),
-      action_items: (await listActionItems?.(context)) ?? [],
-    }),
+    async handOver(context) {
+      const own = (await listOwnWork?.(context)) ?? {};
+      const { dns, paused } = listRemainingWork(context);
+      const sorted = await sortServedRecords(context, dns, own.served_dns ?? []);
+      return {
+        action_items: [],
+        ...own,
+        dns: mergeRecords([...(own.dns ?? []), ...sorted.dns]),
+        served_dns: mergeRecords(sorted.served_dns ?? []),
+        paused,
+        kept: await listKeptFiles(context),
+        elsewhere: [...(own.elsewhere ?? []), ...listAdmittingHostsOfRun(context)],
+      };
+    },
     listRemainingWork,
     move: moveHost,
   };
+}
+
+function listAdmittingHostsOfRun({ snapshot, store, system, records, values }: TaskContext): string[] {
+  const addresses = parseAddressMap(readValue(values, 'address_map')) ?? {};
+  const target = readValue(values, 'target_address');
+  const otherSystems = records?.listOtherSystems() ?? [];
+  return listAdmittingHosts({ snapshot: snapshot(), store, system, otherSystems, addresses, target });
 }
 
 /** @param healthUrl Empty if the health check is not a URL. */

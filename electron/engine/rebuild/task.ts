@@ -9,7 +9,7 @@ import type { HostAddress } from '../runbooks/system-file/rebuild/host-params.ts
 import type { OpenedSnapshot } from '../snapshots/store/source.ts';
 import type { SnapshotStore } from '../snapshots/store/store.ts';
 import type { Suspicion } from '../../contract/suspicion.ts';
-import type { KeptItem, SiteHandover } from '../../contract/rebuild.ts';
+import type { KeptItem, NormalWork } from '../../contract/rebuild.ts';
 import type { HostAccess } from '../snapshots/sources/host-access.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
 import type { Acceptances } from '../findings/acceptances.ts';
@@ -150,7 +150,7 @@ export interface RebuildRecords {
   /** Returns those that the run has raised so far, and that are still open. */
   listActionItems(): string[];
   /** Puts the new site on the list "Return to normal", unless it is there as this run has left it. */
-  openReturnToNormal(work: Pick<SiteHandover, 'dns' | 'paused'>): void;
+  openReturnToNormal(work: NormalWork): void;
   listOtherSystems(): string[];
   /** Returns the host key of each server that the incident replaces, as `TYPE KEY`. */
   listNewHostKeys(): { system: string; key: string }[];

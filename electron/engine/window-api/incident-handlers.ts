@@ -11,6 +11,7 @@ import { prepareIncident } from '../features/start-incident/prepare-incident.ts'
 import { closeOutage } from '../features/after-incident/close-incident.ts';
 import { mergeHandovers } from '../../contract/cutover.ts';
 import { resolveRecord } from '../rebuild/resolve-record.ts';
+import { correctDns } from '../recovery/run/manager/correct-dns.ts';
 
 /** @param changed Called after every incident update. */
 export function incidentHandlers(folder: DataFolder, conductor: IncidentConductor, changed: () => void) {
@@ -42,7 +43,11 @@ export function incidentHandlers(folder: DataFolder, conductor: IncidentConducto
     'incident.resolve-record': async ({ id, name, type }) => {
       // The page must not be able to send anything else to the network.
       const isListed = mergeHandovers(incidents.runs(id)).dns.some((record) => record.name === name);
-      return { values: isListed ? await resolveRecord(name, type) : [] };
+      return { values: (isListed ? await resolveRecord(name, type) : null) ?? [] };
+    },
+    'incident.correct-dns': async ({ id }) => {
+      await correctDns(folder.runs, incidents.runs(id));
+      return {};
     },
     'run.takeover': async ({ run, ...request }) => ({
       run: (await imported.takeOver(run, { ...request, pace: 'step' })).id,

@@ -11,6 +11,7 @@ import type { EventPublisher, Handlers } from './serve-page.ts';
 import { moveServedImages } from '../features/return-to-normal/move-served-images.ts';
 import { listStolenSecrets } from '../audit-log/action-items/listed-secrets.ts';
 import { testReboot } from '../features/return-to-normal/test-reboot.ts';
+import { verifyDns } from '../features/return-to-normal/verify-dns.ts';
 
 export function normalHandlers(folder: DataFolder, publisher: EventPublisher, tasks: LongTasks, signal: AbortSignal) {
   const changing = async (work: () => Promise<void> | void) => {
@@ -33,6 +34,7 @@ export function normalHandlers(folder: DataFolder, publisher: EventPublisher, ta
     'normal.release': (request) => changing(() => releaseJob(folder, { ...request, signal })),
     'normal.confirm': (request) => changing(() => confirmItem(folder, request)),
     'normal.move-images': (request) => changing(() => moveServedImages(folder, { ...request, signal })),
+    'normal.verify-dns': ({ incident }) => changing(() => verifyDns(folder, incident)),
     'normal.refresh': (request) =>
       asTask(request.incident, 'Refreshing from the new site', (task) => {
         const onSystem = (system: string): void => task.report({ stage: `Read ${systemName(system)}` });

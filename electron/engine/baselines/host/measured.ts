@@ -1,5 +1,6 @@
 /** What is measured of the server itself, and of its ports from this laptop. */
 import { z } from 'zod';
+import { DnsProgram } from '../../../contract/dns-correction.ts';
 
 const Text = z.string();
 const Port = z.int().min(0).max(65_535);
@@ -53,7 +54,11 @@ export const MeasuredLinks = z.object({
 export type MeasuredLinks = z.infer<typeof MeasuredLinks>;
 
 /** A forward zone for which the server is authoritative. */
-export const ServedZone = z.object({ zone: Text, names: z.array(z.object({ name: Text, addresses: z.array(Text) })) });
+export const ServedZone = z.object({
+  zone: Text,
+  program: DnsProgram.optional(),
+  names: z.array(z.object({ name: Text, addresses: z.array(Text) })),
+});
 export type ServedZone = z.infer<typeof ServedZone>;
 
 /** A list is null if it could not be read. */

@@ -41,6 +41,7 @@ import type { DataFolderOptions } from './folder-options.ts';
 import { toItemLine } from '../../audit-log/action-items/reduce-action-items.ts';
 import { raiseRotation } from './raise-rotation.ts';
 import { lacksServer } from '../../recovery/run/state/unrestored.ts';
+import { NormalWork } from '../../../contract/rebuild.ts';
 
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
 export function withNewSite(text: string, fields: SiteMove['fields']): string {
@@ -183,7 +184,7 @@ export function createRebuildRecords(
       // Those with an action are for stolen secrets, which have a list of their own.
       return open.filter(({ action }) => !action).map(({ title }) => title);
     },
-    openReturnToNormal({ dns, paused }) {
+    openReturnToNormal(work) {
       const view = folder.runs.view(run);
       const { incident, system, rebuild } = view;
       const address = rebuild?.server ?? 'this laptop';
@@ -201,7 +202,11 @@ export function createRebuildRecords(
       const site = { rebuild: run, incident: incident.id, system, address, has_backups, is_served, is_server };
       const now = iso(folder.options.clock.now());
       const findings = (view.findings ?? []).filter(isOpen).map((finding) => toCarried(finding, system, now));
-      recordNewSite(folder.journal, site, { dns, paused, findings, comparison: summariseComparison(view) });
+      recordNewSite(folder.journal, site, {
+        ...NormalWork.parse(work),
+        findings,
+        comparison: summariseComparison(view),
+      });
     },
     listOtherSystems: () => listOtherSystems(folder, folder.runs.view(run)),
     listNewHostKeys() {
@@ -216,7 +221,12 @@ export function createRebuildRecords(
     isCutOver: () => folder.runs.view(run).restored_at !== null,
     release: (job, start) => releaseInRun(folder.journal, run, job, start),
     recordMove(needsKey) {
-      const data = { rebuild: run, cutover_at: folder.runs.view(run).restored_at, needs_key: needsKey };
+      const data = {
+        rebuild: run,
+        cutover_at: folder.runs.view(run).restored_at,
+        needs_key: needsKey,
+        awaits_dns: true,
+      };
       recordSiteEvent(folder.journal, { type: 'normal.moved', data });
     },
     async moveSite(fields) {

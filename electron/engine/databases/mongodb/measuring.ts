@@ -91,6 +91,7 @@ function parse(output: string, digest: KeyedDigest): ServerMeasurement | null {
 
 export const MONGODB_MEASURING: ServerMeasuring = {
   kind: 'server',
+  searchScript: [READ_SESSION, scriptFile(new URL('./search.sh', import.meta.url))].join('\n'),
   units: { group: 'collection', item: 'document' },
   script: [READ_SESSION, scriptFile(new URL('./measure.sh', import.meta.url))].join('\n'),
   parse,

@@ -136,6 +136,7 @@ function parse(output: string, digest: KeyedDigest): ServerMeasurement | null {
 
 export const MYSQL_MEASURING: ServerMeasuring = {
   kind: 'server',
+  searchScript: [READ_SESSION, scriptFile(new URL('./search.sh', import.meta.url))].join('\n'),
   units: { group: 'table', item: 'row' },
   script: [READ_SESSION, DATE_VARIABLES, scriptFile(new URL('./measure.sh', import.meta.url))].join('\n'),
   parse,

@@ -47,6 +47,7 @@ const OF_THE_HOST =
 
 export const POSTGRES_MEASURING: ServerMeasuring = {
   kind: 'server',
+  searchScript: [READ_SESSION, scriptFile(new URL('./search.sh', import.meta.url))].join('\n'),
   units: { group: 'table', item: 'row' },
   script: [
     READ_SESSION,

@@ -36,6 +36,7 @@ function parse(output: string, digest: KeyedDigest): ServerMeasurement | null {
 
 export const REDIS_MEASURING: ServerMeasuring = {
   kind: 'server',
+  searchScript: [REDIS_LOGIN, scriptFile(new URL('./search.sh', import.meta.url))].join('\n'),
   units: { group: 'keyspace', item: 'persistent key' },
   hasImplicitTables: true,
   script: [REDIS_LOGIN, scriptFile(new URL('./measure.sh', import.meta.url))].join('\n'),

@@ -1,5 +1,6 @@
 /** Measures an SQLite database. */
 import type { FileMeasuring } from '../measuring.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
 
 const HAS_SEQUENCES = "SELECT count(*) FROM sqlite_schema WHERE name = 'sqlite_sequence'";
 const POSITION = '(SELECT max(seq) FROM sqlite_sequence s WHERE s.name = t.name)';
@@ -15,6 +16,7 @@ const listTables = (
 
 export const SQLITE_MEASURING: FileMeasuring = {
   kind: 'file',
+  searchScript: scriptFile(new URL('./search.sh', import.meta.url)),
   units: { group: 'table', item: 'row' },
   async measure(file, digest) {
     const { measureFile } = await import('./measure-file.ts');

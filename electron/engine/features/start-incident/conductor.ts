@@ -105,8 +105,14 @@ export class IncidentConductor {
     return this.show(incident);
   }
 
-  /** A run that cannot be resumed does not hold up the others. Its error is thrown when they are under way. */
-  async resume({ id, operator: named, passphrase, runbook }: IncidentResume): Promise<IncidentView> {
+  /**
+   * A run that cannot be resumed does not hold up the others. Its error is thrown when they are under way.
+   * @param prepare Called for each resumed run before it continues.
+   */
+  async resume(
+    { id, operator: named, passphrase, runbook }: IncidentResume,
+    prepare?: (live: LiveRun) => Promise<void>,
+  ): Promise<IncidentView> {
     const { journal, people, runs } = this.#folder;
     const { pace, isContinuous, answersOf } = this.#options;
     const incident = requireOpenIncident(journal, id);
@@ -132,14 +138,18 @@ export class IncidentConductor {
     const resumed = open
       .filter((run) => runs.live(run.id) === null)
       .map(async (run) => {
-        const live = await runs.resume(run.id, {
-          operator: incident.mode === 'live' ? operator?.id : named,
-          isAuthenticated: operator?.is_authenticated,
-          pace,
-          isContinuous,
-          answers: answersOf?.(run.created.system) ?? {},
-          runbook: runs.view(run.id).edited === undefined ? undefined : runbook,
-        });
+        const live = await runs.resume(
+          run.id,
+          {
+            operator: incident.mode === 'live' ? operator?.id : named,
+            isAuthenticated: operator?.is_authenticated,
+            pace,
+            isContinuous,
+            answers: answersOf?.(run.created.system) ?? {},
+            runbook: runs.view(run.id).edited === undefined ? undefined : runbook,
+          },
+          prepare,
+        );
         this.#adopt(incident, live);
       });
     const failed = (await Promise.allSettled([...resumed, starts])).find(({ status }) => status === 'rejected');

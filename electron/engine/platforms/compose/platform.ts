@@ -25,7 +25,7 @@ const hostAccess = (folder: SourceFolder, request: SourceRequest<ComposeSettings
   request.settings.file === undefined ? accessTo(folder, request) : null;
 
 export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
-  ...onHost(COMPOSE, listMissingBuildContexts),
+  ...onHost(COMPOSE, async (context) => ({ action_items: await listMissingBuildContexts(context) })),
   listRestoredFolders: async ({ snapshot }, host, items) =>
     (await import('./measure/files.ts')).locateItems(host, snapshot(), items),
   model: COMPOSE_MODEL,
@@ -41,7 +41,7 @@ export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
     instances: listContainers,
     rebuiltVerbs: HEALTH_VERB,
     files: async (host, request) => (await import('./measure/files.ts')).measureFiles(host, request),
-    databases: async (host, request) => (await import('./measure/databases.ts')).measureDatabases(host, request),
+    databases: async (host, deployment) => (await import('./measure/databases.ts')).reachDatabases(host, deployment),
   }),
   files: COMPOSE_FILES,
   hostAccess,

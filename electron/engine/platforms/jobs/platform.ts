@@ -34,7 +34,7 @@ export const JOBS_PLATFORM: Platform<SettingsOf<'jobs'>, HostJobs> = {
     subject: () => JOBS_SUBJECT,
     instances: listJobInstances,
     files: async () => [],
-    databases: async () => [],
+    databases: async () => null,
   }),
   hostAccess: accessTo,
   openSource: (folder, request) => jobsSource(accessTo(folder, request), request.settings),

@@ -25,22 +25,31 @@ import { scriptFile } from '../../base/shell/script-file.ts';
 import { listChangesElsewhere } from './site/other-servers.ts';
 import { listOfferedKeys } from './rebuild/host-keys.ts';
 import { listRestoredFolders } from './rebuild/restored-folders.ts';
+import type { SiteHandover } from '../../../contract/rebuild.ts';
+import { toItemLine } from '../../audit-log/action-items/reduce-action-items.ts';
+import { listServerRecords } from './site/dns/search-servers.ts';
 
 const CHECK_JOBS = scriptFile(new URL('./measure/check-jobs.sh', import.meta.url));
 /** The hand-over must fit into one event of the audit log. */
 const MAX_ACTION_ITEMS = 8;
 
 /** The cutover repeats what the merge has left to do, because few operators read the output of a step that succeeded. */
-async function listActionItems(context: TaskContext): Promise<string[]> {
-  if (isJobsOnly(context)) return [];
-  context.records?.raiseActionItems(await listChangesElsewhere(context));
-  const raised = context.records?.listActionItems() ?? [];
+async function listActionItems(context: TaskContext, elsewhere: readonly string[]): Promise<string[]> {
+  const listed = elsewhere.map(toItemLine);
+  const raised = (context.records?.listActionItems() ?? []).filter((title) => !listed.includes(title));
   const more = raised.length > MAX_ACTION_ITEMS ? ['Review the other action items of this run'] : [];
   const isOffered = (await listOfferedKeys(context)).length > 0;
   return [...raised.slice(0, MAX_ACTION_ITEMS), ...more, ...(isOffered ? [] : [ANNOUNCE_HOST_KEY])];
 }
 
-const REBUILD = onHost(SERVER, listActionItems);
+async function listOwnWork(context: TaskContext): Promise<Partial<SiteHandover>> {
+  if (isJobsOnly(context)) return {};
+  const elsewhere = await listChangesElsewhere(context);
+  context.records?.raiseActionItems(elsewhere);
+  return { ...(await listServerRecords(context)), elsewhere, action_items: await listActionItems(context, elsewhere) };
+}
+
+const REBUILD = onHost(SERVER, listOwnWork);
 
 export const SERVER_PLATFORM: Platform<SettingsOf<'server'>, WholeServer> = {
   ...REBUILD,
@@ -81,8 +90,7 @@ export const SERVER_PLATFORM: Platform<SettingsOf<'server'>, WholeServer> = {
     rebuiltVerbs: CHECK_JOBS,
     server: measureServer,
     files: async (host, request) => (await import('../systemd/measure/files.ts')).measureFiles(host, request),
-    databases: async (host, request) =>
-      (await import('../systemd/measure/databases.ts')).measureDatabases(host, request),
+    databases: async (host) => (await import('../systemd/measure/databases.ts')).reachDatabases(host),
   }),
   hostAccess: accessTo,
   openSource: (folder, request) => serverSource(accessTo(folder, request), request),

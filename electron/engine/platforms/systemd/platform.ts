@@ -44,7 +44,7 @@ export const SYSTEMD_PLATFORM: Platform<SettingsOf<'systemd'>, SystemdServices> 
     subject: ({ systemd }) => subjectOfUnits(systemd),
     instances: listUnitInstances,
     files: async (host, request) => (await import('./measure/files.ts')).measureFiles(host, request),
-    databases: async (host, request) => (await import('./measure/databases.ts')).measureDatabases(host, request),
+    databases: async (host) => (await import('./measure/databases.ts')).reachDatabases(host),
   }),
   hostAccess: accessTo,
   openSource: (folder, request) =>

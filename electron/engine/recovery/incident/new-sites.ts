@@ -3,7 +3,7 @@
  * they do not outdate a signed report, and reading them replays no run.
  */
 import { z } from 'zod';
-import { SiteHandover } from '../../../contract/rebuild.ts';
+import { NormalWork } from '../../../contract/rebuild.ts';
 import { NormalState } from '../../../contract/return-to-normal.ts';
 import { defineEvent } from '../../../contract/run/define-event.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
@@ -11,7 +11,7 @@ import type { Journal, JournalEvent, JournalReader } from '../../audit-log/journ
 import { Finding } from '../../../contract/findings.ts';
 import { createFinding } from '../../findings/create-finding.ts';
 
-const RemainingWork = SiteHandover.pick({ dns: true, paused: true }).extend({
+const RemainingWork = NormalWork.extend({
   /** Null if production had not been measured. */
   comparison: z
     .object({
@@ -42,8 +42,16 @@ const SiteEvent = z.discriminatedUnion('type', [
     is_server: z.boolean().exactOptional(),
     work: z.object({ sha256: z.string(), size: z.int() }),
   }),
-  /** The system file names the new site. `needs_key` means that it has lost its read-only key. */
-  defineEvent('normal.moved', { rebuild: z.string(), cutover_at: z.string().nullable(), needs_key: z.boolean() }),
+  /**
+   * The system file names the new site. `needs_key` means that it has lost its read-only key. Earlier releases took the cutover
+   * for the switch of DNS, and have no `awaits_dns`.
+   */
+  defineEvent('normal.moved', {
+    rebuild: z.string(),
+    cutover_at: z.string().nullable(),
+    needs_key: z.boolean(),
+    awaits_dns: z.boolean().exactOptional(),
+  }),
   defineEvent('normal.releasing', { rebuild: z.string(), item: z.string() }),
   defineEvent('normal.backing-up', { rebuild: z.string(), item: z.string() }),
   defineEvent('normal.moving-images', { rebuild: z.string(), registry: z.string() }),
@@ -58,7 +66,7 @@ export const KEY_ITEM = 'key';
 export interface NewSite extends Opened, RemainingWork {
   findings: Finding[];
   opened_at: string;
-  moved: { cutover_at: string | null; needs_key: boolean } | null;
+  moved: { cutover_at: string | null; needs_key: boolean; awaits_dns?: boolean } | null;
   /** The first refresh that succeeded after the move and after the last release, or else the last that failed. */
   refresh: { at: string; error: string | null } | null;
   /** The latest result of each item. */

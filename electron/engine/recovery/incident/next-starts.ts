@@ -6,6 +6,7 @@ import { hasRecoveredSystem, listAwaited, hasHandedOver, hasStartedServices } fr
 import { runsOf } from './join-incident.ts';
 import type { IncidentRecord, PlanRecord } from './read-incidents.ts';
 import { isFinalStepStatus } from '../../../contract/run/final-status.ts';
+import { CORRECT_DNS } from '../../../contract/dns-correction.ts';
 
 export function runsOfMember(incident: IncidentRecord, runbook: string, runs: readonly RunState[]): RunState[] {
   return runsOf(incident, runs).filter(({ created }) => created.runbook.id === runbook);
@@ -69,16 +70,17 @@ const listWorking = (incident: IncidentRecord, runs: readonly RunState[], isActi
 /** Returns the other systems that a step of the run waits for. */
 export function findAwaitedSystems(
   incident: IncidentRecord,
-  { created: { system, runbook } }: RunState,
+  run: RunState,
   verb: string,
   runs: readonly RunState[],
   isActive: IsActive,
 ): AwaitedSystems {
+  const { system, runbook } = run.created;
   const { starts_after: peers = [], despite_dependencies: despite = '' } = incident.plans.get(runbook.id) ?? {};
   const startable = listStartable(incident, runs).map((plan) => plan.runbook);
   const atWork = [...listWorking(incident, runs, isActive).map(({ created }) => created.runbook.id), ...startable];
   const unstarted = incident.members.filter(({ runbook: { id } }) =>
-    runsOfMember(incident, id, runs).every((run) => !hasStartedServices(run) && !hasRecoveredSystem(run)),
+    runsOfMember(incident, id, runs).every((one) => !hasStartedServices(one) && !hasRecoveredSystem(one)),
   );
   const starting = unstarted.filter((member) => atWork.includes(member.runbook.id)).map((member) => member.system);
   if (verb === 'start') {
@@ -96,8 +98,21 @@ export function findAwaitedSystems(
     return used.length === 0 ? [] : [member.system, ...used];
   });
   const ofSite = site.includes(system) ? starting.filter((name) => site.includes(name)) : [];
-  return { starting: [...listStartingTenants(incident, system, runs, isActive), ...ofSite], stopped: [] };
+  const correcting = isCorrectingDns(run) ? [] : listWorking(incident, runs, isActive).filter(isCorrectingDns);
+  const withOldRecords = verb === 'compare' ? correcting.map(({ created }) => created.system) : [];
+  return {
+    starting: [...listStartingTenants(incident, system, runs, isActive), ...ofSite, ...withOldRecords],
+    stopped: [],
+  };
 }
+
+/** After a later consent, the first action of a repeated comparison corrects the records. The other servers' comparisons need them. */
+const isCorrectingDns = ({ changedValues, order }: RunState): boolean =>
+  changedValues.some(({ name }) => name === CORRECT_DNS) &&
+  order.some(
+    ({ plan, state, repeated, rowsDone }) =>
+      plan.block.at?.verb === 'compare' && repeated && !isFinalStepStatus(state) && rowsDone.length === 0,
+  );
 
 /** A live rebuild corrects the site's DNS and starts its tunnels before it has handed over. */
 const isReadyForClients = (run: RunState): boolean =>

@@ -12,6 +12,7 @@ import { type ItemResult, KEY_ITEM, type NewSite, readNewSites, type SiteJournal
 import { readIncidents } from './read-incidents.ts';
 import { countFindings, type Finding, findingsFor, mergeFindings } from '../../../contract/findings.ts';
 import { FINDINGS_ITEM, findingsOfSite, needsOldBackups } from './carried-findings.ts';
+import { mergeRecords } from '../../../contract/handover-lists.ts';
 
 export const open = (text: string): ItemResult => ({ state: 'open', text, is_manual: false });
 export const done = (text: string): ItemResult => ({ state: 'done', text, is_manual: false });
@@ -51,7 +52,9 @@ export const isUnfinished = (list: NormalProgress): boolean => list.done < list.
 
 /** One item stands for all systems. While it is open, it names only those that lack something. */
 export function combine(
-  head: Pick<NormalItem, 'kind' | 'title' | 'dns' | 'needs_key' | 'findings' | 'server'> & { id?: string },
+  head: Pick<NormalItem, 'kind' | 'title' | 'dns' | 'dns_commands' | 'needs_key' | 'findings' | 'server'> & {
+    id?: string;
+  },
   sites: readonly NewSite[],
   judge: (site: NewSite) => ItemResult,
 ): NormalItem[] {
@@ -98,17 +101,24 @@ function latestOf(instants: readonly string[]): string | undefined {
   return instants.toSorted((a, b) => Date.parse(b) - Date.parse(a))[0];
 }
 
+export const DNS_ITEM = 'dns';
+
 function listDns(all: readonly NewSite[]): NormalItem[] {
-  const sites = all.filter((site) => site.dns.length > 0);
-  const records = sites.flatMap((site) => site.dns);
-  const dns = [...new Map(records.map((one) => [`${one.name} ${one.type} ${one.new}`, one])).values()];
-  const count = pluralize(dns.length, 'record', 'records');
-  const latest = latestOf(sites.flatMap(({ moved }) => moved?.cutover_at ?? []));
-  return combine({ kind: 'dns', title: 'Switch DNS', dns }, sites, ({ moved }) =>
-    moved?.cutover_at == null
-      ? open('The cutover has not been confirmed.')
-      : done(`${count}, confirmed at the cutover on ${formatMinute(latest ?? moved.cutover_at)}.`),
-  );
+  const sites = all.filter(({ dns, served_dns: served = [] }) => dns.length + served.length > 0);
+  const dns = mergeRecords(sites.flatMap((site) => site.dns));
+  const unfinished = sites.filter(({ results }) => results.get(DNS_ITEM)?.state !== 'done');
+  const commands = unfinished.flatMap(({ dns_commands = [] }) => dns_commands);
+  const head = {
+    kind: DNS_ITEM,
+    title: 'Switch DNS',
+    dns,
+    ...(commands.length > 0 && { dns_commands: commands }),
+  } as const;
+  return combine(head, sites, ({ moved }) => {
+    if (moved?.cutover_at == null) return open('The cutover has not been confirmed.');
+    if (moved.awaits_dns === true) return open('It is not known yet whether the names resolve to the new site.');
+    return { ...done(`Confirmed at the cutover on ${formatMinute(moved.cutover_at)}, not verified.`), is_manual: true };
+  });
 }
 
 function listRotation(journal: SiteJournal, incident: string): NormalItem[] {

@@ -13,6 +13,7 @@ import {
 } from '../../base/document/block.ts';
 import { incidentParts } from './incident-parts.ts';
 import { comparisonBlocks, findingBlocks } from './comparison-part.ts';
+import { listBlocks, toDnsRow } from './rebuild-part.ts';
 
 /** @param detailed The run that the numbered parts of the report are about. */
 export function outageParts(outage: IncidentSummary, detailed: string | null): ReportPart[] {
@@ -68,6 +69,7 @@ function attemptBlocks({
   warnings = [],
   notes = [],
   dns = [],
+  old_address_lists: lists = [],
 }: Attempt): ReportBlock[] {
   return [
     pairs([['Run', run], ...(site === undefined ? [] : [['Target', site.new] as const])]),
@@ -87,11 +89,8 @@ function attemptBlocks({
       ['Backup', 'Restore point', 'Created', 'Replaced data'],
       restored.map(({ backup, copy, made_at, kept }) => [backup, copy, formatReportDateTime(made_at), kept ?? '–']),
     ),
-    ...titledTable(
-      'DNS records to change',
-      DNS_TEXTS.columns,
-      dns.map(({ name, type, old, new: now }) => [name, type, old || DNS_TEXTS.noOld, now || DNS_TEXTS.noNew]),
-    ),
+    ...titledTable('DNS records to change', DNS_TEXTS.columns, dns.map(toDnsRow)),
+    ...listBlocks(lists),
     ...(warnings.length === 0 ? [] : [{ kind: 'title', text: 'Warnings' } as const]),
     ...warnings.map((text): ReportBlock => ({ kind: 'text', text })),
     ...titledTable(

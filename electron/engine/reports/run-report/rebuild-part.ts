@@ -1,7 +1,20 @@
 /** Renders the section about a rebuild: the new server or cluster, the snapshot, the DNS records and what is paused. */
-import { DNS_TEXTS, KEPT_TEXTS, type KeptItem, type Site, type SiteHandover } from '../../../contract/rebuild.ts';
+import {
+  DNS_TEXTS,
+  type DnsRecord,
+  KEPT_TEXTS,
+  type KeptItem,
+  type Site,
+  type SiteHandover,
+} from '../../../contract/rebuild.ts';
 import type { Report } from '../../../contract/report.ts';
 import { pairs, type ReportBlock, type ReportPart } from '../../base/document/block.ts';
+import {
+  type HandoverList,
+  listDnsCommands,
+  listOldAddressLists,
+  nameRecord,
+} from '../../../contract/handover-lists.ts';
 
 export function rebuildParts({ rebuild, identity }: Report): ReportPart[] {
   if (rebuild === undefined || identity.type === 'tabletop') return [];
@@ -15,15 +28,30 @@ export function rebuildParts({ rebuild, identity }: Report): ReportPart[] {
   ];
 }
 
-function handoverBlocks({ dns, paused, kept = [] }: SiteHandover, site: Site): ReportBlock[] {
+export const toDnsRow = (record: DnsRecord): string[] => [
+  nameRecord(record),
+  record.type,
+  record.old || DNS_TEXTS.noOld,
+  record.new || DNS_TEXTS.noNew,
+];
+
+export const listBlocks = (lists: readonly HandoverList[]): ReportBlock[] =>
+  lists.flatMap(({ title, lines }): ReportBlock[] => [
+    { kind: 'title', text: title },
+    ...lines.map((text): ReportBlock => ({ kind: 'text', text })),
+  ]);
+
+function handoverBlocks(handover: SiteHandover, site: Site): ReportBlock[] {
+  const { dns, paused, kept = [] } = handover;
   return [
     { kind: 'title', text: 'DNS records' },
     {
       kind: 'table',
       head: DNS_TEXTS.columns,
-      rows: dns.map(({ name, type, old, new: now }) => [name, type, old || DNS_TEXTS.noOld, now || DNS_TEXTS.noNew]),
+      rows: dns.map(toDnsRow),
       none: DNS_TEXTS.none,
     },
+    ...listBlocks([...listDnsCommands(handover), ...listOldAddressLists(handover)]),
     { kind: 'title', text: 'Paused at the handover' },
     {
       kind: 'table',

@@ -19,7 +19,7 @@ import { CONTROLS, FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { RunComparison } from '../comparison/RunComparison.tsx';
-import { DnsRecords } from '../run/rebuild/Handover.tsx';
+import { DnsCommands, DnsRecords } from '../run/rebuild/Handover.tsx';
 import { NORMAL } from './texts.ts';
 import { MOVE_CAUTION } from '../../../../electron/contract/image-server.ts';
 import { describeFinding, keyOf, nameOwners } from '../../../../electron/contract/findings.ts';
@@ -80,7 +80,8 @@ function Details({ item, summary, runs }: ItemProps) {
           </div>
         </details>
       )}
-      {dns !== undefined && <DnsRecords dns={dns} isPending={state !== 'done'} />}
+      {dns !== undefined && dns.length > 0 && <DnsRecords dns={dns} isPending={state !== 'done'} />}
+      <DnsCommands dns_commands={item.dns_commands} />
       {keys.length > 0 && state !== 'done' && <KeysToInstall systems={keys} />}
       {rotation !== undefined && <SecretTables rotation={rotation} />}
     </>
@@ -90,12 +91,14 @@ function Details({ item, summary, runs }: ItemProps) {
 const isWide = ({ kind }: NormalItem): boolean =>
   ['differences', 'dns', 'rotation', 'images', 'backup', 'refresh'].includes(kind);
 
-type ItemAction = 'job' | 'images' | 'refresh' | 'reboot' | 'back-up' | 'verify' | 'confirm';
+type ItemAction = 'dns' | 'job' | 'images' | 'refresh' | 'reboot' | 'back-up' | 'verify' | 'confirm';
 
 function firstActionOf(kind: NormalItem['kind'], backupJobs: readonly NormalItem[]): ItemAction {
   if (kind === 'backup')
     return backupJobs.length > 0 && backupJobs.every(({ state }) => state === 'done') ? 'back-up' : 'verify';
-  return kind === 'job' || kind === 'images' || kind === 'refresh' || kind === 'reboot' ? kind : 'confirm';
+  return kind === 'dns' || kind === 'job' || kind === 'images' || kind === 'refresh' || kind === 'reboot'
+    ? kind
+    : 'confirm';
 }
 
 function OpenItemDialog(props: ItemProps) {
@@ -109,6 +112,7 @@ function OpenItemDialog(props: ItemProps) {
   const [by, setName] = useYourName(runs.at(-1)?.operator?.name);
   const request = { incident: list.incident, by };
   const calls = {
+    dns: useCall('normal.verify-dns', { incident: list.incident }, onClose),
     job: useCall('normal.release', { ...request, item: id }, onClose),
     images: useCall('normal.move-images', { ...request, registry: registry.trim() }, onClose),
     refresh: useCall('normal.refresh', request, onClose),

@@ -72,7 +72,7 @@ export const HEALTH_LABELS = {
 
 const ITEM_BUTTONS: Readonly<Record<NormalItem['kind'], string>> = {
   differences: 'Review…',
-  dns: 'Confirm…',
+  dns: 'Verify…',
   job: 'Release…',
   rotation: 'Rotate…',
   images: 'Move…',
@@ -96,6 +96,7 @@ export const NORMAL = {
   buttonFor: (button: string, title: string) => `${button} (${title})`,
   'back-up': { label: 'Back up now and verify', busy: 'Backing up…' },
   verify: { label: 'Verify the latest backups', busy: 'Testing…' },
+  dns: { label: 'Resolve the names', busy: 'Resolving…' },
   verifyOnly: 'Only verify',
   job: { label: 'Release', busy: 'Releasing…' },
   images: { label: 'Move the images', busy: 'Moving…' },

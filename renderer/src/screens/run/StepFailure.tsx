@@ -12,6 +12,7 @@ import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import { JumpedSteps } from './JumpedSteps.tsx';
 import { FailedStepParams } from './unplanned/FailedStepParams.tsx';
 import { splitStatement } from '../../../../electron/contract/run/confirm-statement.ts';
+import { DnsCorrection } from './rebuild/DnsCorrection.tsx';
 
 function SuspectRow({ suspect, rank, error }: { suspect: RankedSuspect; rank: number; error: string }) {
   const evidence = suspect.evidence.filter(({ text }) => !error.includes(text));
@@ -99,6 +100,7 @@ export function StepFailure({
           </details>
         )}
       </div>
+      <DnsCorrection run={run} />
       {step.missing.length > 0 && <MissingPrograms step={step} />}
       {surviving.length > 0 && (
         <Notice tone="amber">

@@ -1,21 +1,18 @@
-/** Measures the databases of a Compose project. */
+/** Reaches the databases of a Compose project. */
 import { posix } from 'node:path';
 import { ADDRESSING } from '../../../../contract/databases.ts';
 import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
-import type { MeasuredDatabases } from '../../../baselines/databases/measured.ts';
-import { measureDatabasesWith } from '../../../snapshots/sources/measure/databases/measure-databases.ts';
-import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
+import type { DatabaseAccess } from '../../../snapshots/sources/measure/databases/measure-databases.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { locatePath } from '../../../snapshots/store/locate-path.ts';
 import { type Container, parseContainers } from '../read/inspect.ts';
 import { labelOf } from '../read/container-labels.ts';
 
-export async function measureDatabases(host: ProductionHost, request: MeasureRequest): Promise<MeasuredDatabases> {
-  const { deployment } = request;
+export async function reachDatabases(host: ProductionHost, deployment: Deployment): Promise<DatabaseAccess | null> {
   const { runtime, data, database_servers: servers } = deployment;
-  if (runtime.kind !== 'compose' || (servers.length === 0 && data.every(({ file }) => file === undefined))) return [];
+  if (runtime.kind !== 'compose' || (servers.length === 0 && data.every(({ file }) => file === undefined))) return null;
   const containers = parseContainers(await host.ask('containers'), runtime.engine, host.address);
-  return measureDatabasesWith(host, request, {
+  return {
     async ask(server, engine, databases, limits) {
       const running = containers.find(
         (container) => labelOf(container, 'service') === server.id && container.State.Running,
@@ -27,7 +24,7 @@ export async function measureDatabases(host: ProductionHost, request: MeasureReq
     },
     pathOf: (holder) =>
       mountedPathOf(holder, deployment, containers) ?? (holder.kind === 'folder' ? holder.path : null),
-  });
+  };
 }
 
 /** Returns what a container has mounted where the snapshot has this volume or folder. */

@@ -13,6 +13,7 @@ import { measureDisk } from './list-disk.ts';
 import { type LinksRequest, measureLinks } from '../site/measure-links.ts';
 import { parseFirewall } from './parse-firewall.ts';
 import { isLostAddress } from '../../../../contract/lost-server.ts';
+import { parseZones, toServedZones } from '../site/dns/read-zones.ts';
 
 export const LOCAL_DISK = 'local disk';
 
@@ -130,7 +131,10 @@ export async function measureServer(host: ProductionHost, request: ServerRequest
     login: tagged(session, 'login').join(''),
     is_locked: tagged(session, 'locked').length > 0,
     ...(site === 'production'
-      ? { disk: await measureDisk(host, deployment) }
+      ? {
+          disk: await measureDisk(host, deployment),
+          zones: toServedZones(parseZones((await read('zones', String)) ?? '')),
+        }
       : {
           jobs: (await read('jobs', (output) => linesOf(output).map(toSetting))) ?? undefined,
           login_refusal: tagged(session, 'rehearsed').map(toSetting)[0]?.value,

@@ -33,6 +33,7 @@ import { joinSite } from '../site/join-site.ts';
 import { settleHostKeys } from './host-keys.ts';
 import { renewCertificates } from './renew-certificates.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
+import { correctRecords, flushCaches } from '../site/dns/correct-records.ts';
 
 const asInput = (lines: readonly string[]) => ({ bytes: Buffer.from(lines.map((line) => `${line}\n`).join('')) });
 
@@ -87,6 +88,8 @@ const TASKS: Runners<'server'> = {
   'server-compare-disk': compareDisk,
   'server-renew': renewCertificates,
   'server-host-keys': settleHostKeys,
+  'server-dns': correctRecords,
+  'server-dns-caches': flushCaches,
   'server-user-units': startUserUnits,
   'server-support': startSupport,
 };

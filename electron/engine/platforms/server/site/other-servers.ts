@@ -1,13 +1,13 @@
 /** Lists what a rebuild cannot change, because it is on a server that has survived or on the site's clients. */
-import { DNS_PORT } from '../../../../contract/links.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { systemName } from '../../../../contract/wording.ts';
 import { filesWithAddress, ownAddresses } from '../../../rebuild/addresses.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { listNames } from '../../../snapshots/links/describe-need.ts';
 import { isSameHost } from '../../../snapshots/links/provides.ts';
-import { isLoopback } from '../../../base/platform/socket-address.ts';
+import { isPrivate } from '../../../base/platform/socket-address.ts';
 import { addressesOf } from './join-site.ts';
+import { servesDns } from './dns/search-servers.ts';
 
 const MAX_FILES = 3;
 
@@ -39,11 +39,11 @@ async function listChangesOnSurvivors(context: TaskContext): Promise<string[]> {
 }
 
 function listChangesOnClients(context: TaskContext): string[] {
-  const ports = context.snapshot().workloads.flatMap((workload) => workload.ports);
-  if (!ports.some(({ port, address }) => port === DNS_PORT && !isLoopback(address))) return [];
-  return listMoves(context).map(
-    ([old, now]) => `Give the clients of the DNS server ${old} its new address ${now}, for example in DHCP`,
-  );
+  if (!servesDns(context.snapshot())) return [];
+  return listMoves(context).map(([old, now]) => {
+    const places = isPrivate(old) ? 'DHCP' : "the registrar's glue records and on secondary servers";
+    return `Give the clients of the DNS server ${old} its new address ${now}, for example in ${places}`;
+  });
 }
 
 export const listChangesElsewhere = async (context: TaskContext): Promise<string[]> => [

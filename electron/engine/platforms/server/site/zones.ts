@@ -19,7 +19,7 @@ export interface MovedZones {
   actionItems: string[];
 }
 
-function reverseNameOf(address: string): string {
+export function reverseNameOf(address: string): string {
   if (isIP(address) === 4) return `${address.split('.').toReversed().join('.')}.in-addr.arpa`;
   const [head = [], tail = []] = address.split('::').map((half) => half.split(':').filter((group) => group !== ''));
   const zeros = Array.from({ length: 8 - head.length - tail.length }, () => '0');
@@ -42,9 +42,10 @@ function findReverseZone(path: string, texts: readonly string[]): string {
   return REVERSE_ZONE.exec(declaration)?.[0].toLowerCase() ?? '';
 }
 
-function absoluteName(name: string, origin: string): string {
+export function absoluteName(name: string, origin: string): string {
   if (name === '@') return origin;
-  return name.endsWith('.') ? name.slice(0, -1).toLowerCase() : `${name}.${origin}`.toLowerCase();
+  if (name.endsWith('.')) return name.slice(0, -1).toLowerCase();
+  return (origin === '' ? name : `${name}.${origin}`).toLowerCase();
 }
 
 /** Where a line is in its zone. */

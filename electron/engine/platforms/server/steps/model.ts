@@ -16,6 +16,7 @@ export const SERVER_MODEL: PlatformModel<SettingsOf<'server'>, WholeServer> = {
     revert: REBUILD_PARAMS.revert,
     host_keys: REBUILD_PARAMS.host_keys,
     renew: REBUILD_PARAMS.renew,
+    correct_dns: REBUILD_PARAMS.correct_dns,
   },
   software: 'package',
   sandbox: 'server',

@@ -18,6 +18,13 @@ const REVERTED = { revert: '{{revert}}' };
 const forExtent = (isJobsOnly: boolean, actions: readonly StepAction[]): StepAction[] =>
   actions.map((action) => ({ ...action, only_if: { name: 'jobs_only', is: String(isJobsOnly) } }));
 
+const correctDns = (site: RebuildSite, args: { correct_dns?: string }): StepAction => ({
+  title: "Correct the old addresses in this server's DNS zones, if you have agreed to that",
+  run: site.there(['sh', '-s'], true),
+  by_hand: 'On a Samba or PowerDNS server, change each record that has an old address with samba-tool dns or pdnsutil.',
+  ...task('server-dns', args),
+});
+
 /** A target that cannot be merged into only gets the jobs. */
 export function serverTarget(site: RebuildSite): RebuildTarget {
   const merge = mergeTarget(site);
@@ -47,8 +54,16 @@ export function serverTarget(site: RebuildSite): RebuildTarget {
     ...task('server-renew', { renew: '{{renew}}' }),
     ...taskCaptures({ renewed_certificates: 'string', renewal_jobs: 'string' }),
   };
+  const flush: StepAction = {
+    title: 'Empty the DNS caches after a correction',
+    run: site.there(['sh', '-s'], true),
+    by_hand: 'Restart each caching DNS server, such as Unbound.',
+    ...task('server-dns-caches'),
+  };
   return {
     ...merge,
+    // Only this action depends on the parameter, so a later consent repeats the comparison, but not the start.
+    beforeComparison: () => [correctDns(site, { correct_dns: '{{correct_dns}}' }), flush],
     beforeHandOver: () => [renew],
     describe: () => [select],
     afterCutover: () => [hostKeys],
@@ -142,6 +157,7 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
       },
       units.release,
       units.start,
+      correctDns(site, {}),
       merge('Start the units of the accounts that linger', 'server-user-units', 'start-user-units'),
       units.verify,
     ],

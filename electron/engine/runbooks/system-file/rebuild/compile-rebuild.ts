@@ -109,7 +109,7 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
     case 'health-check':
       return healthActions(site, target);
     case 'compare':
-      return target.compare();
+      return [...(target.beforeComparison?.() ?? []), ...target.compare()];
     case 'hand-over':
       return [...(target.beforeHandOver?.() ?? []), ...handOverActions(target)];
     case 'client-checks':

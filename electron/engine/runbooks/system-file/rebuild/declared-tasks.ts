@@ -167,6 +167,8 @@ const SERVER = {
   'server-site': { args: None, printed: 'never' },
   'server-renew': { args: z.object({ renew: Unread }), printed: 'never' },
   'server-host-keys': { args: z.object({ host_keys: Unread }), printed: 'never' },
+  'server-dns': { args: z.object({ correct_dns: Unread }), printed: 'never' },
+  'server-dns-caches': { args: None, printed: 'never' },
   'server-user-units': { args: None, printed: 'steps' },
   'server-databases': { args: None, printed: 'recorded' },
   'server-support': { args: None, printed: 'recorded' },

@@ -3,7 +3,6 @@ import { TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { ENDPOINT_CAPTURES, requestAction } from './health-actions.ts';
 import type { RebuildSite, SiteActions } from './rebuild-target.ts';
-import { listKeptCommand } from './keep-files.ts';
 import { modelOf } from '../platforms/models.ts';
 import { task } from './declared-tasks.ts';
 import { taskCaptures } from './task-values.ts';
@@ -22,7 +21,7 @@ export function reviewedPackageActions({ system, there }: RebuildSite): StepActi
   ];
 }
 
-export function hostActions({ system, there, placer, host }: RebuildSite): SiteActions {
+export function hostActions({ there, placer, host }: RebuildSite): SiteActions {
   return {
     args: {},
     inspect: () => [
@@ -50,7 +49,7 @@ export function hostActions({ system, there, placer, host }: RebuildSite): SiteA
         ...task('compare'),
       },
     ],
-    handOver: () => ({ run: there(listKeptCommand(system.system)), ...task('hand-over', {}) }),
+    handOver: () => ({ run: there(['sh', '-s'], true), ...task('hand-over', {}) }),
     startTunnels: (at) => [
       {
         title: at === 'cutover' ? 'Start the paused tunnels and VPNs' : 'Start the tunnels that another system needs',

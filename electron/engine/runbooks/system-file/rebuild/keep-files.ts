@@ -7,6 +7,7 @@ import { script } from '../../../databases/core/load-target.ts';
 import { FIND_STATE_FOLDER, type RebuildSite } from './rebuild-target.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import type { WithTask } from './declared-tasks.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 
 const FIND_COPIES = ['set -e', FIND_STATE_FOLDER, 'd=$d/blackstart-kept/$1'];
 
@@ -20,7 +21,7 @@ const LIST = [...FIND_COPIES, '[ ! -d "$d" ] || find "$d" -mindepth 2 -type f -p
 export const keepCommand = (system: string): string[] => script(KEEP, system);
 
 /** Also lists the copies of earlier attempts and rebuilds. */
-export const listKeptCommand = (system: string): string[] => script(LIST, system);
+export const listKeptScript = (system: string): string => [`set -- ${shellWord(system)}`, ...LIST].join('\n');
 
 /** @param lister The task that lists the files which the next action extracts. */
 export function keepFiles({ system, there }: RebuildSite, lister: WithTask): StepAction {

@@ -31,6 +31,8 @@ export interface RebuildTarget {
   start(): StepAction[];
   /** Runs once the other servers of the recovery run too. */
   beforeHandOver?(): StepAction[];
+  /** Runs when the other servers of the site have started. Each command is a shell on the host, like that of the comparison. */
+  beforeComparison?(): StepAction[];
   /** Runs once the operator has confirmed the cutover. */
   afterCutover?(): StepAction[];
 }

@@ -14,6 +14,7 @@ import type { RunSession } from '../use-run.ts';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { OfferFields } from './OfferFields.tsx';
 import type { RunDialog } from '../dialogs/RunDialogs.tsx';
+import { DnsCorrection } from '../rebuild/DnsCorrection.tsx';
 
 /** Null on the screen of a single run. The incident's view, and so `cutover`, can arrive later than the run's. */
 export const CutoverContext = createContext<{ cutover: Cutover | undefined; runs: RunView[] } | null>(null);
@@ -59,6 +60,7 @@ export function CutoverQuestion({ run, view, onDialog }: CutoverProps) {
           </div>
         </Notice>
       )}
+      <DnsCorrection run={run} />
       <OfferFields run={run} offers={listCutoverOffers(runs)} />
       <CutoverDetails runs={runs} />
     </section>

@@ -7,10 +7,11 @@ import { FindingList } from '../../../components/FindingList.tsx';
 import { PreviewSite } from '../../../components/RebuiltSite.tsx';
 import { useQuery } from '../../../engine-context.ts';
 import { RunComparison } from '../../comparison/RunComparison.tsx';
-import { DnsRecords } from './Handover.tsx';
+import { DnsCommands, DnsRecords } from './Handover.tsx';
 import { StolenSecrets } from './StolenSecrets.tsx';
 import { HANDOVER } from './texts.ts';
 import { systemName } from '../../../../../electron/contract/wording.ts';
+import { listOldAddressLists } from '../../../../../electron/contract/handover-lists.ts';
 
 interface Props {
   runs: readonly RunView[];
@@ -63,6 +64,10 @@ export function CutoverDetails({ runs }: Props) {
       <Findings runs={runs} />
       <TextList title={HANDOVER.itemsAtCutover} items={handover.action_items} />
       {hasHandover && <DnsRecords dns={handover.dns} isPending runs={runs} />}
+      <DnsCommands dns_commands={handover.dns_commands} />
+      {listOldAddressLists(handover).map(({ title, lines }) => (
+        <TextList key={title} title={title} items={lines} />
+      ))}
       {runs.filter(hasSiteWithoutName).map(({ id, system }) => (
         <div key={id} className="row">
           <span className="grow">{HANDOVER.withoutName(systemName(system))}</span>

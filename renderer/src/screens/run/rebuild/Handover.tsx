@@ -1,6 +1,12 @@
 /** The DNS records and the kept items of a new site. */
 import { useState, useEffect, useEffectEvent } from 'react';
-import { DNS_TEXTS, KEPT_TEXTS, type SiteHandover } from '../../../../../electron/contract/rebuild.ts';
+import {
+  DNS_TEXTS,
+  isNameRecord,
+  KEPT_TEXTS,
+  type NameRecord,
+  type SiteHandover,
+} from '../../../../../electron/contract/rebuild.ts';
 import { Card } from '../../../components/Card.tsx';
 import { CopyButton } from '../../../components/CopyButton.tsx';
 import { Table } from '../../../components/Table.tsx';
@@ -11,6 +17,7 @@ import { useQuery } from '../../../engine-context.ts';
 import { formatDnsRecords } from './rebuild-facts.ts';
 import { HANDOVER } from './texts.ts';
 import './rebuild.css';
+import { listDnsCommands } from '../../../../../electron/contract/handover-lists.ts';
 
 /** An application comes after its proxy, and knows the address of its site best. */
 function Preview({ runs, name }: { runs: readonly RunView[]; name: string }) {
@@ -28,7 +35,7 @@ interface DnsRecordsProps {
 const ASK_EVERY_MS = 15_000;
 
 /** Shows where a DNS record points now, while the operator changes it. */
-function RecordState({ incident, record }: { incident: string; record: SiteHandover['dns'][number] }) {
+function RecordState({ incident, record }: { incident: string; record: NameRecord }) {
   const { result, reload } = useQuery('incident.resolve-record', {
     id: incident,
     name: record.name,
@@ -66,22 +73,41 @@ export function DnsRecords({ dns, isPending, runs = [] }: DnsRecordsProps) {
         <p className="body t2">{DNS_TEXTS.none}</p>
       ) : (
         <Table columns={incident === undefined ? DNS_TEXTS.columns : [...DNS_TEXTS.columns, HANDOVER.preview]}>
-          {dns.map(({ name, type, old, new: now }) => (
-            <tr key={`${name} ${type} ${now}`}>
-              <td>
-                <div className="med">{name}</div>
-                {incident !== undefined && <RecordState incident={incident} record={{ name, type, old, new: now }} />}
-              </td>
-              <td className="t2 nw">{type}</td>
-              <td className={old === '' ? 't2' : `${addressClass(type)} t2`}>{old || DNS_TEXTS.noOld}</td>
-              <td className={now === '' ? 'med' : `${addressClass(type)} semi`}>{now || DNS_TEXTS.noNew}</td>
-              {incident !== undefined && <td>{now !== '' && <Preview runs={runs} name={name} />}</td>}
-            </tr>
-          ))}
+          {dns.map((record) => {
+            const { name, type, old, new: now, server } = record;
+            return (
+              <tr key={`${name} ${type} ${old} ${now}`}>
+                <td>
+                  <div className="med">{name}</div>
+                  {server !== undefined && <div className="t2">{HANDOVER.inServer(server)}</div>}
+                  {incident !== undefined && server === undefined && isNameRecord(record) && (
+                    <RecordState incident={incident} record={record} />
+                  )}
+                </td>
+                <td className="t2 nw">{type}</td>
+                <td className={old === '' ? 't2' : `${addressClass(type)} t2`}>{old || DNS_TEXTS.noOld}</td>
+                <td className={now === '' ? 'med' : `${addressClass(type)} semi`}>{now || DNS_TEXTS.noNew}</td>
+                {incident !== undefined && (
+                  <td>{now !== '' && server === undefined && <Preview runs={runs} name={name} />}</td>
+                )}
+              </tr>
+            );
+          })}
         </Table>
       )}
     </Card>
   );
+}
+
+export function DnsCommands(handover: Pick<SiteHandover, 'dns_commands'>) {
+  return listDnsCommands(handover).map(({ title, lines }) => (
+    <details key={title} className="folded">
+      <summary>{title}</summary>
+      <div className="cmd" translate="no" tabIndex={0}>
+        {lines.join('\n')}
+      </div>
+    </details>
+  ));
 }
 
 export function KeptItems({ kept, title }: Pick<SiteHandover, 'kept'> & { title: string }) {

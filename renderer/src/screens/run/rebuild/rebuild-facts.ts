@@ -1,6 +1,6 @@
 /** Pure functions that describe what a rebuild has verified. A step only counts if it ran as written. */
 import { effectOf } from '../../../../../electron/contract/production-comparison.ts';
-import type { SiteHandover } from '../../../../../electron/contract/rebuild.ts';
+import { isNameRecord, type SiteHandover } from '../../../../../electron/contract/rebuild.ts';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { deviationOf } from '../../../../../electron/contract/run/outcome.ts';
 import { REHEARSAL } from './texts.ts';
@@ -22,6 +22,7 @@ export function listVerifiedFacts({ steps, restored, coverage, rebuild }: RunVie
 /** Zone file syntax. A record that must be removed is a comment. */
 export function formatDnsRecords(dns: SiteHandover['dns']): string {
   return dns
+    .filter(isNameRecord)
     .map(({ name, type, old, new: now }) => {
       // Without the final dot, a name server would append the zone's name.
       const value = type === 'CNAME' ? (now || old).replace(/(?<=[^.])$/u, '.') : now || old;

@@ -19,6 +19,12 @@ export const HANDOVER = {
   early: (count: number) => `Switch ${pluralize(count, 'finished system', 'finished systems')} early`,
   preview: 'New site',
   withoutName: (system: string) => `${system} has a site without a known DNS name.`,
+  inServer: (program: string) => `In the rebuilt ${program} server`,
+  staleRecords: (count: number) =>
+    `The rebuilt DNS servers have ${pluralize(count, 'record', 'records')} with an old address.`,
+  fix: 'Fix…',
+  correct: 'Correct the records',
+  correcting: 'Correcting…',
   noAnswer: 'No DNS answer',
   switched: 'Switched here',
   still: (values: readonly string[]) => `Still ${values.join(', ')}`,

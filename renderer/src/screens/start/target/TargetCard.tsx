@@ -24,6 +24,7 @@ import { PackageOffer } from './PackageOffer.tsx';
 import { ServerLogins } from './ServerLogins.tsx';
 import { listReplacements, type RecoveryMap } from '../../../../../electron/contract/recovery-map.ts';
 import './target.css';
+import { ChangesElsewhere, CorrectionOffer } from './AddressOffers.tsx';
 
 type TargetProps = DraftProps & { plan: PreparedPlan };
 
@@ -257,8 +258,10 @@ export function TargetCard({ operator, map, ...props }: TargetCardProps) {
         ))}
         <ServerNeeds plan={plan} map={map} />
         <PackageOffer plan={plan} />
+        <CorrectionOffer plan={plan} />
         <ErrorMessage error={check.error} />
         {check.result !== null && <PreflightProblems check={check.result} />}
+        {check.result !== null && <ChangesElsewhere check={check.result} />}
         {check.result?.host_keys.map((key) => (
           <AcceptHostKey
             key={`${key.host} ${key.fingerprint}`}

@@ -23,11 +23,29 @@ export const DATABASE_VERBS = [
 /** In place of the databases, this makes `measure_server` check the integrity of all of them. */
 export const CHECK_INTEGRITY = '--check-integrity';
 
-const CHECKS = SERVER_ENGINES.flatMap(({ id, server: { copy } }) => {
-  if (copy.checkScript === undefined) return [];
-  const branch = `if [ "$1" = ${CHECK_INTEGRITY} ]; then\n${copy.checkScript}\nexit\nfi\n`;
-  return `${id}) script=${shellText(branch)}$script ;;`;
+/** Likewise, this makes it run the engine's `searchScript`. */
+export const FIND_ADDRESSES = '--find-addresses';
+
+const branch = (option: string, script: string | undefined): string =>
+  script === undefined ? '' : `if [ "$1" = ${option} ]; then\n${script}\nexit\nfi\n`;
+
+const CHECKS = SERVER_ENGINES.map(({ id, measuring, server: { copy } }) => {
+  const branches = branch(CHECK_INTEGRITY, copy.checkScript) + branch(FIND_ADDRESSES, measuring.searchScript);
+  return `${id}) script=${shellText(branches)}$script ;;`;
 });
 
-/** Follows `DATABASE_VERBS`. A check locks tables, so the script of a read-only key never has this. */
-export const CHECK_VERBS = ['add_check() { case $1 in', ...CHECKS, 'esac; }'].join('\n');
+const FILE_SEARCHES = ENGINES.flatMap(({ id, measuring: { kind, searchScript } }) =>
+  kind === 'file' && searchScript !== undefined ? `${id}) script=${shellText(searchScript)} ;;` : [],
+);
+
+/** Follows `DATABASE_VERBS`. These read all data, and a check locks tables, so the script of a read-only key never has them. */
+export const CHECK_VERBS = [
+  'add_check() { case $1 in',
+  ...CHECKS,
+  'esac; }',
+  'file_searcher() { case $1 in',
+  ...FILE_SEARCHES,
+  '*) refuse "$1" ;;',
+  'esac; }',
+  scriptFile(new URL('./search-file.sh', import.meta.url)),
+].join('\n');
