@@ -53,7 +53,7 @@ export const HealthSummary = z.object({
   failed: z.int(),
   unknown: z.int(),
   skipped: z.int(),
-  /** Names the checks that failed, or else says why one has no result. */
+  /** Names the checks that failed, or else says why one has no result. It quotes no output. */
   problem: z.string().exactOptional(),
 });
 export type HealthSummary = z.infer<typeof HealthSummary>;
@@ -81,6 +81,8 @@ const ORDER: readonly HealthResult[] = ['failed', 'unknown', 'skipped', 'passed'
 export const worstRowsFirst = (rows: readonly HealthRow[]): HealthRow[] =>
   rows.toSorted((a, b) => ORDER.indexOf(a.result) - ORDER.indexOf(b.result));
 
+export const FAILS_ON_PRODUCTION = 'It also fails on production.';
+
 const MAX_NAMED = 3;
 const MAX_PROBLEM = 700;
 
@@ -92,7 +94,10 @@ export function nameChecks(rows: readonly HealthRow[]): string {
 
 function describeProblem(failed: readonly HealthRow[], unknown: readonly HealthRow[]): string | undefined {
   if (failed.length > 0) return `Failed: ${nameChecks(failed)}.`;
-  return unknown[0] && `Not verified: ${nameChecks(unknown)}. ${unknown[0].detail}`;
+  const [first] = unknown;
+  if (first === undefined) return undefined;
+  // Only a check that has run can quote a script's output.
+  return `Not verified: ${nameChecks(unknown)}. ${first.production === 'failed' ? FAILS_ON_PRODUCTION : first.detail}`;
 }
 
 export function summariseHealth(rows: readonly HealthRow[]): HealthSummary {

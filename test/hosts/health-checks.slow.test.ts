@@ -124,4 +124,12 @@ describe('health checks from a client', { timeout: FIRST_START_MS }, () => {
     expect(status, stderr).toBe(0);
     expect(filesWith(laptop.data, CLERK_PASSWORD)).toEqual([]);
   });
+
+  it('run again after the cutover, with the real DNS', async () => {
+    const verify = () => laptop.run('normal', 'verify-dns', '--server', fresh.address);
+    await fresh.run('systemctl stop dovecot');
+    expect(await verify()).toMatchObject({ status: 1, stdout: expect.stringContaining('4 of 9 health checks failed') });
+    await fresh.run('systemctl start dovecot');
+    expect(await verify()).toMatchObject({ status: 0, stdout: expect.stringContaining('All 9 health checks passed') });
+  });
 });

@@ -70,7 +70,9 @@ function listCommand(): CliCommand {
 
 function verifyDnsCommand(): CliCommand {
   return new CliCommand('verify-dns')
-    .description('resolve the names of the new site; the exit status is 1 until all have their new address')
+    .description(
+      'resolve the names of the new site, and run its safe health checks; the exit status is 1 until all pass',
+    )
     .option('--server <address>', "the DNS server that your clients use (default: this laptop's)")
     .option(...INCIDENT_OPTION)
     .example('blackstart normal verify-dns')
@@ -80,7 +82,7 @@ function verifyDnsCommand(): CliCommand {
         throw new EngineError('usage', '--server is not an IP address.', { hint: 'Use the form 192.0.2.53.' });
       const folder = session.writer();
       const { incident } = requireList(folder.journal, options);
-      await verifyDns(folder, incident, server);
+      await untilInterrupted((signal) => verifyDns(folder, { incident, server, signal }));
       return report(session, folder, incident, [DNS_ITEM]);
     });
 }

@@ -7,10 +7,10 @@ import {
 } from '../../contract/health-checks.ts';
 import {
   describeHealth,
+  FAILS_ON_PRODUCTION,
   type HealthRow,
   RESULT_LABELS,
   summariseHealth,
-  worstRowsFirst,
 } from '../../contract/health-results.ts';
 import { joinWithAnd, systemName } from '../../contract/wording.ts';
 import type { CompanySystem, RunClients } from '../rebuild/run-clients.ts';
@@ -22,7 +22,6 @@ import { runCheck, toRows } from './run-check.ts';
 import { listUncovered } from './uncovered.ts';
 
 const POLL_MS = 500;
-const MAX_QUOTED = 3;
 
 const nameAll = (systems: readonly string[]): string => joinWithAnd(systems.map(systemName));
 
@@ -74,7 +73,7 @@ function compareWithProduction(check: ClientCheck, rows: HealthRow[], production
 /** A rehearsal must not blame the rebuild for what production cannot do either. */
 function excuse(row: HealthRow): HealthRow {
   if (row.result !== 'failed' || row.production !== 'failed') return row;
-  return { ...row, result: 'unknown', detail: `It also fails on production. ${row.detail}`.trim() };
+  return { ...row, result: 'unknown', detail: `${FAILS_ON_PRODUCTION} ${row.detail}`.trim() };
 }
 
 async function runAll(context: TaskContext, clients: RunClients, site: CheckedSite | null): Promise<HealthRow[]> {
@@ -112,7 +111,7 @@ export const runClientChecks: Runner<'client-checks'> = async (context) => {
   });
   for (const row of rows) context.print(describeRow(row));
   // In a rehearsal, a check without a result leaves the system unverified. In a live run, the operator must decide.
-  const open = worstRowsFirst(rows).filter(({ result }) => result === 'failed' || (isLive && result === 'unknown'));
-  if (open.length === 0) return {};
-  return { problem: [describeHealth(summariseHealth(rows)), ...open.slice(0, MAX_QUOTED).map(describeRow)].join(' ') };
+  const summary = summariseHealth(rows);
+  if (summary.failed === 0 && (!isLive || summary.unknown === 0)) return {};
+  return { problem: `${describeHealth(summary)} ${summary.problem ?? ''}` };
 };

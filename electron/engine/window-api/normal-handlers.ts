@@ -34,7 +34,7 @@ export function normalHandlers(folder: DataFolder, publisher: EventPublisher, ta
     'normal.release': (request) => changing(() => releaseJob(folder, { ...request, signal })),
     'normal.confirm': (request) => changing(() => confirmItem(folder, request)),
     'normal.move-images': (request) => changing(() => moveServedImages(folder, { ...request, signal })),
-    'normal.verify-dns': ({ incident }) => changing(() => verifyDns(folder, incident)),
+    'normal.verify-dns': ({ incident }) => changing(() => verifyDns(folder, { incident, signal })),
     'normal.refresh': (request) =>
       asTask(request.incident, 'Refreshing from the new site', (task) => {
         const onSystem = (system: string): void => task.report({ stage: `Read ${systemName(system)}` });

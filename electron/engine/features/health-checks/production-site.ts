@@ -20,6 +20,13 @@ export interface Production {
   host?: string | undefined;
 }
 
+export interface AfterCutover {
+  /** No name may lead to one of these old addresses. */
+  moves: CheckedSite['moves'];
+  /** Those that the clients use. If empty, this laptop's are asked. */
+  nameservers: string[];
+}
+
 /** An alias of the SSH config does not resolve, and a forwarded port leads to no other service. */
 async function findAddress({ deployment, host = loginHostOf(deployment) }: Production): Promise<string> {
   const found = host === '' ? null : await lookup(host, { order: 'ipv4first' }).catch(() => null);
@@ -30,15 +37,20 @@ export async function describeProduction(
   folder: DataFolder,
   production: Production,
   signal: AbortSignal,
+  { moves = {}, nameservers = [] }: Partial<AfterCutover> = {},
 ): Promise<CheckedSite> {
   const { deployment, measurement } = production;
   const laptop = folder.runs.sandboxAccess();
   const catalog = new SnapshotCatalog(folder.dataDir);
   const servers = [deployment, ...catalog.systems().flatMap((system) => catalog.latest(system) ?? [])];
+  const address = await findAddress(production);
   return {
-    client: createLaptopClient((request) => runOnLaptop(laptop, { ...request, signal }), REAL_NAMES),
-    address: await findAddress(production),
-    moves: {},
+    client: createLaptopClient((request) => runOnLaptop(laptop, { ...request, signal }), {
+      ...REAL_NAMES,
+      nameservers,
+    }),
+    address: moves[address] ?? address,
+    moves,
     serverAddresses: servers.flatMap(reachedAddresses),
     zones: listServedZones(measurement),
     trustAnchors: [...deployment.certificates.map(({ chain }) => chain), ...rootCertificates].join('\n'),

@@ -14,14 +14,14 @@ import { runCheck } from '../../health/run-check.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { hostOfSite, siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
-import { describeProduction } from './production-site.ts';
+import { type AfterCutover, describeProduction } from './production-site.ts';
 
 export interface ProductionTrial {
   signal: AbortSignal;
   /** The checks that have a result keep it. */
   isOnlyNew?: boolean;
-  /** After a cutover, every name must resolve, and none to one of these old addresses. */
-  moves?: CheckedSite['moves'];
+  /** If set, every name must resolve in the real DNS. */
+  afterCutover?: AfterCutover;
 }
 
 /** The scripts that have run, so that one which several systems share runs once. */
@@ -40,15 +40,19 @@ async function trySystem(folder: DataFolder, file: OwnSystemFile, trial: Product
   const isServer = modelOf(deployment).site === 'server' && address !== null;
   const host = isServer ? hostOfSite(address).replace(/^\[|\]$/gu, '') : '';
   const measurement = new BaselineStore(folder.dataDir).latest(system)?.measurement;
-  const production = await describeProduction(folder, { deployment, measurement, host }, trial.signal);
+  const production = await describeProduction(
+    folder,
+    { deployment, measurement, host },
+    trial.signal,
+    trial.afterCutover,
+  );
   const data = { system, checks: due.map(digestOfCheck) };
   folder.journal.append({ type: 'health.trying', run: null, actor: 'engine', data });
   const withSecrets = due.some((check) => 'script' in check) ? runbooks[0] : undefined;
   const tried = await withRunbookSecrets(folder, withSecrets, (secrets) => {
     const site: CheckedSite = {
       ...production,
-      moves: trial.moves ?? {},
-      usesRealDns: trial.moves !== undefined || !isServer,
+      usesRealDns: trial.afterCutover !== undefined || !isServer,
       readSecret: (name) => Promise.resolve(secrets.get(name)?.bytes() ?? null),
     };
     const run = async (check: ClientCheck): Promise<[string, HealthRow[]]> => {

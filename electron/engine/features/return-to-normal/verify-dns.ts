@@ -1,17 +1,24 @@
-/** Verifies the item "Switch DNS": the names of the new sites must resolve to their new addresses. */
+/** Verifies the item "Switch DNS": the names of the new sites must resolve to their new addresses, and serve users. */
+import { isIP } from 'node:net';
+import { describeHealth, hasOpenChecks, type HealthRow, summariseHealth } from '../../../contract/health-results.ts';
 import { mergeRecords } from '../../../contract/handover-lists.ts';
 import { type DnsRecord, isNameRecord, type NameRecord } from '../../../contract/rebuild.ts';
 import { iso, pluralize } from '../../../contract/wording.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { resolveRecord } from '../../rebuild/resolve-record.ts';
-import { type ItemResult, recordSiteEvent } from '../../recovery/incident/new-sites.ts';
+import { type ItemResult, type NewSite, recordSiteEvent } from '../../recovery/incident/new-sites.ts';
 import { DNS_ITEM, done, formatMinute, open } from '../../recovery/incident/normal-list.ts';
 import { listNames } from '../../snapshots/links/describe-need.ts';
+import { listOwnSystemFiles } from '../../data-folder/open/own-system-files.ts';
+import { tryOnProduction } from '../health-checks/try-on-production.ts';
 import { findItem } from './find-item.ts';
 
 const AT_ONCE = 50;
 const MAX_NAMED = 3;
 const MAX_TEXT_LENGTH = 1_000;
+
+const recordsOf = (sites: readonly NewSite[]): DnsRecord[] =>
+  sites.flatMap(({ dns, served_dns: served = [] }) => [...dns, ...served]);
 
 const canonical = (value: string): string => value.toLowerCase().replace(/\.$/u, '');
 
@@ -50,15 +57,45 @@ export async function judgeNames(records: readonly DnsRecord[], at: number, serv
   return done(`${pluralize(names.length, 'record', 'records')} verified with ${asked}.`);
 }
 
+interface DnsRequest {
+  incident: string;
+  /** Defaults to this laptop's DNS server. */
+  server?: string | undefined;
+  signal: AbortSignal;
+}
+
+/** Runs the health checks that are safe on production. The names now lead to the new site without any help. */
+async function checkHealth(
+  folder: DataFolder,
+  sites: readonly NewSite[],
+  { server, signal }: DnsRequest,
+): Promise<HealthRow[]> {
+  const moved = sites.flatMap(({ system, moved: move }) => (move === null ? [] : system));
+  const files = listOwnSystemFiles(folder.library).filter(({ definition }) => moved.includes(definition.system));
+  const changes = recordsOf(sites).filter((record) => isIP(record.old) !== 0 && isIP(record.new) !== 0);
+  const moves = Object.fromEntries(changes.map((record) => [record.old, record.new]));
+  const afterCutover = { moves, nameservers: server === undefined ? [] : [server] };
+  return tryOnProduction(folder, files, { signal, afterCutover });
+}
+
+function withHealth(ofNames: ItemResult, rows: readonly HealthRow[]): ItemResult {
+  if (rows.length === 0) return ofNames;
+  const summary = summariseHealth(rows);
+  const text = `${ofNames.text} ${describeHealth(summary)} ${summary.problem ?? ''}`.trim();
+  return { ...ofNames, text, state: hasOpenChecks(summary) ? 'failed' : 'done' };
+}
+
 /**
  * The list shows the result.
  * @throws EngineError `not-found` if the recovery has no DNS records
  */
-export async function verifyDns(folder: DataFolder, incident: string, server?: string): Promise<void> {
-  const { sites } = findItem(folder, incident, DNS_ITEM);
-  const records = sites.flatMap(({ dns, served_dns: served = [] }) => [...dns, ...served]);
+export async function verifyDns(folder: DataFolder, request: DnsRequest): Promise<void> {
+  const { sites } = findItem(folder, request.incident, DNS_ITEM);
+  const records = recordsOf(sites);
   if (records.length === 0) return;
-  const { text, ...result } = await judgeNames(records, folder.options.clock.now(), server);
+  const ofNames = await judgeNames(records, folder.options.clock.now(), request.server);
+  const rows = ofNames.state === 'done' ? await checkHealth(folder, sites, request) : [];
+  const { text, ...result } = withHealth(ofNames, rows);
   const data = { ...result, item: DNS_ITEM, text: text.slice(0, MAX_TEXT_LENGTH).toWellFormed() };
   for (const { rebuild } of sites)
     recordSiteEvent(folder.journal, { type: 'normal.result', data: { ...data, rebuild } });

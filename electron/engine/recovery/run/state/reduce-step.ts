@@ -277,6 +277,7 @@ function applyIntent(run: RunState, step: StepState, data: RunEventOf<'step.inte
   rest(run, step, 'running', at);
   if (data.purpose === 'work') {
     step.looked = null;
+    delete run.healthChecked?.[data.step];
     step.attempts = Math.max(step.attempts, data.attempt);
     if (startsOver(step.plan.block)) step.rowsDone = [];
     Object.assign(step, {
