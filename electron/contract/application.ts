@@ -1,7 +1,7 @@
 /** The parts of a system file that define the health check and how a rehearsal starts the application. */
 import { z } from 'zod';
 import { Argv } from './assertion.ts';
-import { Duration, Id, Name } from './scalars.ts';
+import { CheckName, Duration, Id, Name } from './scalars.ts';
 import { EnvValue } from './step.ts';
 import { Expected } from './written-step.ts';
 
@@ -21,10 +21,12 @@ export const VARIABLE_PREFIX = 'APPLICATION_';
 /** The address of a throwaway host, as seen from inside it. The range is reserved for documentation, and never routed. */
 export const SANDBOX_ADDRESS = '192.0.2.10';
 
-/** What users must be able to do, such as "An employee can sign in". */
-export const CheckName = z.string().trim().min(1).max(200);
+/** The value of `rehearsal.works` that runs the system's own checks, with the rehearsal's targets and parameters. */
+export const SAME_CHECKS = 'same';
 
 const asked = { name: CheckName.optional(), on: Id.optional(), within: Duration.optional() };
+/** It is not repeated until it passes, and its output is shown. */
+const once = z.boolean().optional();
 
 export const DEFAULT_TOKEN_HEADER = 'Authorization: Bearer';
 export const TokenHeader = z
@@ -64,8 +66,8 @@ export const HealthCheck = z.union([
     auth: HealthCheckAuth.optional(),
     ...asked,
   }),
-  z.strictObject({ run: Argv, expect: Expected.optional(), ...asked }),
-  z.strictObject({ sql: z.string().min(1), expect: Expected, ...asked, on: Id }),
+  z.strictObject({ run: Argv, expect: Expected.optional(), once, ...asked }),
+  z.strictObject({ sql: z.string().min(1), expect: Expected, once, ...asked, on: Id }),
 ]);
 export type HealthCheck = z.infer<typeof HealthCheck>;
 

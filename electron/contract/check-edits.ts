@@ -1,6 +1,6 @@
 /** The list of health checks as a person sees and edits it. */
 import { z } from 'zod';
-import { CheckName } from './application.ts';
+import { CheckName } from './scalars.ts';
 import { CheckSettings } from './check-settings.ts';
 import { PageCheck, ProtocolCheck, ZoneCheck } from './health-checks.ts';
 import { CheckOrigin, HealthRow } from './health-results.ts';

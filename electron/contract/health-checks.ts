@@ -1,7 +1,7 @@
 /** The list of a system's health checks, and the checks that run from a client's position. */
 import { z } from 'zod';
-import { CheckName, HealthCheck, PageUrl } from './application.ts';
-import { Duration, Id, Name } from './scalars.ts';
+import { HealthCheck, PageUrl } from './application.ts';
+import { CheckName, Duration, Id, Name } from './scalars.ts';
 
 export const MAX_HEALTH_CHECKS = 200;
 

@@ -134,3 +134,6 @@ export function addPeriod(from: Date, period: string): Date {
 export function optionalSeconds(duration: string | undefined): number | null {
   return duration === undefined ? null : durationSeconds(duration);
 }
+
+/** What users must be able to do, such as "An employee can sign in". */
+export const CheckName = z.string().trim().min(1).max(200);

@@ -150,9 +150,14 @@ export const StepAction = z.strictObject({
 });
 export type StepAction = z.infer<typeof StepAction>;
 
+/** The health checks of a rehearsed step that no action runs. One that is not skipped has the result of the step. */
+const ImpliedChecks = z.array(z.strictObject({ title: z.string(), skipped: z.string().optional() }));
+export type ImpliedChecks = z.infer<typeof ImpliedChecks>;
+
 export const RunStep = z.strictObject({
   kind: z.literal('run'),
   ...common,
+  implied_checks: ImpliedChecks.optional(),
   ...program,
   run: Argv.optional(),
   pipe: z.array(Argv).min(2).max(16).optional(),
@@ -171,6 +176,7 @@ export const RunStep = z.strictObject({
 export const WaitStep = z.strictObject({
   kind: z.literal('wait'),
   ...common,
+  implied_checks: ImpliedChecks.optional(),
   for: Duration.optional(),
   wait_until: WaitUntil.optional(),
 });

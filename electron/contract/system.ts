@@ -2,7 +2,7 @@
 import { AwsRegion } from './rds.ts';
 import { StoredData } from './stored-data.ts';
 import { z } from 'zod';
-import { Application, HealthCheck } from './application.ts';
+import { Application, HealthCheck, SAME_CHECKS } from './application.ts';
 import { HealthChecks, MAX_HEALTH_CHECKS } from './health-checks.ts';
 import { BackupAge, BackupEngine, BackupToProve, keeping, OtherSource, RowCount, BucketCopy } from './check.ts';
 import { WrittenFrontMatter, Param } from './front-matter.ts';
@@ -273,7 +273,9 @@ export const SystemFile = z.strictObject({
   application: Application.optional(),
   rehearsal: z
     .strictObject({
-      works: z.union([...HealthCheck.options, z.array(HealthCheck).min(1).max(MAX_HEALTH_CHECKS)]).optional(),
+      works: z
+        .union([z.literal(SAME_CHECKS), ...HealthCheck.options, z.array(HealthCheck).min(1).max(MAX_HEALTH_CHECKS)])
+        .optional(),
       values: z.record(Name, Scalar).optional(),
       places: z.record(Id, z.union([z.enum(['temporary', 'none']), ...Object.values(TARGET_KINDS)])).optional(),
       /** The sandbox of the snapshot's host does not run the system, so only a rebuild uses it. */

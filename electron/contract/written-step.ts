@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { Argv, Assertion, NumberAssertion, RunAssertion, TextTest, WaitUntil } from './assertion.ts';
 import { CheckBlock, CommandCheck, RdsCheck } from './check.ts';
 import { RebuildVerb } from './rebuild.ts';
-import { Id } from './scalars.ts';
+import { CheckName, Id } from './scalars.ts';
 import { COMMON_STEP_FIELDS, ModeWord, OTHER_STEPS, RunStep, WaitStep } from './step.ts';
 
 /** A target from the system file. */
@@ -58,18 +58,22 @@ const workloads = { on: Id, what: z.union([z.string(), z.array(z.string()).min(1
 const { check, manual, decide, approve, secret, notify, call } = OTHER_STEPS;
 
 export const WrittenStep = z.discriminatedUnion('kind', [
-  RunStep.omit({ at: true, actions: true }).extend({
+  RunStep.omit({ at: true, actions: true, implied_checks: true }).extend({
     ...placed,
     ...polled,
     pipe: Pipe.optional(),
     expect: Expected.optional(),
   }),
-  check.omit({ at: true }).extend(placed),
+  check.omit({ at: true }).extend({
+    ...placed,
+    /** With `check: works`, the names of the health checks to run. Defaults to all direct ones. */
+    checks: z.array(CheckName).min(1).max(100).optional(),
+  }),
   manual.omit({ at: true }).extend(placed),
   decide.omit({ at: true }).extend(placed),
   approve.omit({ at: true }).extend(placed),
   secret.omit({ at: true }).extend(placed),
-  WaitStep.omit({ at: true }).extend({ ...placed, ...polled }),
+  WaitStep.omit({ at: true, implied_checks: true }).extend({ ...placed, ...polled }),
   notify.omit({ at: true }).extend(placed),
   call.omit({ at: true }).extend(placed),
   CommonStep.extend({

@@ -289,7 +289,20 @@ places:
     user: '{{pg_user}}'
     on: new-server
 
+works:
+  - name: The post-deployment tests pass
+    on: new-cluster
+    run: [bash, '{{runbook_dir}}/scripts/run-tests.sh', '{{validate_program}}', '{{repository}}', '{{domain}}']
+    expect:
+      matches: PASS|OK|passed|ok
+      not_matches: '\b(?:FAIL|FAILED|ERROR)\b'
+    once: true
+  - name: AKKO answers at its public address
+    http: '{{front_url}}'
+    within: 3m
+
 rehearsal:
+  works: same
   places:
     # For Drills 1 and 3, add your sandbox cluster here and set its Keycloak and logs layer URLs below:
     # cluster:

@@ -104,7 +104,15 @@ places:
 scratch:
   dir:
     kind: directory
+works:
+  - name: /health/live returns 200
+    http: '{{health_url}}/health/live'
+    within: 1m
+  - name: /health/ready returns 200 with all subsystems healthy
+    http: '{{health_url}}/health/ready'
+    within: 1m
 rehearsal:
+  works: same
   values:
     rehearsing: 'yes'
     archiving: 'off'

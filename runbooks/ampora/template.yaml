@@ -25,8 +25,16 @@ places:
 master_key: master.?key
 # The health endpoints also pass on an empty database.
 health_check:
+  name: The database has tenants
   query: SELECT count(*) FROM tenants
   database: ampora
+works:
+  /health/live returns 200:
+    http: '{{site_url}}/health/live'
+    within: 5m
+  /health/ready returns 200 with all subsystems healthy:
+    http: '{{site_url}}/health/ready'
+    within: 5m
 rebuild:
   runbook: ampora-total-loss
   steps:
@@ -66,18 +74,9 @@ rebuild:
     rollout:
       with:
         verify: null
-    live:
-      with:
-        kind: rebuild
-        do: health-check
-        url: '{{site_url}}/health/live'
     ready:
-      title: /health/ready returns 200
-      with:
-        kind: rebuild
-        do: health-check
-        url: '{{site_url}}/health/ready'
-        suspects: [federation-cert]
+      by: health-check
+      title: Run the health checks
     point-dns:
       by: cutover
       prose: Ensure {{hostname}} has an A/AAAA record pointing at the new cluster's public IP.

@@ -178,7 +178,16 @@ places:
     sqlite: /data/kravn.sqlite
     on: helper
 
+works:
+  - name: Kravn finds its data
+    http: '{{kravn_url}}/api/bootstrap'
+    contains: '"setupRequired":false'
+  - name: Kravn runs the deployed version
+    http: '{{kravn_url}}/api/bootstrap'
+    contains: '"version":"{{chart_version}}"'
+
 rehearsal:
+  works: same
   # To start Kravn in a rehearsal, define sandboxes for the cluster and your database instead.
   places:
     volume: none

@@ -16,6 +16,7 @@ places:
     optional: true
 master_key: KRAVN_SECRET
 health_check:
+  name: Kravn finds its data
   path: /api/bootstrap
   contains: '"setupRequired":false'
 rebuild:

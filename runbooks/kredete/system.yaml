@@ -236,7 +236,79 @@ places:
     user: '{{db_user}}'
     password: db_password
     new: true
+works:
+  - name: The smoke tests pass
+    on: dr-k8s
+    run: [env, 'AWS_PROFILE={{aws_profile}}', 'AWS_DEFAULT_REGION={{standby_region}}', bash, '{{smoke_test}}']
+    expect:
+      contains: '{{smoke_says}}'
+      not_matches: '\bFAIL'
+    once: true
+  - name: API Platform is healthy
+    http: '{{api_url}}'
+    within: 30s
+  - name: Credit Origination is healthy
+    http: '{{origination_url}}'
+    within: 30s
+  - name: Partner Integrations is healthy
+    http: '{{partner_url}}'
+    within: 30s
+  - name: Customer Portal is healthy
+    http: '{{portal_url}}'
+    within: 30s
+  - name: Admin Dashboard is healthy
+    http: '{{admin_url}}'
+    within: 30s
+  # The failovers run the remaining checks.
+  - name: The pods in the standby region are rolled out
+    on: standby-k8s
+    run: [kubectl, rollout, status, 'deployment/{{deployment}}', --timeout=10m]
+    once: true
+  - name: The standby region reaches a writable primary
+    on: standby-k8s
+    run:
+      - kubectl
+      - exec
+      - 'deployment/{{deployment}}'
+      - --
+      - psql
+      - -h
+      - '{{standby_host}}'
+      - -p
+      - '{{standby_port}}'
+      - -d
+      - '{{db_name}}'
+      - -Atc
+      - SELECT pg_is_in_recovery()
+    expect:
+      equals: f
+    within: 30s
+  - name: The pods in the primary region are rolled out
+    on: primary-k8s
+    run: [kubectl, rollout, status, 'deployment/{{deployment}}', --timeout=10m]
+    once: true
+  - name: The primary region reaches a writable primary
+    on: primary-k8s
+    run:
+      - kubectl
+      - exec
+      - 'deployment/{{deployment}}'
+      - --
+      - psql
+      - -h
+      - '{{standby_host}}'
+      - -p
+      - '{{standby_port}}'
+      - -d
+      - '{{db_name}}'
+      - -Atc
+      - SELECT pg_is_in_recovery()
+    expect:
+      equals: f
+  - name: The public API is healthy
+    http: '{{public_url}}'
 rehearsal:
+  works: same
   # Define a sandbox and its endpoints for each target. Steps on a target without a sandbox are not verified.
   places:
     primary-db: none

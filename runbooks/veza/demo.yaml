@@ -10,7 +10,7 @@ restore:
   client:
     target: helper
     folder: /backups/postgres
-local_steps: [nobody-writes, list-dumps, read-dump, keep-old-data, start-restore, count-users]
+local_steps: [nobody-writes, list-dumps, read-dump, keep-old-data, start-restore, count-users, newest-row]
 decisions:
   which_dump: newest
 params:

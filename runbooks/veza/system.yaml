@@ -232,9 +232,58 @@ places:
   clone:
     folder: '{{repo}}' # Terraform, builds and DNS updates run in this directory.
 
+works:
+  - name: The backend is healthy
+    http: '{{health_url}}'
+    within: 30s
+  - name: The frontend is healthy
+    http: '{{web_url}}'
+    within: 30s
+  - name: Authentication is healthy
+    http: '{{auth_url}}'
+    within: 30s
+  - name: All pods run and every Service has one
+    on: cluster
+    run: [kubectl, get, 'pods,endpoints']
+    expect:
+      contains: '{{backend}}'
+      not_matches: Pending|BackOff|Err|Unknown|<none>
+    within: 1m
+  - name: The users are restored
+    on: db
+    sql: SELECT count(*) FROM users
+    expect:
+      min: '{{users_min}}'
+    once: true
+  - name: All tables are present
+    on: db
+    sql: SELECT count(*) FROM pg_stat_user_tables
+    expect:
+      min: '{{tables_min}}'
+    once: true
+  - name: All indexes are valid
+    on: db
+    sql: SELECT count(*) FROM pg_index WHERE NOT indisvalid
+    expect:
+      equals: 0
+    once: true
+  - name: All constraints are validated
+    on: db
+    sql: SELECT count(*) FROM pg_constraint WHERE NOT convalidated
+    expect:
+      equals: 0
+    once: true
+  - name: The new primary has valid indexes and constraints
+    on: standby-db
+    sql: SELECT (SELECT count(*) FROM pg_index WHERE NOT indisvalid) + (SELECT count(*) FROM pg_constraint WHERE NOT convalidated)
+    expect:
+      equals: 0
+    once: true
+
 # To rehearse every step, replace these targets with a test `cluster` and a second `clone`.
 # Then set their parameters here: api_server, the three URLs, and for DNS dns_server, dns_port, zone, public_name and dr_address.
 rehearsal:
+  works: same
   places:
     db: none
     db-admin: none

@@ -37,6 +37,12 @@ places:
     database: veza
     engine: postgres
     tables: [users]
+# The backend's URL may not lead to the sandbox, so only the steps that name it request it.
+works:
+  The users are restored: {}
+  All tables are present: {}
+  All indexes are valid: {}
+  All constraints are validated: {}
 rebuild:
   runbook: veza-cluster-failover
   steps:
@@ -58,13 +64,11 @@ rebuild:
       by: start-database
     start-restore:
       by: restore-db
-    count-users:
-      before: verify-data
-      with:
-        query: SELECT count(*) FROM users
-        capture: null
     apply-backend:
       by: start
+    count-users:
+      by: health-check
+      title: Run the health checks
     point-dns:
       by: cutover
     pods-run:
@@ -72,10 +76,16 @@ rebuild:
       live: true
       prose: No pod may be pending or failing.
       with:
+        kind: run
+        on: cluster
         run: [kubectl, get, 'pods,services']
         expect:
           contains: '{{backend}}'
           not_matches: Pending|BackOff|Err|Unknown
+        on_fail:
+          retry: 3
+          delay: 20s
+        budget: 2m
     user-logs-in: {}
     uploads-there: {}
     backups-run: {}
@@ -129,6 +139,7 @@ runbooks:
       - stop-reader
       - restore-moment
       - repair-rows
+      - newest-row
     steps:
       agree-to-restore:
         prose: The database will be restored from its last backup before **{{damaged_since}}**.
@@ -139,10 +150,6 @@ runbooks:
           on: db
           before: '{{damaged_since}}'
           point_of_no_return: true
-      count-users:
-        with:
-          query: SELECT count(*) FROM users
-          capture: null
   veza-security-incident:
     leave_out: [right-cluster]
     steps:

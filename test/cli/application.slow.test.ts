@@ -65,10 +65,11 @@ it('starts the application in isolation on the restored files, and never request
   const path = join(cli.folder, 'code', 'mail.sock');
   const host = `127.0.0.1:${live.port}`;
   const works = { http: `http://${host}/`, contains: `Teapot, cut off, cut off, ${host}`, within: '1m' };
-  const system = shop(cli, works, String(other.port), path);
+  const system = shop(cli, [works, { http: `http://${host}/orders` }], String(other.port), path);
   const socket = await listenOnHost({ path });
-  const { states, why } = await rehearse(cli, system, STEPS);
+  const { states, results, why } = await rehearse(cli, system, STEPS);
   expect(states, why).toEqual({ stop: 'not proven', fill: 'succeeded', start: 'succeeded', works: 'succeeded' });
+  expect(results).toEqual(['passed', 'skipped']);
   expect([live, other, socket].map(({ connections }) => connections)).toEqual([0, 0, 0]);
   expect(readFileSync(join(cli.folder, 'live/page'), 'utf8')).toBe('live');
   expect(processesNaming(cli.folder)).toEqual([]);

@@ -64,6 +64,8 @@ it.each(isLongRun ? CASES : CASES.filter(([example]) => example === 'kravn' || e
     // Ampora's own restore needs pgBackRest.
     const local = readDemoFile(example).local_steps.filter((id) => id !== 'restore-database');
     expect(executed.map(({ id }) => id)).toEqual(expect.arrayContaining(local));
+    const passed = run.health_checks?.rows.filter(({ result }) => result !== 'skipped').map(({ result }) => result);
+    expect(passed ?? []).toEqual(example === 'veza' ? ['passed', 'passed', 'passed', 'passed'] : []);
     const simulated = run.steps.length - executed.length;
     expect(result.stderr.match(/^ +~ .* simulated$/gmu)).toHaveLength(simulated);
     expect(run.coverage?.untested_steps).toBe(simulated);

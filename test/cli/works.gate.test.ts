@@ -1,4 +1,5 @@
 /** Tests the health check step against local test servers. */
+import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -6,9 +7,10 @@ import { z } from 'zod';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { START_COMMAND } from '../support/start-command.ts';
+import { HealthReport } from '../../electron/contract/health-results.ts';
 import type { Mode } from '../../electron/contract/vocabulary.ts';
 
-const Answer = z.object({ run: z.object({ steps: z.array(z.unknown()) }) });
+const Answer = z.object({ run: z.object({ steps: z.array(z.unknown()), health_checks: HealthReport.optional() }) });
 const whole = runbookText('whole', [{ id: 'works', kind: 'check', check: 'works' }]);
 
 let cli: CommandFolder;
@@ -33,8 +35,15 @@ async function listen(page: string, ...statuses: number[]) {
   return { asked, http: `http://127.0.0.1:${z.object({ port: z.number() }).parse(server.address()).port}/health` };
 }
 
-async function run(mode: Mode, system: object, ...more: string[]) {
-  const folder = writeSystem(join(cli.folder, 'shop'), system, { whole });
+const run = (mode: Mode, system: object, ...more: string[]) => runText(whole, mode, system, more);
+
+function runNamed(checks: string[], mode: Mode, system: object, ...more: string[]) {
+  const step = { id: 'works', kind: 'check', check: 'works', checks, restores_service: true };
+  return runText(runbookText('whole', [step]), mode, system, more);
+}
+
+async function runText(text: string, mode: Mode, system: object, more: string[]) {
+  const folder = writeSystem(join(cli.folder, 'shop'), system, { whole: text });
   const said = await cli.run(
     START_COMMAND[mode],
     'whole',
@@ -45,7 +54,9 @@ async function run(mode: Mode, system: object, ...more: string[]) {
     '--json',
     ...more,
   );
-  return { ...said, step: said.stdout === '' ? null : Answer.safeParse(JSON.parse(said.stdout)).data?.run.steps[0] };
+  const shown = said.stdout === '' ? undefined : Answer.safeParse(JSON.parse(said.stdout)).data?.run;
+  const rows = shown?.health_checks?.rows.map(({ name, result }) => `${name}: ${result}`);
+  return { ...said, step: shown?.steps[0], rows };
 }
 
 it('polls the live address in a live run until it responds as expected', async () => {
@@ -71,4 +82,54 @@ it('requests only the sandbox in a rehearsal, and nothing without one', async ()
   const same = await run('rehearsal', { works, rehearsal: { works: { http: `${live.http}/other` } } });
   expect(same.stdout + same.stderr).toContain('This health check points to the production system');
   expect(live.asked).toEqual([]);
+});
+
+it('runs the checks that a step names, and a failed one leaves the recovery not verified', async () => {
+  const runs = join(cli.folder, 'runs');
+  const works = [
+    { name: 'Mail arrives', run: ['false'] },
+    { name: 'The shop opens', http: (await listen('Teapot')).http },
+    {
+      name: 'The tests pass',
+      run: ['sh', '-c', 'echo run >> "$0"; echo FAIL', runs],
+      expect: { contains: 'OK' },
+      once: true,
+    },
+  ];
+  await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
+  const answers = cli.write(
+    'answers.yaml',
+    JSON.stringify({ failures: { works: [{ do: 'override', by: 'Kim', reason: 'A test' }] } }),
+  );
+  const more = ['--acknowledge-unsigned', 'a test', '--proceed-not-ready', 'a test', '--answers', answers];
+  const said = await runNamed(['The tests pass', 'The shop opens'], 'live', { works }, ...more);
+  expect(said.rows, said.stdout + said.stderr).toEqual(['The tests pass: failed', 'The shop opens: passed']);
+  expect(said.stderr).toContain('without verifying that Shop is recovered. 1 of 2 health checks failed.');
+  expect(said.status).toBe(1);
+  expect(readFileSync(runs, 'utf8')).toBe('run\n');
+});
+
+it('shows the checks that a rehearsal leaves out as skipped', async () => {
+  const live = await listen('Teapot');
+  const sandbox = await listen('Teapot');
+  const works = ['Mail arrives', 'The shop opens'].map((name) => ({ name, http: live.http }));
+  const rehearsal = { works: { name: 'The shop opens', http: sandbox.http } };
+  expect((await run('rehearsal', { works, rehearsal })).rows).toEqual([
+    'The shop opens: passed',
+    'Mail arrives: skipped',
+  ]);
+  expect((await runNamed(['Mail arrives'], 'rehearsal', { works, rehearsal })).rows).toEqual(['Mail arrives: skipped']);
+  expect(live.asked).toEqual([]);
+});
+
+it("runs the system's own checks with the parameters of the rehearsal", async () => {
+  const live = await listen('Teapot');
+  const sandbox = await listen('Teapot');
+  const system = {
+    values: { url: live.http },
+    works: [{ name: 'The shop opens', http: '{{url}}' }],
+    rehearsal: { works: 'same', values: { url: sandbox.http } },
+  };
+  expect((await runNamed(['The shop opens'], 'rehearsal', system)).rows).toEqual(['The shop opens: passed']);
+  expect([live.asked, sandbox.asked]).toEqual([[], ['/health']]);
 });

@@ -183,7 +183,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () 
       ['Verify the certificate', /the chain is valid/u],
       ['Restore to the target time', /recovery\.signal/u],
       ['Verify that the key decrypts the restored data', /decrypts the stored values/u],
-      ['/health/ready returns 200 with all subsystems healthy', /health\/ready returned HTTP 200/u],
+      ['/health/live and /health/ready return 200', /with all subsystems healthy/u],
       ['Verify the agent CA', /openssl verify/u],
       ['Tear down the sandbox', /no such file/u],
     ] as const) {

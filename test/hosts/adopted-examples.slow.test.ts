@@ -137,7 +137,7 @@ it('recovers both on an empty cluster, with no simulated step', SLOW, async () =
   const server = await startDatabaseHost(lab);
   const ofAmpora = ['build-cluster', 'point-dns', 'log-in', 'dashboard', 'agent-reconnects', 'small-rollout'];
   expect(await recover('ampora', ofAmpora, '--param', `addresses=${database.host.address}=${server.address}`)).toEqual(
-    expect.arrayContaining(['restore-database', 'count-tenants', 'prove-key', 'load-tls', 'live', 'small-rollout']),
+    expect.arrayContaining(['restore-database', 'count-tenants', 'prove-key', 'load-tls', 'ready', 'small-rollout']),
   );
   const ampora = rebuiltSite('ampora');
   expect(await ampora.sql('SELECT count(*) FROM tenants')).toBe('1001');

@@ -147,7 +147,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
       expect(answer.run.state).toBe('succeeded');
       expect(stepOf(answer, 'count-tenants').assertions[0]?.actual).toContain(String(TENANTS - 50));
       expect(answer.run.rpo.met).toBeNull(); // No commit was replayed, so the recovery point is unknown.
-      for (const id of ['live', 'ready']) expect(stepOf(answer, id).state, id).toBe('skipped');
+      expect(stepOf(answer, 'ready').state).toBe('skipped');
       expect(stepOf(answer, 'small-rollout').reason).toBe('Simulated');
     },
   );

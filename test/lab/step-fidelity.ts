@@ -17,7 +17,7 @@ const Programs = Commands.extend({
   id: z.string(),
   kind: z.string(),
   runbook: z.string().optional(),
-  actions: z.array(Commands).optional(),
+  actions: z.array(Commands.extend({ health_check: z.unknown().optional() })).optional(),
   background: z.object({ stop: Argv }).optional(),
   modes: z
     .looseObject({
@@ -107,7 +107,10 @@ function programsOf({ run, pipe, wait_until, background, verify = [], modes, act
   const other = modes?.rehearsal;
   const main = typeof other === 'object' ? [other.run, ...(other.pipe ?? [])] : [run, ...(pipe ?? [])];
   const all = [...main, wait_until?.run, background?.stop, ...verify.map((assertion) => assertion.run)];
-  const ofActions = actions.flatMap((action) => programsOf({ id: '', kind: 'run', ...action }));
+  // The request of a health check is built in.
+  const ofActions = actions.flatMap((action) =>
+    programsOf({ id: '', kind: 'run', ...action }).filter((one) => one !== 'curl' || action.health_check === undefined),
+  );
   return [...new Set([...all.flatMap((argv) => (argv === undefined ? [] : [programIn(argv)])), ...ofActions])].map(
     (path) => path.split('/').pop() ?? path,
   );
@@ -116,12 +119,11 @@ function programsOf({ run, pipe, wait_until, background, verify = [], modes, act
 /** Skips the wrappers that set a working directory or variables. */
 function programIn(argv: readonly string[]): string {
   const inFolder = argv.slice(skipFolderPrefix(argv, 0) ?? 0);
-  const words = inFolder[0] === 'env' ? inFolder.slice(1) : inFolder;
-  return words.find((word) => !/^\w+=/u.test(word)) ?? '';
+  return inFolder.find((word) => word !== 'env' && !/^\w+=/u.test(word)) ?? '';
 }
 
 function kindOf(block: Programs | undefined, programs: readonly string[], known: Rehearsal['programs']): keyof Count {
-  if (programs.length === 0) return block?.kind === 'check' || block?.kind === 'wait' ? 'judged' : 'manual';
+  if (programs.length === 0) return ['check', 'wait', 'run'].includes(block?.kind ?? '') ? 'judged' : 'manual';
   const used: readonly (Fidelity | undefined)[] = programs.map((program) => known[program]);
   return used.includes('stand-in') ? 'stand-in' : used.includes('emulated') ? 'emulated' : 'real';
 }

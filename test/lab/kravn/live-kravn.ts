@@ -38,8 +38,7 @@ export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
     variant: engine === 'mysql' ? 'MariaDB, live in a new cluster' : 'SQLite, live over old data',
     isLive: true,
     units: [...base.units, 'kubelet'],
-    // curl is real, but it calls the lab's endpoint instead of Kravn.
-    programs: { ...base.programs, kubectl: 'real', echo: 'real', curl: 'stand-in' },
+    programs: { ...base.programs, kubectl: 'real', echo: 'real' },
     people: [{ name: 'Operator of the lab', roles: ['operator', 'dba'], credentialEnv: 'LAB_OPERATOR' }, OWNER],
     async prepare(place) {
       clearCluster(place);

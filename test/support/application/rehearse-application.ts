@@ -7,12 +7,15 @@ import { createServer, type ListenOptions } from 'node:net';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { z } from 'zod';
+import { HealthReport } from '../../../electron/contract/health-results.ts';
 import { attempt } from '../../../electron/engine/base/platform/attempt.ts';
 import { type CommandFolder, commandFolder } from '../command-folder.ts';
 import { runbookText, writeSystem } from '../system-folder.ts';
 
 const Step = z.looseObject({ id: z.string(), state: z.string(), reason: z.string().nullish() });
-const Answer = z.object({ run: z.object({ id: z.string(), steps: z.array(Step) }) });
+const Answer = z.object({
+  run: z.object({ id: z.string(), steps: z.array(Step), health_checks: HealthReport.optional() }),
+});
 
 export const WORKS_STEP = { id: 'works', kind: 'check', check: 'works', restores_service: true };
 export const REHEARSE = ['rehearse', 'whole', '--operator', 'Kim', '--json'];
@@ -42,7 +45,14 @@ export async function rehearse(cli: CommandFolder, system: object, steps: readon
     .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'))
     .filter((text) => !text.startsWith('{"format"'));
   const report = async (): Promise<string> => (await cli.run('report', run.id, '--format', 'json')).stdout;
-  return { states, report, printed: printed.join('\n'), why: `${said.stderr}\n${printed.join('\n').slice(-6000)}` };
+  const results = run.health_checks?.rows.map(({ result }) => result);
+  return {
+    states,
+    results,
+    report,
+    printed: printed.join('\n'),
+    why: `${said.stderr}\n${printed.join('\n').slice(-6000)}`,
+  };
 }
 
 /** Starts a listener that counts incoming connections. */

@@ -1,6 +1,6 @@
 /** Translates each step of a runbook into printed steps. */
 import { HEALTH_CHECK } from '../../../contract/application.ts';
-import { listDirectChecks } from '../../../contract/health-checks.ts';
+import { selectChecks } from '../../runbooks/system-file/select-checks.ts';
 import { describeExpectation } from '../../../contract/describe-assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Step } from '../../../contract/runbook.ts';
@@ -181,10 +181,10 @@ function addCheck(
   procedure: Procedure,
   list: StepList,
   programs: ProgramSteps,
-  { check }: Extract<SourceStep, { kind: 'check' }>,
+  { check, ...step }: Extract<SourceStep, { kind: 'check' }>,
 ): void {
   const { runbook, system, values } = procedure;
-  const direct = listDirectChecks(system);
+  const direct = selectChecks(system, 'checks' in step ? step.checks : undefined);
   if (check === HEALTH_CHECK && direct.length > 0) return addHealthChecks(procedure, list, direct);
   const named = runbook.checks.find(({ id }) => id === check);
   const probe = typeof check === 'string' ? (named?.written ?? named?.block) : check;

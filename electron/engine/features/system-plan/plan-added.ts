@@ -47,6 +47,7 @@ import { listReplacements, removeReplacedBackups, replaceBackups } from './repla
 import { planHealthCheck } from './health-check/plan-health-check.ts';
 import { NO_TLS_ON_SERVER } from '../../../contract/prerequisites.ts';
 import { ownRunbookId } from '../../runbooks/format/examples.ts';
+import { hasAdoptedChecks } from './adopt/adopt-health-checks.ts';
 import { adoptExample } from './adopt/adopt-example.ts';
 import type { Fit } from './adopt/fit-template.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
@@ -159,7 +160,8 @@ export function planRestores(
     provider_snapshots: providerSnapshotsOf(plan.existing?.snapshot),
   });
   const placed = added.map((restore) => ({ ...restore, on: earlier.find(({ item }) => item === restore.item)?.on }));
-  const after = planWith([...withoutReplaced(earlier, added, request), ...placed], settings.check !== 'none', settings);
+  const isChecked = settings.check !== 'none' || hasAdoptedChecks(request.fit);
+  const after = planWith([...withoutReplaced(earlier, added, request), ...placed], isChecked, settings);
   const replacements = listReplacements(before, after);
   const edited = [plan.id, ownRunbookId(system, 'restore')];
   removeReplacedBackups(plan, after, replacements, { runbooks: existing?.runbooks ?? [], edited });

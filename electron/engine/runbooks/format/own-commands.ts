@@ -1,8 +1,10 @@
 /** Finds the steps whose commands would act in a rehearsal as they do in a live run, because nothing redirects them. */
+import { SAME_CHECKS } from '../../../contract/application.ts';
 import type { Param } from '../../../contract/front-matter.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import type { StepBlock } from '../../../contract/step.ts';
 import { isHealthCheckStep } from '../system-file/health-check.ts';
+import { selectChecks } from '../system-file/select-checks.ts';
 import { commandLinesOf, type StepCommandLine } from './commands.ts';
 import { isReadOnly } from './drafts/read-only-commands.ts';
 import { isRunResource, redirectsRehearsal } from './rules/rehearsal-rules.ts';
@@ -36,10 +38,13 @@ function hasOwnCommand(runbook: Runbook, written: Step['written'], block: StepBl
   return blocks.some((one) => isUndirected(one, runbook.front.params ?? {}));
 }
 
-/** `rehearsal.works` is the rehearsal form of the health check. */
+/** `rehearsal.works` is the rehearsal form of the health check. Of the system's own checks, a request only reads. */
 function hasRehearsedHealthCheck({ system }: Runbook, written: Step['written']): boolean {
   const definition = system?.definition;
-  return written !== undefined && definition?.rehearsal?.works !== undefined && isHealthCheckStep(written, definition);
+  if (written === undefined || definition?.rehearsal?.works === undefined) return false;
+  if (!isHealthCheckStep(written, definition)) return false;
+  if (definition.rehearsal.works !== SAME_CHECKS) return true;
+  return selectChecks(definition, written.checks).every((check) => 'http' in check);
 }
 
 /** A temporary folder on this laptop is only the command's working directory, so it does not contain the command. */

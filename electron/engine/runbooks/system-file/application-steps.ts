@@ -9,9 +9,9 @@ import {
   VARIABLE_PREFIX,
   type HealthCheck,
 } from '../../../contract/application.ts';
-import { mainCheckOf } from '../../../contract/health-checks.ts';
+import { mainCheckOf, titleOfCheck } from '../../../contract/health-checks.ts';
 import type { Step } from '../../../contract/runbook.ts';
-import { COMMON_STEP_FIELDS, type StepBlock } from '../../../contract/step.ts';
+import { COMMON_STEP_FIELDS, StepBlock } from '../../../contract/step.ts';
 import { WrittenStep, type WrittenStepOf } from '../../../contract/written-step.ts';
 import { buildIsolationArgs } from './isolation-args.ts';
 import { kindOf } from './targets/behaviour-of.ts';
@@ -19,10 +19,14 @@ import type { System } from './system.ts';
 import { ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';
 import { compileStep } from './compile.ts';
 import { NoHealthCheckTarget, DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll, WHAT_TO_ADD } from './health-check.ts';
+import { listSkipped, selectChecks } from './select-checks.ts';
 import { authOf } from './health-check-token.ts';
 
 const SCRATCH = 'started_application';
 const TITLE = 'the application, running on this laptop without network access';
+const ONLY_MAIN = 'A rehearsal that starts the application only runs the first health check.';
+const WITHOUT_MAIN =
+  'The rehearsal.works field in the system file, because the step does not run the first health check.';
 /** These fields only apply to the production service. A `timeout` would kill the application. */
 const LIVE_ONLY = /^(?:at|undo|alternate|needs_alive|timeout|quiet_alarm|attach|target)$/u;
 
@@ -43,6 +47,7 @@ export function compileApplicationCheck(
   const { application } = system.definition;
   const works = mainCheckOf(system.definition);
   if (application === undefined || works === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
+  if (!selectChecks(system.definition, written.checks).includes(works)) throw new NoHealthCheckTarget(WITHOUT_MAIN);
   if ('sql' in works || authOf(works) !== undefined)
     throw new NoHealthCheckTarget(
       'The rehearsal.works field in the system file, because the health check has a query or a token.',
@@ -71,8 +76,14 @@ export function compileApplicationCheck(
     wait_until: { ...question, run, on: THIS_LAPTOP },
   };
   resolver.scratch[SCRATCH] = { kind: 'directory', temporary: true };
-  if (starter === undefined) return compileApplicationStep({ ...asks, ...starts }, STARTS_APPLICATION, resolver);
-  const block = compileApplicationStep({ ...asks, kind: 'wait' }, ASKS_APPLICATION, resolver);
+  const skipped = listSkipped(system.definition, written.checks, [works], ONLY_MAIN);
+  const withRows = (block: StepBlock): StepBlock =>
+    skipped.length === 0 && written.checks === undefined
+      ? block
+      : StepBlock.parse({ ...block, implied_checks: [{ title: titleOfCheck(works) }, ...skipped] });
+  if (starter === undefined)
+    return withRows(compileApplicationStep({ ...asks, ...starts }, STARTS_APPLICATION, resolver));
+  const block = withRows(compileApplicationStep({ ...asks, kind: 'wait' }, ASKS_APPLICATION, resolver));
   const isUp = {
     run: ['test', '-e', `${folder}/up`],
     every: '1s',

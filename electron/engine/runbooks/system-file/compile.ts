@@ -16,7 +16,8 @@ import { describePlace, machineOf, type ResolvedTargets } from './resolved-targe
 import { probeOfRestoredData } from './snapshot-checks.ts';
 import { expectations, StepPlacer } from './step-placer.ts';
 import { compileStopOrStart } from './stop-and-start.ts';
-import { asWaitStep, isHealthCheckStep, listAskedChecks, pollActions } from './health-check.ts';
+import { HEALTH_CHECK } from '../../../contract/application.ts';
+import { asWaitStep, checkActions, isHealthCheckStep, runsOnce, selectAskedChecks } from './health-check.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -30,14 +31,26 @@ const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = {
 
 /** @throws TargetError, or NoSandbox in a rehearsal. */
 export function compileStep(written: WrittenStep, resolver: ResolvedTargets): StepBlock {
-  if (!isHealthCheckStep(written, resolver.system)) return compileWith(written, resolver, compileWork);
-  const checks = listAskedChecks(resolver);
-  const { wait, env } = asWaitStep(written, checks[0], resolver);
-  if (checks.length === 1) return compileWith(wait, resolver, (step, placer) => compileResults(step, placer, { env }));
-  return compileWith({ ...wait, wait_until: undefined }, resolver, (step, placer) => {
+  if (isHealthCheckStep(written, resolver.system)) return compileHealthChecks(written, resolver);
+  if (written.kind === 'check' && written.checks !== undefined)
+    throw new TargetError(
+      'Only a step that runs the health checks of the system file can select some of them.',
+      `Set check: ${HEALTH_CHECK}, and list the checks in the system file.`,
+      ['checks'],
+    );
+  return compileWith(written, resolver, compileWork);
+}
+
+function compileHealthChecks(written: WrittenStepOf<'check'>, resolver: ResolvedTargets): StepBlock {
+  const { asked, skipped } = selectAskedChecks(written, resolver);
+  const { wait, env } = asWaitStep(written, asked[0], resolver);
+  const isSingle = asked.length + skipped.length === 1 && written.checks === undefined && !runsOnce(asked[0]);
+  if (isSingle) return compileWith(wait, resolver, (step, placer) => compileResults(step, placer, { env }));
+  return compileWith({ ...wait, on: written.on ?? wait.on, wait_until: undefined }, resolver, (step, placer) => {
     const { verify, ...results } = compileResults(step, placer);
     const verifying = verify === undefined ? [] : [{ title: 'Verify the result', verify }];
-    return { ...results, kind: 'run', actions: [...pollActions(checks, placer), ...verifying] };
+    const actions = [...checkActions(asked, placer), ...verifying];
+    return { ...results, kind: 'run', actions, implied_checks: skipped.length === 0 ? undefined : skipped };
   });
 }
 

@@ -1,5 +1,5 @@
 /** Validation rules for `works` and `application` that their schemas cannot express. */
-import type { HealthCheck } from '../../../contract/application.ts';
+import { type HealthCheck, SAME_CHECKS } from '../../../contract/application.ts';
 import {
   type ClientCheck,
   listClientChecks,
@@ -16,6 +16,7 @@ import { THIS_LAPTOP } from './resolved-targets.ts';
 import { isDataTarget } from './isolation-args.ts';
 import { BUILT_IN_VARIABLES } from '../format/template.ts';
 import { wordsOf } from './health-check-address.ts';
+import { runsOnce } from './health-check.ts';
 import { authOf } from './health-check-token.ts';
 
 type Values = Readonly<Record<string, Param>>;
@@ -33,15 +34,29 @@ export function* checkHealthCheck(system: SystemFile, values: Values): Iterable<
       message: 'The system file does not define a health check.',
       fix: 'Add works: { http: ADDRESS }.',
     };
-  for (const check of listDirectChecks(rehearsal)) {
-    const path = ['rehearsal', ...pathOfCheck(rehearsal, check)];
+  yield* checkSandbox(system, values);
+}
+
+const PRODUCTION = 'This health check points to the production system, which a rehearsal never queries.';
+
+function* checkSandbox(system: SystemFile, values: Values): Iterable<SystemFault> {
+  const works = system.rehearsal?.works;
+  const live = listDirectChecks(system);
+  if (works === SAME_CHECKS) {
+    for (const check of live)
+      if (!wordsOf(check).some((word) => word.includes('{{')) && asksTheSame(check, check, values))
+        yield {
+          path: pathOfCheck(system, check),
+          message: PRODUCTION,
+          fix: 'Use a parameter that has a rehearsal value, or list the checks of the sandbox in rehearsal.works.',
+        };
+    return;
+  }
+  for (const check of listDirectChecks({ works })) {
+    const path = ['rehearsal', ...pathOfCheck({ works }, check)];
     yield* checkDirect(system, check, path);
     if (live.some((one) => asksTheSame(one, check, values)))
-      yield {
-        path,
-        message: 'This health check points to the production system, which a rehearsal never queries.',
-        fix: 'Specify a sandbox address, or remove the line.',
-      };
+      yield { path, message: PRODUCTION, fix: 'Specify a sandbox address, or remove the line.' };
   }
 }
 
@@ -57,6 +72,12 @@ function* checkDirect(system: SystemFile, check: HealthCheck, path: FieldPath): 
       path: [...path, 'on'],
       message: `Unknown target: ${on}.`,
       fix: 'Add the target to the "places" field, or correct the name.',
+    };
+  if (runsOnce(check) && check.within !== undefined)
+    yield {
+      path: [...path, 'within'],
+      message: 'A health check that runs once is not repeated.',
+      fix: 'Remove within or once. To limit its duration, set the timeout of its step.',
     };
   yield* checkSecret(system, authOf(check)?.secret, [...path, 'auth']);
 }

@@ -6,6 +6,7 @@ import type { Target, SystemFile } from '../../../contract/system.ts';
 import type { WrittenStep, WrittenStepOf } from '../../../contract/written-step.ts';
 import { databaseOf } from '../../databases/registry.ts';
 import { NoSandbox, type ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';
+import { selectChecks, type Selection, selectSandboxChecks } from './select-checks.ts';
 import { expectations, type StepPlacer } from './step-placer.ts';
 import type { EnvValue, StepAction } from '../../../contract/step.ts';
 import { authOf, tokenEnv, withToken } from './health-check-token.ts';
@@ -37,10 +38,17 @@ function findsContent(check: HealthCheck): boolean {
   return check.contains !== undefined && check.unverified !== true && !isEchoed(check.contains, check.http);
 }
 
-export function expectsContent(system: SystemFile): boolean {
-  const rehearsed = system.rehearsal?.works === undefined ? system : system.rehearsal;
-  return [system, rehearsed].every((one) => listDirectChecks(one).some(findsContent));
+/** @param step The step that runs the checks. */
+export function expectsContent(system: SystemFile, step?: WrittenStep): boolean {
+  const names = step?.kind === 'check' ? step.checks : undefined;
+  const live = selectChecks(system, names);
+  if (!live.some(findsContent)) return false;
+  if (system.rehearsal?.works !== undefined) return selectSandboxChecks(system, names).asked.some(findsContent);
+  const asksApplication = step?.kind === 'check' && system.application !== undefined;
+  return !asksApplication || listDirectChecks(system).slice(0, 1).some(findsContent);
 }
+
+export const runsOnce = (check: HealthCheck): boolean => 'once' in check && check.once === true;
 
 /** Gives every check but the first a shorter default timeout. */
 export const withTimeouts = (checks: readonly HealthCheck[]): HealthCheck[] =>
@@ -65,14 +73,21 @@ export function isEchoed(text: string, address: string): boolean {
 }
 
 /**
- * Returns the direct checks that a run of this mode asks. There is at least one.
- * @throws NoHealthCheckTarget
+ * Returns the direct checks that the step asks in a run of this mode. There is at least one.
+ * @throws NoHealthCheckTarget, or TargetError
  */
-export function listAskedChecks(resolver: ResolvedTargets): [HealthCheck, ...HealthCheck[]] {
-  const checks = resolver.isRehearsal ? listRehearsedChecks(resolver) : listDirectChecks(resolver.system);
-  const [first, ...others] = withTimeouts(checks);
+export function selectAskedChecks(
+  { checks: names }: WrittenStepOf<'check'>,
+  resolver: ResolvedTargets,
+): Selection & { asked: [HealthCheck, ...HealthCheck[]] } {
+  const { system, isRehearsal, hosted } = resolver;
+  const { asked, skipped } =
+    isRehearsal && hosted === undefined
+      ? selectSandboxChecks(system, names)
+      : { asked: onThrowawayHost(selectChecks(system, names), resolver), skipped: [] };
+  const [first, ...others] = withTimeouts(asked);
   if (first === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
-  return [first, ...others];
+  return { asked: [first, ...others], skipped };
 }
 
 function pollOf(check: HealthCheck, resolver: ResolvedTargets) {
@@ -87,18 +102,20 @@ export function asWaitStep(
   check: HealthCheck,
   resolver: ResolvedTargets,
 ): { wait: WrittenStepOf<'wait'>; env: Record<string, EnvValue> } {
-  const { check: _, ...own } = step;
+  const { check: _check, checks: _checks, ...own } = step;
   const poll = pollOf(check, resolver);
   const on = check.on ?? step.on;
   const wait: WrittenStepOf<'wait'> = { budget: poll.within, ...own, kind: 'wait', on, wait_until: poll };
   return { wait, env: tokenEnv(authOf(check)) };
 }
 
-/** Returns an action that polls for each check of a list. */
-export function pollActions(checks: readonly HealthCheck[], placer: StepPlacer): StepAction[] {
+/** Returns an action for each check of a list. */
+export function checkActions(checks: readonly HealthCheck[], placer: StepPlacer): StepAction[] {
   return checks.flatMap((check, index) => {
-    const wait = placer.wait(pollOf(check, placer.resolver), { env: tokenEnv(authOf(check)) });
-    return asActionsOfCheck([{ title: titleOfCheck(check), wait_until: wait }], checks, index);
+    const poll = pollOf(check, placer.resolver);
+    const wait = placer.wait(poll, { env: tokenEnv(authOf(check)) });
+    const work = runsOnce(check) ? { run: wait.run, verify: poll.expect } : { wait_until: wait };
+    return asActionsOfCheck([{ title: titleOfCheck(check), ...work }], checks, index);
   });
 }
 
@@ -106,17 +123,18 @@ export function pollActions(checks: readonly HealthCheck[], placer: StepPlacer):
  * On a throwaway host, production's own checks run inside the host.
  * @throws NoHealthCheckTarget
  */
-function listRehearsedChecks(resolver: ResolvedTargets): HealthCheck[] {
-  const { places = {}, rehearsal } = resolver.system ?? {};
-  const { hosted } = resolver;
-  if (hosted === undefined) return listDirectChecks(rehearsal);
+function onThrowawayHost(checks: HealthCheck[], resolver: ResolvedTargets): HealthCheck[] {
+  const { hosted, system } = resolver;
+  if (hosted === undefined) return checks;
   const [outside] =
-    Object.entries(places).find(([name, place]) => isDatabase(place) && !resolver.isOnThrowawayHost(name)) ?? [];
+    Object.entries(system?.places ?? {}).find(
+      ([name, place]) => isDatabase(place) && !resolver.isOnThrowawayHost(name),
+    ) ?? [];
   if (outside !== undefined)
     throw new NoHealthCheckTarget(
       `A live rebuild. The database ${outside} is on another host, which the sandbox cannot reach.`,
     );
-  return listDirectChecks(resolver.system).map((check) => ({
+  return checks.map((check) => ({
     ...check,
     on: check.on !== undefined && resolver.isOnThrowawayHost(check.on) ? check.on : hosted,
   }));

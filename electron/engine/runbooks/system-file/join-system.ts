@@ -76,7 +76,9 @@ export class SystemJoiner {
       if (read !== undefined && this.#system !== null && hasAddress(read.written)) step.written = read.written;
       const checksHealth = read !== undefined && isHealthCheckStep(read.written, this.#live.system);
       if (this.#system !== null && (checksHealth || step.block.at?.verb === 'health-check'))
-        step.health_check = expectsContent(withOwnPage(this.#system.definition, step.written)) ? 'content' : 'status';
+        step.health_check = expectsContent(withOwnPage(this.#system.definition, step.written), step.written)
+          ? 'content'
+          : 'status';
       before.push(step);
     }
     if (this.#system === null) return { checks: runbook.checks };

@@ -51,7 +51,7 @@ it("runs Kravn's audit chain and key test before it starts, and in every restore
     targets: { rpo: '24h' },
     master_key: { secret: 'gateway-key/KRAVN_SECRET', answer: { prefix: 'enc:v1:' } },
     stored_data: { hash_chain: { table: 'audit_log' }, minimums: [{ title: 'Administrators' }] },
-    works: { http: 'https://gateway.bank.test/api/bootstrap' },
+    works: { name: 'Kravn finds its data', http: 'https://gateway.bank.test/api/bootstrap' },
   });
   expect(stepOf(rebuild, 'pg-verify').block).toMatchObject({
     check: { rules: { hash_chain: { table: 'audit_log' } } },
@@ -84,10 +84,16 @@ it("keeps Ampora's stages, commands, objectives and ids", async () => {
   expect(rebuild.front.targets).toMatchObject({ rto: '4h', rpo: '15m' });
   for (const command of ['pgbackrest --stanza=ampora', 'aws secretsmanager', 'kubectl apply -k'])
     expect(rebuild.steps.map(({ prose }) => prose).join()).toContain(command);
-  expect(JSON.stringify(stepOf(rebuild, 'live').block)).toContain('{{site_url}}/health/live');
+  expect(rebuild.system?.definition.works).toMatchObject([
+    { name: 'The database has tenants', sql: 'SELECT count(*) FROM tenants' },
+    { http: '{{site_url}}/health/live' },
+    { http: '{{site_url}}/health/ready' },
+  ]);
+  expect(JSON.stringify(stepOf(rebuild, 'ready').block)).toContain('{{site_url}}/health/live');
   expect(rebuild.former?.renamed).toMatchObject({
     'build-cluster': 'fence',
     cutover: 'point-dns',
+    live: 'ready',
   });
   expect(rebuild.former?.removed).toEqual(expect.arrayContaining(['choose-tls', 'load-tls']));
   expect(others.map(({ front }) => front.id)).toEqual(['fleet-restore', 'fleet-federated']);
@@ -100,12 +106,12 @@ it("titles a step by what it runs, and keeps the document's title in view", asyn
   expect(prose).toContain('This step replaces “Restore to the target time”.');
 });
 
-it("ends the recovery time of a rehearsal with the last of Ampora's health checks", async () => {
+it("ends the recovery time of a rehearsal with Ampora's health checks", async () => {
   const { rebuild } = proposeAdoption('ampora', await scan('ampora')).plan();
   const checks = runbookForMode(rebuild, 'rehearsal', []).steps.filter(
     ({ block }) => block.at?.verb === 'health-check',
   );
-  expect(checks.map(({ block }) => block.restores_service === true)).toEqual([false, false, true]);
+  expect(checks.map(({ block }) => block.restores_service === true)).toEqual([true]);
 });
 
 it('does not let the federated runbook, which requires no check, hold back the verdict', async () => {

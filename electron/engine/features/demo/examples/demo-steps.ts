@@ -3,6 +3,7 @@
  * added to an example can never reach a real system. Nothing runs under the title of a step that it only replaces.
  */
 import { posix } from 'node:path';
+import { SAME_CHECKS } from '../../../../contract/application.ts';
 import { type Prerequisite, prerequisiteOf } from '../../../../contract/prerequisites.ts';
 import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import { capturesOf, type StepBlock, type StepOf } from '../../../../contract/step.ts';
@@ -95,6 +96,8 @@ class StepPlanner {
       title: source.front.title,
       backups: { sample: backup },
       stored_data: source.system?.definition.stored_data,
+      works: source.system?.definition.works,
+      rehearsal: { works: SAME_CHECKS },
       places: { [demo.restore.target]: format === 'sqlite' ? { sqlite: database } : { postgres: database } },
     };
     this.resolver = new ResolvedTargets(system, 'rehearsal');

@@ -33,8 +33,9 @@ export function simulateStep({ system, checks }: Runbook, step: Step, verifiedBy
     run === undefined ? { ...common, kind: 'manual', confirm: step.title } : { ...common, kind: 'run', run };
   switch (block.kind) {
     case 'run': {
-      const actions = block.actions?.map(({ title, run, pipe, wait_until, env }) => ({
+      const actions = block.actions?.map(({ title, run, pipe, wait_until, env, health_check }) => ({
         title,
+        health_check,
         pipe,
         env,
         run: pipe === undefined ? (run ?? wait_until?.run) : undefined,

@@ -9,6 +9,7 @@ import { SystemPlan } from '../system-plan.ts';
 import { parsePlanned, writePlan } from '../write-plan.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { unlessImplied } from '../restore-lanes.ts';
+import { adoptHealthChecks } from './adopt-health-checks.ts';
 import { adoptedIdOf, ExampleNames, variablesOf } from './example-names.ts';
 import type { Fit } from './fit-template.ts';
 import { mergeRebuild, type Procedure } from './merge-rebuild.ts';
@@ -64,6 +65,7 @@ export function adoptExample(plan: SystemPlan, fit: Fit, generated: GeneratedSys
   const { classes, mtd } = main.front.targets ?? {};
   plan.settings.targets = { ...plan.settings.targets, mtd, classes };
   addStoredData(plan, fit);
+  adoptHealthChecks(names);
   plan.runbook = writeAdopted(names, main, mergeRebuild(names, generated.rebuild.stages), file.rebuild.checks);
   const others = example.others.flatMap((source) => {
     const rule = file.runbooks[source.front.id];

@@ -5,6 +5,7 @@ import { WrittenStep } from '../../../../contract/written-step.ts';
 import { escapeMarkdown, formatFence } from '../../../runbooks/authoring/runbook-text.ts';
 import { OF_CHECK_ALONE } from '../../../runbooks/system-file/rehearsed-steps.ts';
 import type { PlannedStep } from '../system-plan.ts';
+import { withInlineHealthCheck } from './adopt-health-checks.ts';
 import type { ExampleNames } from './example-names.ts';
 import type { StepChange } from './template-file.ts';
 
@@ -68,7 +69,8 @@ export function withInlineCheck(fields: Fields, { checks }: Runbook, adopted: re
 }
 
 /** Returns null if the system lacks something that the step needs. */
-export function adoptStep(names: ExampleNames, step: Step, fields: Fields, change: StepChange): PlannedStep | null {
+export function adoptStep(names: ExampleNames, step: Step, changed: Fields, change: StepChange): PlannedStep | null {
+  const fields = withInlineHealthCheck(names, changed);
   const restore = fields['kind'] === 'restore' ? names.restoreOf(String(fields['on'])) : null;
   if (restore === undefined || !names.isAvailable(fields)) return null;
   const source = restore && { backup: restore.backup, only: restore.only, database: restore.database };

@@ -1,7 +1,7 @@
 /** The `template.yaml` of an example, which says how a scanned namespace adopts it. All names are the example's. */
 import { z } from 'zod';
 import { DatabaseId } from '../../../../contract/databases.ts';
-import { Id, Name } from '../../../../contract/scalars.ts';
+import { CheckName, Id, Name } from '../../../../contract/scalars.ts';
 
 /** A case-insensitive regular expression that selects among several names. */
 const Pattern = z.string();
@@ -52,13 +52,14 @@ export type WantedDatabase = z.infer<typeof Database>;
 
 const HealthCheck = z.union([
   z.strictObject({
+    name: CheckName.optional(),
     path: z.string().startsWith('/'),
     host: Pattern.optional(),
     /** A text that an empty installation does not show. */
     contains: z.string().optional(),
   }),
   /** The query must return a number above 0. */
-  z.strictObject({ query: z.string(), database: Pattern }),
+  z.strictObject({ name: CheckName.optional(), query: z.string(), database: Pattern }),
 ]);
 
 const StepChange = z.strictObject({
@@ -105,6 +106,8 @@ export const TemplateFile = z.strictObject({
   /** Matches the name of a secret, or of a variable that it fills. */
   master_key: Pattern.optional(),
   health_check: HealthCheck.optional(),
+  /** The example's health checks that also fit a rebuild and its rehearsal, with the fields to replace. */
+  works: z.record(CheckName, z.record(z.string(), z.unknown())).default({}),
   rebuild: z.strictObject({
     runbook: Id,
     /** In the order in which they run. Any other step is left out. */

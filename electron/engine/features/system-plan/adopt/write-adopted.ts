@@ -76,7 +76,7 @@ function addSecrets({ plan }: ExampleNames, { front }: Runbook, used: string): v
 function frontOf(names: ExampleNames, source: Runbook, { steps }: Procedure, blocks: object): PlannedRunbook['front'] {
   const { entries } = names.plan;
   const { title, scenario, severity, pace, lost, drills, roles, env_pass, targets, scratch = {} } = source.front;
-  const params = addParams(names, source, [steps, blocks, entries.places]);
+  const params = addParams(names, source, [steps, blocks, entries.places, names.plan.settings.works]);
   const used = JSON.stringify([steps, blocks, entries.places, entries.values, params]);
   addSecrets(names, source, used);
   const isCaptured = steps.some(({ step }) => step.capture?.[targets?.rpo_from ?? ''] !== undefined);
@@ -102,7 +102,12 @@ function frontOf(names: ExampleNames, source: Runbook, { steps }: Procedure, blo
 /** Answers files of the example and of a generated rebuild both keep working. */
 function formerIdsOf(source: Runbook, { steps, renamed }: Procedure) {
   const isKept = (id: string): boolean => id in renamed || steps.some(({ step }) => step.id === id);
-  return { renamed, removed: source.steps.map(({ id }) => id).filter((id) => !isKept(id)) };
+  const earlier = Object.entries(source.former?.renamed ?? {});
+  const followed = earlier.flatMap(([old, id]) => (isKept(id) ? [[old, renamed[id] ?? id] as const] : []));
+  return {
+    renamed: { ...Object.fromEntries(followed), ...renamed },
+    removed: source.steps.map(({ id }) => id).filter((id) => !isKept(id)),
+  };
 }
 
 export function writeAdopted(

@@ -9,6 +9,7 @@ import {
   asActionsOfCheck,
   DEFAULT_HEALTH_CHECK_TIMEOUT,
   healthCheckPoll,
+  runsOnce,
   withoutSql,
   withTimeouts,
 } from '../health-check.ts';
@@ -124,9 +125,8 @@ function requireNewSite({ placer, host }: RebuildSite, works: Extract<HealthChec
 
 function runCommand({ placer, host }: RebuildSite, works: HealthCheck): StepAction {
   const poll = healthCheckPoll(withoutSql(works, placer.resolver));
-  return {
-    title: 'Run the health check on the new site',
-    wait_until: { ...poll, run: placer.at(placer.place(works.on), poll.run) },
-    run: placer.at(host, ['true']),
-  };
+  const title = 'Run the health check on the new site';
+  const run = placer.at(placer.place(works.on), poll.run);
+  if (runsOnce(works)) return { title, run, verify: poll.expect };
+  return { title, wait_until: { ...poll, run }, run: placer.at(host, ['true']) };
 }
