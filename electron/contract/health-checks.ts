@@ -133,6 +133,8 @@ export const isSafeOnProduction = ({ safe, proposed }: ClientCheck): boolean => 
 export const portOfCheck = ({ protocol, port }: ProtocolCheck): number => port ?? PROTOCOLS[protocol].ports[0];
 
 const CLIENTS: Readonly<Partial<Record<Protocol, string>>> = {
+  ldap: 'ldapsearch',
+  ldaps: 'ldapsearch',
   smb: 'smbclient',
   postgres: 'pg_isready',
   mysql: 'mariadb-admin',
@@ -142,7 +144,8 @@ const CLIENTS: Readonly<Partial<Record<Protocol, string>>> = {
 export function programsOfCheck(check: ClientCheck): string[] {
   if ('dns' in check) return [];
   if ('script' in check) return check.programs ?? [];
-  return ['protocol' in check ? (CLIENTS[check.protocol] ?? 'curl') : 'curl'];
+  if ('page' in check || check.refused === true) return ['curl'];
+  return [CLIENTS[check.protocol] ?? 'curl'];
 }
 
 const MAX_TITLE = 120;

@@ -29,32 +29,49 @@ interface Exchange {
 
 const CURL_UNSUPPORTED = 1;
 const CURL_LOGIN_DENIED = 67;
+/** The result codes strongerAuthRequired, confidentialityRequired, inappropriateAuthentication and insufficientAccessRights. */
+const LDAP_LOGIN_NEEDED = [8, 13, 48, 50];
 
 /** The comparison judges the certificate, which is not valid for an address. */
-function withCurl(scheme: Protocol, path: string, ...options: string[]): Exchange {
+function withCurl(scheme: Protocol, command: string): Exchange {
   return {
     argv: (address, port) => [
       ...CURL,
       '--insecure',
-      ...options,
+      '--request',
+      command,
       '--url',
-      `${scheme}://${inBrackets(address)}:${port}${path}`,
+      `${scheme}://${inBrackets(address)}:${port}/`,
     ],
     hasAnswered: ({ status }) => status === 0 || status === CURL_LOGIN_DENIED,
   };
 }
 
-const ROOT_ENTRY = '/?namingContexts?base';
+/** curl speaks LDAP too, but hangs when it closes a TLS connection to Samba. */
+function withLdapsearch(scheme: Protocol): Exchange {
+  return {
+    argv: (address, port) => [
+      'ldapsearch',
+      '-x',
+      ...['-o', 'tls_reqcert=never'],
+      ...['-o', `nettimeout=${CONNECT_SECONDS}`],
+      ...['-H', `${scheme}://${inBrackets(address)}:${port}`],
+      ...['-b', '', '-s', 'base'],
+      'namingContexts',
+    ],
+    hasAnswered: ({ status }) => status === 0 || (status !== null && LDAP_LOGIN_NEEDED.includes(status)),
+  };
+}
 
 const EXCHANGES: Readonly<Record<Protocol, Exchange>> = {
-  smtp: withCurl('smtp', '/', '--request', 'NOOP'),
-  smtps: withCurl('smtps', '/', '--request', 'NOOP'),
-  imap: withCurl('imap', '/', '--request', 'NOOP'),
-  imaps: withCurl('imaps', '/', '--request', 'NOOP'),
-  pop3: withCurl('pop3', '/', '--request', 'CAPA'),
-  pop3s: withCurl('pop3s', '/', '--request', 'CAPA'),
-  ldap: withCurl('ldap', ROOT_ENTRY),
-  ldaps: withCurl('ldaps', ROOT_ENTRY),
+  smtp: withCurl('smtp', 'NOOP'),
+  smtps: withCurl('smtps', 'NOOP'),
+  imap: withCurl('imap', 'NOOP'),
+  imaps: withCurl('imaps', 'NOOP'),
+  pop3: withCurl('pop3', 'CAPA'),
+  pop3s: withCurl('pop3s', 'CAPA'),
+  ldap: withLdapsearch('ldap'),
+  ldaps: withLdapsearch('ldaps'),
   smb: {
     argv: (address, port) => [
       'smbclient',
