@@ -24,7 +24,7 @@ export const nameRecord = ({ name, server }: DnsRecord): string =>
 
 export function listDnsCommands({ dns_commands: all = [] }: Pick<SiteHandover, 'dns_commands'>): HandoverList[] {
   return all.map(({ host, commands }) => ({
-    title: `Commands that correct the records, as root on ${host}`,
+    title: `Commands that correct the records on ${host}`,
     lines: commands,
   }));
 }

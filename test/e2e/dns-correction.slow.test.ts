@@ -1,8 +1,8 @@
 // @needs hosts
-/** A PowerDNS server is rebuilt without the consent to correct its records. The operator gives it at the cutover, by keyboard. */
+/** A PowerDNS server is rebuilt without the consent to correct its records. The operator gives it when a health check fails, by keyboard. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
 import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
@@ -21,7 +21,7 @@ import { answerStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 
 const IMAGE = { debian: 13, systemd: 'bare' } as const;
-const SLOW = { timeout: 180_000 };
+const SLOW = { timeout: 120_000 };
 const PICTURES = join(ROOT, 'screenshots', 'dns-correction');
 const BACKUP_JOB = '0 2 * * * root rsync -a /var/lib/powerdns store@nas.brook.test:/srv/backup\n';
 
@@ -30,14 +30,15 @@ async function look(opened: LaunchedConsole, name: string): Promise<void> {
   await expectAccessible(opened.page, name);
 }
 
-it('corrects the records at the cutover', { timeout: FIRST_START_MS }, async () => {
+it('corrects the records after a failed health check', { timeout: FIRST_START_MS }, async () => {
   const lab = await startHostLab();
   onTestFinished(() => lab.close());
   const laptop = laptopFor(lab, 'names');
   onTestFinished(() => laptop.remove());
   const old = await lab.startHost({ ...IMAGE, name: 'names', packages: POWERDNS_PACKAGES });
   const records = ['ns', 'wiki', 'mail'].map((name) => `pdnsutil add-record brook.test ${name} A 60 ${old.address}`);
-  await old.run([SET_UP_POWERDNS, ...records, 'systemctl reset-failed; systemctl restart pdns'].join('\n'));
+  const listen = `sed -i 's/127.0.0.1/${old.address}/; s/5300/53/' /etc/powerdns/pdns.d/site.conf`;
+  await old.run([SET_UP_POWERDNS, listen, ...records, 'systemctl reset-failed; systemctl restart pdns'].join('\n'));
   await old.write('/etc/cron.d/backup', BACKUP_JOB);
   mkdirSync(laptop.nas);
   await old.run('tar -C / -cz var/lib/powerdns', { outputFile: join(laptop.nas, 'names-files.tar.gz') });
@@ -82,17 +83,25 @@ it('corrects the records at the cutover', { timeout: FIRST_START_MS }, async () 
   const { page } = opened;
   const fix = page.getByRole('button', { name: HANDOVER.fix });
   await fix.waitFor(SLOW);
-  await look(opened, 'cutover');
+  await look(opened, 'failed');
   await press(page, fix);
-  // The run was paused in the terminal, so the choice resumes it.
-  await page.getByRole('dialog').getByLabel(TEXTS.passphrase).fill(PASSPHRASE);
-  await page.keyboard.press('Enter');
   const dialog = page.getByRole('dialog').filter({ hasText: 'wiki.brook.test' });
   await dialog.getByText(/^Commands that correct/u).click();
   await look(opened, 'fix');
   await press(page, dialog.getByRole('button', { name: HANDOVER.correct }));
+  // The run was paused in the terminal, so the choice resumes it.
+  await page.getByRole('dialog').getByLabel(TEXTS.passphrase).fill(PASSPHRASE);
+  await enterToHide(page, page.getByRole('dialog'));
   const served = page.getByText(`${fresh.address}: mail.brook.test, ns.brook.test and wiki.brook.test`);
-  await served.waitFor(SLOW);
+  const stage = page.getByRole('button', { name: /^(?:Continue|Start) stage/u });
+  await vi.waitUntil(
+    async () => {
+      await stage.or(served).first().waitFor(SLOW);
+      if (await stage.isVisible()) await page.keyboard.press('Enter');
+      return served.isVisible();
+    },
+    { ...SLOW, interval: 1_000 },
+  );
   await served.scrollIntoViewIfNeeded();
   await look(opened, 'corrected');
   expect(await fresh.run('pdnsutil list-zone brook.test')).not.toContain(old.address);

@@ -119,7 +119,15 @@ ${psql(`create database wiki;\n\\c wiki\ncreate table settings as select 'ldap:/
 
   it('corrects them after a later consent, also in the cache', async () => {
     const answers = laptop.write('answers.yaml', RECOVERY_ANSWERS);
-    const { status, output } = await run('resume', 'last', '--param', 'correct_dns=yes', '--answers', answers);
+    const { status, output } = await run(
+      'resume',
+      'last',
+      '--param',
+      'correct_dns=yes',
+      '--retry',
+      '--answers',
+      answers,
+    );
     expect(status, output).toBe(0);
     expect(output).not.toContain('differs from production');
     for (const name of ['ca', 'ad', 'dc.ad']) expect(await resolve(`${name}.brook.test`)).toEqual([fresh.dc.address]);

@@ -9,6 +9,7 @@ import {
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunView } from '../../../../contract/run.ts';
 import { systemName } from '../../../../contract/wording.ts';
+import type { StepState } from '../state/state.ts';
 import type { RunManager } from './run-manager.ts';
 
 const refusalOf = ({ id, values }: RunView, runs: RunManager): string | null =>
@@ -20,11 +21,21 @@ function findStepToRetry({ steps }: RunView): string | null {
   return steps.find(({ state }, index) => state === 'failed' && index >= comparison)?.id ?? null;
 }
 
+/** A run that has just been resumed repeats its hand-over, and no parameter can change meanwhile. */
+async function waitForHandover(runs: RunManager, id: string): Promise<void> {
+  const isRunning = ({ plan, state }: StepState): boolean => plan.block.at?.verb === 'hand-over' && state === 'running';
+  for (let live = runs.live(id); live?.runState.order.some(isRunning) === true; live = runs.live(id))
+    await live.nextChange();
+}
+
 /**
  * Each run repeats its comparison, which starts with the correction. The servers without records only empty their caches.
  * @throws EngineError `waiting`
  */
-export async function correctDns(runs: RunManager, views: readonly RunView[]): Promise<void> {
+export async function correctDns(runs: RunManager, given: readonly RunView[]): Promise<void> {
+  const asked = listRunsToAsk(given);
+  for (const { id } of asked) await waitForHandover(runs, id);
+  const views = asked.map(({ id }) => runs.view(id));
   const owners = listRunsToCorrect(views);
   for (const view of owners) {
     const refusal = refusalOf(view, runs);

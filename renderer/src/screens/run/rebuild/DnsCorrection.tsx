@@ -3,9 +3,10 @@ import { useState } from 'react';
 import { mergeHandovers } from '../../../../../electron/contract/cutover.ts';
 import { CORRECTION_TEXTS, listRunsToCorrect } from '../../../../../electron/contract/dns-correction.ts';
 import { Button } from '../../../components/Buttons.tsx';
+import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
-import { useCall } from '../../../engine-context.ts';
+import { useAction, useEngine } from '../../../engine-context.ts';
 import { useIncident } from '../../incident/use-incident.ts';
 import type { RunSession } from '../use-run.ts';
 import { DnsCommands, DnsRecords } from './Handover.tsx';
@@ -14,11 +15,18 @@ import { HANDOVER } from './texts.ts';
 function IncidentOffer({ run, incident }: { run: RunSession; incident: string }) {
   const [isOpen, setOpen] = useState(false);
   const close = (): void => setOpen(false);
-  const submit = useCall('incident.correct-dns', { id: incident }, close);
+  const { client } = useEngine();
+  const submit = useAction(async () => {
+    const isPaused = run.view?.resumable === true;
+    // Resuming has a dialog of its own.
+    if (isPaused) close();
+    if (isPaused && !(await run.resume())) return;
+    await client.call('incident.correct-dns', { id: incident });
+    close();
+  });
   const { runs } = useIncident(incident);
   const owners = listRunsToCorrect(Array.from(runs.values(), ({ view }) => view));
   if (owners.length === 0) return null;
-  const open = async (): Promise<void> => setOpen(run.view?.resumable !== true || (await run.resume()));
   const handover = mergeHandovers(owners);
   const records = handover.dns.filter(({ server }) => server !== undefined);
   return (
@@ -26,9 +34,10 @@ function IncidentOffer({ run, incident }: { run: RunSession; incident: string })
       <Notice tone="amber">
         <div className="row">
           <span className="grow">{HANDOVER.staleRecords(records.length)}</span>
-          <Button onPress={open}>{HANDOVER.fix}</Button>
+          <Button onPress={() => setOpen(true)}>{HANDOVER.fix}</Button>
         </div>
       </Notice>
+      {!isOpen && <ErrorMessage error={submit.error} />}
       {isOpen && (
         <FormDialog
           id="correct-dns"

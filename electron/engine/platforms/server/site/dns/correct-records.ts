@@ -43,8 +43,8 @@ export const correctRecords: RebuildTask = async (context) => {
     cause = ok ? '' : lastWords(stderr);
     return `${due.map(({ server }) => DNS_PROGRAMS[server.program]).join(' and ')} had old addresses.`;
   };
-  await waitUntil({ ...context, print: () => undefined }, PATIENCE_SECONDS, correct);
-  if (cause !== '') print(`Warning: a command that corrects DNS records has failed: ${cause}`);
+  const left = await waitUntil({ ...context, print: () => undefined }, PATIENCE_SECONDS, correct);
+  if (left !== null && cause !== '') print(`Warning: a command that corrects DNS records has failed: ${cause}`);
   if (printed.size > 0) await flush(context);
   return {};
 };
