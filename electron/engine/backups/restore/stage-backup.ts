@@ -163,7 +163,8 @@ async function stageLevel(
     corruptFiles: order.corruptFiles,
   };
   const replacesData = order.step !== undefined && order.target.kind === 'folder' && order.only === null;
-  const paths = order.step === undefined || order.only === null ? [] : [order.only];
+  const isSelective = order.step !== undefined || order.destination !== undefined;
+  const paths = isSelective && order.only !== null ? [order.only] : [];
   const only = work.extractsAll ? undefined : paths[0];
   // A repository's own program writes straight to a local folder, and unlike Node it can set extended attributes.
   const isTapped = format.content === FILES && (order.destination !== undefined || !('repository' in format));

@@ -44,15 +44,23 @@ import {
   withKnownPrograms,
 } from './merge-readings.ts';
 import { findNewerFiles, type KnownServer } from './newer-files.ts';
-import { listUnitsWithoutPackage, mergeListings, type PartialBackup, withEarlierLayers } from './partial-backup.ts';
+import {
+  isExcluded,
+  listUnitsWithoutPackage,
+  mergeListings,
+  type PartialBackup,
+  withEarlierLayers,
+} from './partial-backup.ts';
 
-/** Reading a larger backup twice would delay the recovery by too much. */
+/** Reading a larger backup twice would delay the recovery by too much, so only its /etc is read. */
 const MAX_BYTES = 20e9;
 const PACKAGE_DATABASE = '/var/lib/dpkg/status';
 const RELEASE_FILES = new Map([
   ['debian', { file: 'etc/debian_version', version: /^(\d+)\./u }],
   ['ubuntu', { file: 'etc/lsb-release', version: /^DISTRIB_RELEASE=(.+)/mu }],
 ]);
+
+const isSetting = (path: string): boolean => path.startsWith('/etc/');
 
 function describeKnown(store: SnapshotStore, snapshot: Snapshot): KnownServer {
   const matchedMs = lastMatchOf(store, snapshot);
@@ -86,14 +94,26 @@ function withMergedListing(measurement: Measurement, earlier: Measurement, backu
   return { ...measurement, server: { ...server, disk: { ...disk, entries } } };
 }
 
-function describeLacking(unrestored: readonly string[], units: readonly string[]): string | undefined {
+/** @param unused The newer paths that the copy did not get. */
+function describeLacking(unrestored: readonly string[], units: readonly string[], unused: readonly string[]): string {
+  const files = unused.filter((path) => path !== PACKAGE_DATABASE);
   const sentences = [
     unrestored.length > 0 &&
       `No step restores the new data in ${listNames(unrestored)}. Fetch it with "blackstart restore".`,
-    units.length > 0 &&
-      `The restore point enables ${listNames(units)}, whose software is not in the backup. Install it.`,
+    files.length > 0 &&
+      `Of a backup above ${formatBytes(MAX_BYTES)}, only /etc is used. Fetch the newer ${listNames(files)} with "blackstart restore".`,
+    units.length > 0 && `The restore point enables ${listNames(units)}, whose package the snapshot lacks. Install it.`,
+    files.length < unused.length && "Production's packages have changed since the snapshot. Update them.",
   ];
-  return sentences.filter(Boolean).join(' ') || undefined;
+  return sentences.filter(Boolean).join(' ');
+}
+
+function adviseFetching({ backup, copy }: OpenRestorePoint): string {
+  // --time selects the latest restore point before it.
+  const time = `${iso(Date.parse(copy.made_at) + 1000).slice(0, 19)}Z`;
+  const options = ['--time', time, '--only', 'etc', '--to', 'NEW-FOLDER'];
+  const command = shellCommand(['blackstart', 'restore', withoutCredentials(backup.pattern), ...options]);
+  return `To fetch the settings, run: ${command}`;
 }
 
 async function readCopy(
@@ -101,11 +121,9 @@ async function readCopy(
   request: CatchUpRequest,
   { own }: OpenRestorePoint,
   root: RootRequest,
-  { isPartial, disk, matchedMs }: KnownServer & { isPartial: boolean },
+  { isPartial, newer, disk, matchedMs }: KnownServer & { isPartial: boolean; newer: string[] },
 ): Promise<CaughtUp> {
   const { snapshot: earlier, opened, by, print, signal } = request;
-  if (root.copy.size > MAX_BYTES)
-    throw new EngineError('refused', `The backup is larger than ${formatBytes(MAX_BYTES)}.`);
   const store = new SnapshotStore(folder.dataDir);
   const { system: definition, settings } = requireSnapshots(own.runbook.system?.definition ?? null);
   const { system } = definition;
@@ -151,7 +169,10 @@ async function readCopy(
     const snapshot = store.get(system, result.snapshot?.id ?? '');
     const unrestored = listNewData(found.deployment, earlier).map(({ name }) => name);
     const units = partial === undefined ? [] : listUnitsWithoutPackage(partial);
-    return { snapshot, isCurrent: true, lacking: describeLacking(unrestored, units) };
+    const unused = newer.filter((path) => (root.part ? !isSetting(path) : isPartial && path === PACKAGE_DATABASE));
+    const isUsed = (path: string): boolean => !unused.includes(path) && !(partial && isExcluded(partial, path));
+    const lacking = describeLacking(unrestored, units, unused) || undefined;
+    return { snapshot, isCurrent: true, newer: newer.filter(isUsed), lacking };
   } finally {
     await copy.stop();
   }
@@ -174,31 +195,18 @@ async function examine(folder: DataFolder, request: CatchUpRequest, point: OpenR
     return { snapshot, isCurrent: listing.settings.some(({ name }) => name === '/etc/passwd') };
   }
   const found = `The restore point has newer versions of ${listNames(newer)}.`;
-  const time = `${iso(Date.parse(copy.made_at) + 1000).slice(0, 19)}Z`;
-  const location = withoutCredentials(backup.pattern);
-  const command = shellCommand([
-    'blackstart',
-    'restore',
-    location,
-    '--time',
-    time,
-    '--only',
-    'etc',
-    '--to',
-    'NEW-FOLDER',
-  ]);
-  const advice = `To fetch the settings, run: ${command}`;
+  const advice = adviseFetching(point);
   const has = (path: string): boolean =>
     findFile(listing.others, `/${path}`) !== undefined || listing.settings.some(({ name }) => name === `/${path}`);
-  const isPartial = !hasSoftware(has);
+  const isLarge = copy.size > MAX_BYTES;
+  const isPartial = isLarge || !hasSoftware(has);
   if (isPartial && isAttack) return { snapshot, lacking: `${found} They are not used after an attack. ${advice}` };
-  if (!hasAllSettings(has)) return { snapshot, lacking: `${found} ${advice}` };
+  if (!hasAllSettings(has) || (isLarge && !newer.some(isSetting))) return { snapshot, lacking: `${found} ${advice}` };
   print(`${found} Reading it in a sandbox.`);
   try {
-    const caughtUp = await readCopy(folder, request, point, root, { ...known, isPartial });
-    if (!isPartial || !newer.includes(PACKAGE_DATABASE)) return { ...caughtUp, newer };
-    const lacking = `${caughtUp.lacking ?? ''} Packages have changed, and are not in the backup. Update them.`.trim();
-    return { ...caughtUp, lacking, newer: newer.filter((path) => path !== PACKAGE_DATABASE) };
+    const bytes = listing.settings.reduce((sum, { size }) => sum + size, 0);
+    const wanted = isLarge ? { ...root, part: { path: 'etc', bytes } } : root;
+    return await readCopy(folder, request, point, wanted, { ...known, isPartial, newer });
   } catch (thrown) {
     signal.throwIfAborted();
     return { snapshot, lacking: `${found} It could not be used. ${describeError(thrown)} ${advice}` };

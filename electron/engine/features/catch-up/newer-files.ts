@@ -28,7 +28,9 @@ export interface KnownServer {
 
 const SOFTWARE = ['/usr', '/opt', '/var/spool/cron'];
 const PACKAGE_DATABASE = '/var/lib/dpkg/status';
-const matchIgnored = pathMatcher([...OWN_PATHS, ...NOT_NEEDED]);
+/** borgmatic puts its dumps here in an archive. The server has no such folder. */
+export const BORGMATIC_FOLDER = '/borgmatic';
+const matchIgnored = pathMatcher([...OWN_PATHS, ...NOT_NEEDED, BORGMATIC_FOLDER]);
 
 function differs({ size, mtimeMs }: RestoredFile, listed: ListedPath | undefined): boolean {
   if (listed === undefined) return true;

@@ -11,6 +11,7 @@ import { isInside } from '../../snapshots/sources/host-files.ts';
 import { imagesOfLayers } from '../../snapshots/store/layer-images.ts';
 import type { LayerLabel, PlannedLayer, Reading, ServerSetup } from '../../snapshots/store/source.ts';
 import type { RestoredRoot } from '../lost-server/restore-root.ts';
+import { BORGMATIC_FOLDER } from './newer-files.ts';
 
 export interface PartialBackup {
   root: Pick<RestoredRoot, 'paths' | 'dumps'>;
@@ -45,13 +46,20 @@ export function listDeleted(backup: PartialBackup): string[] {
   return [...new Set(paths)].filter((path) => isDeleted(backup, path));
 }
 
+/** The copy has such a file from the snapshot. */
+export const isExcluded = (backup: PartialBackup, path: string): boolean =>
+  entryAt(backup, path) === undefined && !isDeleted(backup, path);
+
 /** Lists what the backup job has put at the top of its archive, such as dumps. It was never on the server. */
 export function listForeign({ root, disk }: PartialBackup): string[] {
   const ofDumps = root.dumps.map(({ path }) => path.split('/', 1)[0]);
   const known = new Set(disk?.map(({ path }) => path));
   return [...root.paths]
     .filter(([name]) => name !== '' && !name.includes('/') && !known.has(`/${name}`))
-    .filter(([name, { type }]) => type === 'file' || (disk !== undefined && ['borgmatic', ...ofDumps].includes(name)))
+    .filter(
+      ([name, { type }]) =>
+        type === 'file' || (disk !== undefined && [BORGMATIC_FOLDER.slice(1), ...ofDumps].includes(name)),
+    )
     .map(([name]) => `/${name}`);
 }
 

@@ -42,6 +42,8 @@ export interface RestoredRoot {
 
 export interface RootRequest extends Pick<RestoreRequest, 'backup' | 'by' | 'onProgress'>, BackupAccess {
   copy: DatedRestorePoint;
+  /** Restores only this folder, under its path in the backup. */
+  part?: { path: string; bytes: number };
 }
 
 const STAGING = { room: `${DATA_DISK}/`, new: 'backup' };
@@ -132,7 +134,7 @@ async function sendFiles(
   if (FORMATS[spec.engine].content !== FILES) return root;
   const order: BackupRestoreRequest = {
     target: { kind: 'folder', at: FOLDER },
-    only: null,
+    only: request.part?.path ?? null,
     database: undefined,
     takesOwners: () => false,
     destination: destinationOf(host, (paths) => (root.paths = paths)),
@@ -146,7 +148,9 @@ async function sendFiles(
 
 /** @throws EngineError `bad` if the restore point is corrupt */
 export const restoreRoot = (folder: DataFolder, host: CopyHost, request: RootRequest): Promise<RestoredRoot> =>
-  restoreToSandbox(folder, request, null, (spec, context) => sendFiles(host, request, spec, context));
+  restoreToSandbox(folder, request, request.part?.path ?? null, (spec, context) =>
+    sendFiles(host, request, spec, context),
+  );
 
 /** Opens the restore point, and journals the work as a restore. */
 export function restoreToSandbox<Result>(

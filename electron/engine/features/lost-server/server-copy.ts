@@ -117,7 +117,7 @@ async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, requ
 /** @throws EngineError if the backup has no whole server, or cannot be started here */
 export async function startServerCopy(folder: DataFolder, request: CopyRequest): Promise<RunningCopy> {
   const { signal, known } = request;
-  const host = await CopyHost.start(folder, request.sandbox, request.copy.size, known?.ids);
+  const host = await CopyHost.start(folder, request.sandbox, request.part?.bytes ?? request.copy.size, known?.ids);
   // The next host removes what this one leaves.
   const stop = (): Promise<void> => host.stop().catch(() => {});
   const cancel = (): void => void stop();

@@ -79,6 +79,7 @@ it("finds nothing in new data, logs and the server's own files", async () => {
       '/home/al/notes': [99, 60],
       '/home/bo/new': [1, 60],
       '/var/log/x': [1, 60],
+      '/borgmatic/postgresql_databases/localhost/orders': [1, 60],
       '/etc/resolv.conf': [11, 60],
     }),
   ).toEqual([]);
