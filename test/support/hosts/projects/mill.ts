@@ -57,11 +57,11 @@ export async function startMill(lab: HostLab): Promise<Mill> {
   return { hub, desk };
 }
 
-/** A certificate for a week, on its last day, and the cron job that renews it. */
-const ADD_CERTIFICATE = `mkdir /etc/clock; cd /etc/clock
+/** A certificate for a week, with two days left, and the cron job that renews it. */
+export const ADD_CERTIFICATE = `mkdir /etc/clock; cd /etc/clock
 issue='openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=clock.mill.test -addext subjectAltName=DNS:clock.mill.test'
 issue="$issue -keyout /etc/clock/tls.key -out /etc/clock/tls.crt"
-$issue -not_before "$(date -ud '6 days ago' +%Y%m%d%H%M%SZ)" -days 1 2>/dev/null
+$issue -not_before "$(date -ud '5 days ago' +%Y%m%d%H%M%SZ)" -days 2 2>/dev/null
 printf '%s\\n' '#!/bin/sh' "cd /etc/clock; $issue -days 7" >renew; chmod +x renew
 echo '0 4 30 2 * root /etc/clock/renew' >/etc/cron.d/renew`;
 

@@ -23,17 +23,16 @@ export const partOfTagged = (folder: string, path: string): string =>
 /** Backup programs have an option that leaves out each folder with a tag. */
 async function findTagged(host: ProductionHost, used: readonly string[]): Promise<string[]> {
   const paths = used.filter((path) => path.startsWith('/') && !OF_PACKAGES.test(path) && !cacheAround(path));
-  const foldersAround = (path: string): string[] => [...ancestorsOf(path), path];
   const tagged = new Set<string>();
   const look = async (folder: string): Promise<void> => {
     const { entries } = await filesOn(host).list(`${folder}/${CACHE_TAG}`, 0);
     if (entries.length > 0) tagged.add(folder);
   };
   // A job can have thousands of source files, and none of those is an environment.
-  const mayBeTagged = (folder: string): boolean => posix.extname(folder) === '' || !paths.includes(folder);
-  await Promise.all([...new Set(paths.flatMap(foldersAround))].filter(mayBeTagged).map(look));
+  const folders = [...paths.flatMap(ancestorsOf), ...paths.filter((path) => posix.extname(path) === '')];
+  await Promise.all([...new Set(folders)].map(look));
   return paths.flatMap((path) => {
-    const folder = foldersAround(path).find((one) => tagged.has(one));
+    const folder = [...ancestorsOf(path), path].find((one) => tagged.has(one));
     return folder === undefined ? [] : partOfTagged(folder, path);
   });
 }
