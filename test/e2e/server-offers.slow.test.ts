@@ -35,7 +35,7 @@ it(
     const old = await lab.startHost({ ...IMAGE, name: 'desk', packages: ['cron', 'openssl'] });
     const backUp = () => old.run('tar -C / -cz srv', { outputFile: join(laptop.nas, 'desk-files.tar.gz') });
     await old.write('/srv/desk/rota.txt', 'Monday\n');
-    await old.run(ADD_CERTIFICATE);
+    await old.run(`${ADD_CERTIFICATE}\necho '0 4 30 2 * root /etc/clock/renew' >/etc/cron.d/renew`);
     mkdirSync(laptop.nas);
     await backUp();
     await laptop.add(old, '--project', 'desk', '--no-rehearse');

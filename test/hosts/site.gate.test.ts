@@ -97,7 +97,7 @@ describe('a site', { timeout: FIRST_START_MS }, () => {
 
   it('has renewed the expiring certificate with its job, which is still paused', async () => {
     await fresh.desk.run('openssl x509 -in /etc/clock/tls.crt -noout -checkend 500000');
-    expect(await fresh.desk.run('cat /etc/cron.d/renew')).toMatch(/^#blackstart-paused/u);
+    expect(await fresh.desk.run('systemctl show -P ActiveState renew.timer')).toBe('inactive\n');
   });
 
   it('logs in from one server to the other', async () => {

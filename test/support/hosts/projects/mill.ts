@@ -57,13 +57,12 @@ export async function startMill(lab: HostLab): Promise<Mill> {
   return { hub, desk };
 }
 
-/** A certificate for a week, with two days left, and the cron job that renews it. */
+/** A certificate for a week, with two days left, and the script that renews it. */
 export const ADD_CERTIFICATE = `mkdir /etc/clock; cd /etc/clock
 issue='openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=clock.mill.test -addext subjectAltName=DNS:clock.mill.test'
 issue="$issue -keyout /etc/clock/tls.key -out /etc/clock/tls.crt"
 $issue -not_before "$(date -ud '5 days ago' +%Y%m%d%H%M%SZ)" -days 2 2>/dev/null
-printf '%s\\n' '#!/bin/sh' "cd /etc/clock; $issue -days 7" >renew; chmod +x renew
-echo '0 4 30 2 * root /etc/clock/renew' >/etc/cron.d/renew`;
+printf '%s\\n' '#!/bin/sh' "cd /etc/clock; $issue -days 7" >renew; chmod +x renew`;
 
 /** What happens while the laptop is switched off: a password is rotated, and a service is added. */
 export async function moveOn({ hub, desk }: Mill): Promise<void> {
@@ -71,7 +70,10 @@ export async function moveOn({ hub, desk }: Mill): Promise<void> {
   await desk.run(`echo PGPASSWORD=made-up-later >/etc/orders.env; mkdir /srv/clock; echo noon >/srv/clock/time
 printf '%s\\n' '[Service]' 'ExecStart=/bin/sleep infinity' '[Install]' WantedBy=multi-user.target >/etc/systemd/system/clock.service
 systemctl enable --now clock
-${ADD_CERTIFICATE}`);
+${ADD_CERTIFICATE}
+printf '%s\\n' '[Service]' Type=oneshot ExecStart=/etc/clock/renew >/etc/systemd/system/renew.service
+printf '%s\\n' '[Timer]' OnCalendar=2099-01-01 '[Install]' WantedBy=timers.target >/etc/systemd/system/renew.timer
+systemctl enable --now renew.timer`);
 }
 
 export const BACK_UP_ROOT =
