@@ -47,6 +47,10 @@ function earlierBaselineRules(production: TreeIndex, backup: TreeIndex): FileRul
     LIKENESS.untouched,
   );
   const rotated = new Moves(production.files, LIKENESS.untouched);
+  const identical = new Moves(
+    production.files.filter(({ digest }) => digest !== undefined),
+    LIKENESS.content,
+  );
   const isEmpty = backup.tree.files === 0;
   return {
     absent(file) {
@@ -57,9 +61,10 @@ function earlierBaselineRules(production: TreeIndex, backup: TreeIndex): FileRul
     differing(file, copy) {
       if (copy === undefined || file.size === 0 || mayBeDatabaseCopy(file, copy)) return 'changed';
       if (wholeSeconds(copy.mtime) >= wholeSeconds(at)) return 'changed';
-      if (hasSameMtime(file, copy)) return 'altered';
+      const isFolderUnchanged = hasSameEntries(parentOf(file.path), production, backup, at);
+      if (hasSameMtime(file, copy)) return !isFolderUnchanged && identical.claim(copy) ? 'moved' : 'altered';
       if (rotated.claim(copy)) return 'moved';
-      return hasSameEntries(parentOf(file.path), production, backup, at) ? 'altered' : 'maybe-deleted';
+      return isFolderUnchanged ? 'altered' : 'maybe-deleted';
     },
     grouped({ folder }, presence) {
       if (presence === 'resized') return 'maybe-deleted';

@@ -6,6 +6,8 @@ import { wholeSeconds } from './tree-index.ts';
 
 export const LIKENESS = {
   untouched: ({ size, mtime }: TreeEntry) => `${size} ${wholeSeconds(mtime)}`,
+  /** Tells apart the files that were written within one second, such as a counter and its previous value. */
+  content: ({ size, mtime, digest }: TreeEntry) => `${size} ${wholeSeconds(mtime)} ${digest}`,
   /** Its folder was renamed. */
   name: ({ path }: TreeEntry) => fileNameOf(path),
   /** A log that was rotated keeps the start of its name. */

@@ -294,6 +294,18 @@ onLinux('a backup', () => {
     ]);
   });
 
+  it('may have a file that was rotated since an earlier baseline, but no other content of that age', async () => {
+    const volume = new Volume('echo 41 >counter.bak; echo 42 >counter');
+    volume.run('touch -r counter counter.bak');
+    const before = await volume.measure();
+    volume.run('mv counter counter.bak; echo 43 >counter');
+    volume.backUp();
+    expect(differences(await volume.compare(before))).toEqual([]);
+    volume.run('echo 99 >counter.bak; touch -r ledger counter.bak');
+    volume.backUp();
+    expect(differences(await volume.compare(before))).toContain('File data/counter.bak');
+  });
+
   it('keeps the id of a difference while a folder grows, but not if another file goes missing', async () => {
     const volume = new Volume('', false);
     volume.backUp('--exclude=scans --exclude=1.txt');

@@ -7,7 +7,7 @@ export const CLERK_PASSWORD = 'made-up-clerk-4Tq';
 
 const PACKAGES = ['nginx', 'bind9', 'postgresql', 'postfix', 'dovecot-imapd', 'dovecot-pop3d', 'nftables'];
 
-export function setUp(address: string): string {
+function setUp(address: string): string {
   const network = address.replace(/\d+$/u, '0/24');
   const head = `'@ 60 SOA quay.harbour.test. root.harbour.test. 1 60 60 60 60' '@ 60 NS quay.harbour.test.'`;
   return `${SHRINK}
