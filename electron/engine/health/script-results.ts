@@ -1,4 +1,5 @@
 /** Reads the results of a script: one for each `ok` and `not ok` line, as in TAP, or else its exit status. */
+import { stripVTControlCharacters } from 'node:util';
 import { failed, type Outcome, passed, skipped } from './checked-site.ts';
 
 /** Many scripts write PASS and FAIL. Ignoring a FAIL beside `ok` lines would give a false pass. */
@@ -9,8 +10,6 @@ const TOTAL = /^\W*[A-Z]+\W+\d+\s*$/u;
 const DIRECTIVE = /\s*#\s*(?<directive>skip|todo)\S*\s*(?<why>.*)$/iu;
 const PLAN = /^1\.\.(\d+)/mu;
 const BAIL_OUT = /^Bail out!.*/mu;
-// oxlint-disable-next-line no-control-regex
-const COLOUR = /\u001b\[[\d;]*m/gu;
 const MAX_NAME = 200;
 const MAX_DETAIL = 400;
 export const MAX_RESULTS = 1_000;
@@ -48,7 +47,7 @@ function findFault(output: string, status: number | null, results: readonly Outc
 
 /** @param status Null if the script was stopped. */
 export function readScriptResults(printed: string, status: number | null): Outcome[] {
-  const output = printed.replace(COLOUR, '');
+  const output = stripVTControlCharacters(printed);
   const lines = output.split(/\r?\n/u);
   const starts = lines.flatMap((line, index) => (RESULT.test(line) && !TOTAL.test(line) ? index : []));
   const results = starts.map((start, index) =>
