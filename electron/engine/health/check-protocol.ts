@@ -47,18 +47,13 @@ function withCurl(scheme: Protocol, command: string): Exchange {
   };
 }
 
+const LDAPSEARCH = ['ldapsearch', '-x', '-o', 'tls_reqcert=never', '-o', `nettimeout=${CONNECT_SECONDS}`];
+const ROOT_ENTRY = ['-b', '', '-s', 'base', 'namingContexts'];
+
 /** curl speaks LDAP too, but hangs when it closes a TLS connection to Samba. */
 function withLdapsearch(scheme: Protocol): Exchange {
   return {
-    argv: (address, port) => [
-      'ldapsearch',
-      '-x',
-      ...['-o', 'tls_reqcert=never'],
-      ...['-o', `nettimeout=${CONNECT_SECONDS}`],
-      ...['-H', `${scheme}://${inBrackets(address)}:${port}`],
-      ...['-b', '', '-s', 'base'],
-      'namingContexts',
-    ],
+    argv: (address, port) => [...LDAPSEARCH, '-H', `${scheme}://${inBrackets(address)}:${port}`, ...ROOT_ENTRY],
     hasAnswered: ({ status }) => status === 0 || (status !== null && LDAP_LOGIN_NEEDED.includes(status)),
   };
 }

@@ -1,17 +1,10 @@
 /** Runs the rows of a step with direct health checks. A check that fails does not keep the others from running. */
-import { type HealthReport, type HealthRow, summariseHealth } from '../../../../contract/health-results.ts';
+import type { HealthRow } from '../../../../contract/health-results.ts';
 import { pluralize, toSentence } from '../../../../contract/wording.ts';
 import type { ResultData } from '../rules/common-events.ts';
+import { recordHealth } from './record-health.ts';
 import type { RowRunner } from './row-runner.ts';
 import type { RowStep } from './row-steps.ts';
-import type { RunContext } from './run-context.ts';
-
-export function recordHealth(context: RunContext, step: string, report: HealthReport): Promise<void> {
-  return context.record(() => {
-    const blob = context.journal.blobs.put(Buffer.from(JSON.stringify(report)));
-    return [{ type: 'run.health-checked', data: { step, report: blob, summary: summariseHealth(report.rows) } }];
-  });
-}
 
 export async function runHealthRows(runner: RowRunner, rows: readonly RowStep[]): Promise<ResultData> {
   const { context, execution } = runner;

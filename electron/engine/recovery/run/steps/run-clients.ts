@@ -1,7 +1,7 @@
 /** Connects the client checks to a run: its secrets, its sandbox, the other systems of its incident and its journal. */
 import type { RunClients } from '../../../rebuild/run-clients.ts';
-import { recordHealth } from './health-rows.ts';
 import { fetchFromSources } from './obtain-secrets.ts';
+import { recordHealth } from './record-health.ts';
 import { processMarker, type RunContext, type StepExecution } from './run-context.ts';
 import { discardOutput } from './run-helper.ts';
 
