@@ -35,6 +35,8 @@ import { type Finding, findingsFor, isOpen, isToDo } from '../contract/findings.
 import { formatColumns } from './format-columns.ts';
 import { describeFetchedKit, describeUnreviewed } from '../contract/nightly-server.ts';
 import { printMap } from './print-map.ts';
+import { viewHealth } from '../engine/features/status/system-health.ts';
+import { formatSystemHealth } from './health-text.ts';
 import { printStorage } from './print-storage.ts';
 
 const COLOURS: Readonly<Record<SystemVerdict | PrerequisiteState, Colour | null>> = {
@@ -182,8 +184,10 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
     system.loadComparisons().rebuild,
   );
   const storage = await loadStorage(folder, named, system);
+  const health = viewHealth(folder, validRunbooksOf(named), system.inputs.attempts);
   terminal.document({
     system: toSystemJson(system),
+    health_checks: health,
     requirements: provided?.requirements,
     storage,
     is_example: named.isExample,
@@ -195,6 +199,7 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
   printRow(terminal, system, system.findings);
   if (system.disk_space !== undefined) terminal.line(`  Laptop disk:   ${describeLaptopNeeds(system.disk_space)}`);
   printFindings(output, findingsFor('status', system.findings), home);
+  if (health !== undefined) terminal.line('', ...formatSystemHealth(terminal, health));
   if (storage !== undefined) printStorage(terminal, storage);
   else if (provided !== null) printRequirements(terminal, provided.site, provided.requirements);
   terminal.line('', named.isExample ? 'Runbooks (built-in example):' : 'Runbooks:');

@@ -22,6 +22,7 @@ import type { Answers } from '../engine/recovery/run/manager/answers.ts';
 import { mergeAnswers } from '../engine/recovery/run/manager/pending-inputs.ts';
 import type { StartRequest } from '../engine/recovery/run/manager/start.ts';
 import { toRunDocument } from '../engine/recovery/run/state/run-document.ts';
+import { printHealthTable } from './health-text.ts';
 import { printRunComparison } from './comparison-text.ts';
 import { toJsonLine } from './printable.ts';
 import { unlockCredentialFile } from './recover/conduct-in-terminal.ts';
@@ -172,6 +173,7 @@ function printAll(session: Session, folder: DataFolder, systems: SystemRehearsal
     terminal.line('', terminal.paint('bold', systemName(view.system)));
     printRunComparison(session, view);
   }
+  printHealthTable(terminal, views);
   terminal.line('', ...systems.map((result) => formatResult(session, folder, result)));
 }
 

@@ -22,6 +22,8 @@ import type { Session } from './session.ts';
 import { isInteractiveSession } from './terminal.ts';
 import { printRemainingWork } from './normal-text.ts';
 import { formatHandover } from './handover-text.ts';
+import { toHealthList } from '../contract/health-table.ts';
+import { printHealthTable } from './health-text.ts';
 import { printRunComparison } from './comparison-text.ts';
 
 export interface RunInTerminalOptions extends AttendOptions {
@@ -122,11 +124,12 @@ function printWhyStopped(
 }
 
 function printOutcome(
-  { io, terminal, command }: Session,
+  session: Session,
   folder: DataFolder,
   view: RunView,
   { jsonLines, verbose }: RunInTerminalOptions,
 ): void {
+  const { io, terminal, command } = session;
   const run: RunDocument = toRunDocument(view);
   const isBrief = verbose !== true && jsonLines !== true && !terminal.json;
   if (isBrief && view.mode === 'live' && view.state === 'succeeded' && view.incident !== undefined) {
@@ -137,9 +140,13 @@ function printOutcome(
   }
   if (jsonLines === true) io.stdout.write(toJsonLine({ type: 'run.summary', run }));
   else if (terminal.json) terminal.document({ run });
-  else if (run.finished_at !== null) {
+  else if (run.finished_at === null) {
+    // An attended run has shown the table at its prompt.
+    if (!isInteractiveSession(session)) printHealthTable(terminal, [view]);
+  } else {
     printRunComparison({ terminal, command }, view, { isBrief: view.mode === 'live' && verbose !== true });
-    if (view.rebuild?.comparison !== undefined) terminal.line('');
+    printHealthTable(terminal, [view]);
+    if (view.rebuild?.comparison !== undefined || toHealthList([view]) !== null) terminal.line('');
     if (view.pace !== undefined && terminal.interactive) printStages(terminal, view);
     else {
       terminal.line(formatRunHeading(view));

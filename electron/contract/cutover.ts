@@ -20,7 +20,10 @@ export function isAtCutover({ mode, rebuild, steps }: RunView): boolean {
 
 function isSiteDown(view: RunView): boolean {
   const isUnfit = view.steps.some(({ state, captures }) => state === 'failed' && captures['jobs_only_warning']);
-  return isUnfit || view.coverage?.lacks_server === true || hasFailedHealthCheck(view);
+  // A client that passes some checks has found a site that works in part.
+  const worksInPart = (view.coverage?.health?.passed ?? 0) > 0;
+  const steps = view.steps.filter(({ verb }) => verb !== 'client-checks' || !worksInPart);
+  return isUnfit || view.coverage?.lacks_server === true || hasFailedHealthCheck({ ...view, steps });
 }
 
 /**

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { Closing, HealthCheckAnswer } from './closing.ts';
 import { compareCodeUnits } from './compare-code-units.ts';
 import { ChosenRestorePoint, RestoredCopy } from './copies.ts';
+import { HealthReport } from './health-results.ts';
 import { ProductionComparison } from './production-comparison.ts';
 import { SiteHandover } from './rebuild.ts';
 import { NoteView, type RunView, SiteChange, StepStatus } from './run.ts';
@@ -107,6 +108,7 @@ const Attempt = z.object({
   /** Only in a rehearsal. */
   untested_steps: z.int().optional(),
   comparison: ProductionComparison.optional(),
+  health_checks: HealthReport.optional(),
   findings: z.array(Finding).optional(),
   /** When a rebuild had been compared with production, and when its cutover was confirmed. Since 0.4.0. */
   rebuilt_at: z.string().optional(),
@@ -117,6 +119,10 @@ const Attempt = z.object({
   action_items: z.array(z.string()).optional(),
 });
 export type Attempt = z.infer<typeof Attempt>;
+
+/** Returns the last attempt of each system. */
+export const listLastAttempts = (attempts: readonly Attempt[]): Attempt[] =>
+  attempts.filter((attempt) => attempts.findLast(({ system }) => system === attempt.system) === attempt);
 
 const OpenActionItem = z.object({
   system: z.string(),

@@ -13,6 +13,7 @@ import {
   confirmedStateOf,
   hasData,
   type IncidentFacts,
+  listLastAttempts,
   metRpo,
   metRto,
   type IncidentSummary,
@@ -31,6 +32,8 @@ import {
   toSentence,
 } from './wording.ts';
 import { type IncidentOutcome, judgeIncident, listIncidentWarnings } from './incident-outcome.ts';
+import { describeHealth } from './health-results.ts';
+import { toHealthList } from './health-table.ts';
 import { timeInOutage } from './outage-times.ts';
 import { describeUnrestored, NOT_RESTORED } from './recovery-time.ts';
 
@@ -257,7 +260,11 @@ function whatHappened(outage: IncidentSummary): string[] {
     began.join(' '),
     [...(incident === undefined ? [] : describeRestorePoint(incident, outage)), ...describeSites(outage)].join(' '),
     ...describeAttempts(outage),
-    [...describeEnds(outage), ...(closing === null || closing.note === '' ? [] : [`“${closing.note}”`])].join(' '),
+    [
+      ...describeChecks(outage),
+      ...describeEnds(outage),
+      ...(closing === null || closing.note === '' ? [] : [`“${closing.note}”`]),
+    ].join(' '),
   ].filter((text) => text !== '');
 }
 
@@ -358,6 +365,12 @@ function describeTakeovers(attempts: readonly Attempt[]): string[] {
 function describeInterruptions(attempts: readonly Attempt[]): string[] {
   const count = Math.max(...attempts.map(({ interruptions }) => interruptions));
   return count === 0 ? [] : [`Blackstart was interrupted ${count === 1 ? 'once' : `${count} times`}.`];
+}
+
+/** The summary is passed on, so the details, which can quote a script, stay in the annex. */
+function describeChecks({ attempts }: IncidentSummary): string[] {
+  const table = toHealthList(listLastAttempts(attempts));
+  return table === null ? [] : [describeHealth(table.summary)];
 }
 
 const ANSWERS = [

@@ -1,7 +1,7 @@
 /** A measured recovery time with what it covers. Every screen, command and report formats it here. */
 import { z } from 'zod';
 import { formatMeasured, pluralize } from './wording.ts';
-import { HealthSummary } from './health-results.ts';
+import { HealthRow, HealthSummary } from './health-results.ts';
 import { ComparisonSummary } from './production-comparison.ts';
 import {
   isDemanding,
@@ -43,6 +43,10 @@ export const RunCoverage = z.object({
   comparison: ComparisonSummary.exactOptional(),
   /** Set once a step has run health checks. */
   health: HealthSummary.exactOptional(),
+  /** The rows of those steps, in the audit log. */
+  health_reports: z.array(ComparisonSummary.shape.blob).exactOptional(),
+  /** The rows that no step has recorded, such as those of the checks that a rehearsal leaves out. */
+  implied_health: z.array(HealthRow).optional(),
   /** Set if a live recovery must send data that the measured time may not cover. */
   transfer: Transfer.exactOptional(),
   sent: z.array(SentData).exactOptional(),

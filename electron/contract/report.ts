@@ -26,6 +26,7 @@ import { TakeoverOrigin } from './run/summary.ts';
 import { OutageCorrection } from './outage-correction.ts';
 import { IncidentSummary } from './incident-summary.ts';
 import { ExerciseOutcome } from './tabletop/result.ts';
+import { HealthReport } from './health-results.ts';
 import { RunCoverage } from './recovery-time.ts';
 import { RebuildProgress } from './rebuild.ts';
 import { SiteScreenshot } from './rebuilt-site.ts';
@@ -322,6 +323,7 @@ export const Report = z.object({
   rebuild: RebuildProgress.optional(),
   /** What the system carries after a live run. Unlike `findings`, these are not action items. */
   carried_findings: z.array(Finding).optional(),
+  health_checks: HealthReport.optional(),
   site_screenshot: SiteScreenshot.optional(),
   data: ReportData,
   results: Results,

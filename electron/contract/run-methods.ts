@@ -205,6 +205,11 @@ export const RUN_METHODS = {
     result: RunView,
   },
   'run.command': { params: z.strictObject({ run: z.string(), command: RunCommand }), result: RunView },
+  /** A reason overrides the failed health checks of these runs. Without one, the checks run again. */
+  'run.decide-checks': {
+    params: z.strictObject({ runs: z.array(z.string()).min(1), reason: z.string().optional() }),
+    result: z.object({}),
+  },
   'run.cut-over': { params: z.strictObject({ runs: z.array(z.string()).min(1) }), result: z.object({}) },
   /**
    * Returns the stored, masked output of the latest attempt. While a program is running, further output arrives as

@@ -250,6 +250,7 @@ function toAttempt(run: RunView, since: string): Attempt {
     changed_values: run.changed_values,
     ...(run.open_warnings === undefined ? {} : { open_warnings: run.open_warnings }),
     ...(run.findings === undefined ? {} : { findings: run.findings }),
+    ...(run.health_checks === undefined ? {} : { health_checks: run.health_checks }),
     commands: run.commands.map(({ output: _, ...command }) => command),
     key_events: listRunEvents(run),
     ...toAttemptDetails(run),

@@ -1,5 +1,6 @@
 /** The view for a system's detail page. */
 import { z } from 'zod';
+import { HealthReport } from './health-results.ts';
 import { CheckResult } from './readiness.ts';
 import { ContactBook } from './comms.ts';
 import { SystemRow } from './home.ts';
@@ -69,6 +70,16 @@ export const SnapshotView = z.object({
 });
 export type SnapshotView = z.infer<typeof SnapshotView>;
 
+/** The `result` of a row is that of `tested`. */
+export const SystemHealth = HealthReport.extend({
+  /** The last rehearsal or recovery that ran today's list. */
+  tested: z.object({ at: z.string(), is_live: z.boolean() }).optional(),
+});
+export type SystemHealth = z.infer<typeof SystemHealth>;
+
+export const labelTested = ({ tested }: SystemHealth): string =>
+  tested?.is_live === true ? 'Last recovery' : 'Last rehearsal';
+
 export const SystemView = z.object({
   row: SystemRow,
   /** The checks that count under the five prerequisites. */
@@ -79,6 +90,8 @@ export const SystemView = z.object({
   /** Only a whole server has it. */
   storage: StorageView.optional(),
   comparisons: SystemComparisons,
+  /** Absent if it has none. */
+  health_checks: SystemHealth.optional(),
   has_system_file: z.boolean(),
   /** Null if it is rehearsed on this laptop. Absent if it cannot be rehearsed on a server. */
   sandbox_server: z.string().nullish(),

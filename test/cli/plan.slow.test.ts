@@ -121,6 +121,7 @@ describe('the plan', () => {
       's3://acme-backups/shop/uploads-*.tar.gz.age, endpoint https://s3.example.com',
       'sftp://wiki@nas.example.com/wiki',
       'rotate the passwords',
+      'https://shop.example.com/ answers',
     ])
       expect(plan.text).toContain(text);
     expect(plan.html).not.toMatch(/<script|<i>&/u);

@@ -142,7 +142,9 @@ it('records dependencies, and refuses an unknown one before anything is added', 
 
 it('adds a system without a health check, says what Ready needs, and takes a command later', async () => {
   const cli = shop();
-  expect((await cli.add(...FROM, ...UPLOADS, '--yes')).stdout).toContain('To become Ready, it needs a health check');
+  const { stdout } = await cli.add(...FROM, ...UPLOADS, '--yes');
+  expect(stdout).toContain('To become Ready, it needs a health check');
+  expect(stdout).toContain('No rehearsal can make it Ready');
   expect(cli.read('shop.system.yaml')).not.toContain('works');
   expect(cli.read('shop.runbook.md')).toContain('Confirm that the data is back');
   expect((await cli.run('rehearse', 'shop', '--keep')).stderr).toContain('Shop has no known website to open.');

@@ -95,7 +95,7 @@ it('shows a log, accepts a difference, withdraws that, selects another backup, a
   await picture('location');
   await submit();
   await page.getByText(/, or .*partial/u).waitFor();
-  await pressButton(EDIT.buttonOf(EDIT.edit, SETTINGS.check));
+  await press(page, page.getByRole('listitem', { name: SETTINGS.checks }).getByRole('button', { name: EDIT.edit }));
   await write(page, dialog.getByLabel(FIELDS.text), 'Welcome back');
   await picture('check');
   await dialog.locator('[data-primary]').click();

@@ -6,6 +6,7 @@ import { CliCommand } from '../cli-command.ts';
 import { readRuns } from '../../engine/data-folder/open/runs-reader.ts';
 import type { BasicSession } from '../session.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
+import { printHealthTable } from '../health-text.ts';
 import { printRunComparison } from '../comparison-text.ts';
 
 interface FoundRun {
@@ -34,6 +35,7 @@ export function statusCommand(): CliCommand {
       else if (view.pace !== undefined && options.steps !== true) printStages(terminal, view);
       else printRun(terminal, view);
       printRunComparison(session, view);
+      printHealthTable(terminal, [view]);
       if (isOwn && document.abort_only === true)
         terminal.line(
           'This run cannot be resumed, because another version of Blackstart started it. To abort it, run:',

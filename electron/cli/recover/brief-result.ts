@@ -7,6 +7,7 @@ import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.
 import { viewNormalList } from '../../engine/features/return-to-normal/find-item.ts';
 import { paintSign } from '../comparison-text.ts';
 import { formatHandover } from '../handover-text.ts';
+import { formatBriefHealth } from '../health-text.ts';
 import { describeOpenRecords, formatNextStep } from '../normal-text.ts';
 import { toOneLine } from '../printable.ts';
 import type { Session } from '../session.ts';
@@ -57,6 +58,7 @@ export function printBriefResult(
     systems,
     handover,
     formatDifferences(terminal, runs),
+    formatBriefHealth(terminal, runs),
     result,
     dns.map((line) => escapeInvisible(line)),
   ];

@@ -19,6 +19,8 @@ import { offerToClose } from '../run-in-terminal/closing.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import { formatHandover } from '../handover-text.ts';
+import { findFailedChecks } from '../../contract/failed-checks.ts';
+import { printHealthTable } from '../health-text.ts';
 import { printRunComparison } from '../comparison-text.ts';
 
 export async function reportIncident(
@@ -40,12 +42,13 @@ export async function reportIncident(
 }
 
 function printResults(
-  { io, terminal, command }: Session,
+  session: Session,
   folder: DataFolder,
   incident: IncidentView,
   runs: RunView[],
   { jsonLines, verbose }: AttendOptions,
 ) {
+  const { io, terminal, command } = session;
   if (jsonLines === true) {
     for (const run of runs) io.stdout.write(toJsonLine({ type: 'run.summary', run: toRunDocument(run) }));
     io.stdout.write(toJsonLine({ type: 'incident.summary', incident }));
@@ -64,6 +67,9 @@ function printResults(
     terminal.line('', terminal.paint('bold', systemName(run.system)), ...handover);
     printRunComparison({ terminal, command }, run, { isBrief: verbose !== true });
   }
+  // An attended run has shown its failed checks at the prompt.
+  const isShown = isInteractiveSession(session) && runs.some((run) => findFailedChecks(run) !== undefined);
+  if (!isShown) printHealthTable(terminal, runs);
   terminal.line('');
   printIncident({ terminal, command }, folder, incident);
 }

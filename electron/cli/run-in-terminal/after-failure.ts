@@ -5,6 +5,7 @@ import type { RunView, StepView } from '../../contract/run.ts';
 import { plainText } from '../../engine/base/tool/terminal-text.ts';
 import { askReason, indent, type TerminalPrompt, type PromptResult } from './terminal-prompt.ts';
 import { toSentence } from '../../contract/wording.ts';
+import { formatHealthTable } from '../health-text.ts';
 import { askApprover } from './approval.ts';
 import { chooseFrom } from './choose-from.ts';
 import { switchPace } from './start-stage.ts';
@@ -26,6 +27,8 @@ export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: S
   if (step.reason !== undefined)
     for (const line of statementLines(toSentence(isDeferred ? `This step was deferred: ${step.reason}` : step.reason)))
       questions.say(`  ${terminal.paint(colour, line)}`);
+  const checks = step.state === 'failed' && step.is_health_check === true ? formatHealthTable(terminal, [view]) : [];
+  if (checks.length > 0) questions.print(checks.join('\n'));
   if (step.missing.length > 0)
     questions.say(
       `  ${step.missing.join(' and ')} ${step.missing.length === 1 ? 'was' : 'were'} not found on this laptop. Install the missing program or add it to the kit's toolbox, then retry. You can also perform the step manually.`,

@@ -1,4 +1,5 @@
 /** Pure function that lists the actions available for a waiting step. It offers only what the engine would accept. */
+import { isClientChecks } from '../../contract/failed-checks.ts';
 import type { RunView, StepView } from '../../contract/run.ts';
 import { canBeDoneManually } from '../../contract/run/by-hand.ts';
 
@@ -39,10 +40,13 @@ export function availableStepActions(view: RunView, step: StepView, canCorrectDn
   const isStillRunning = survivors.length > 0;
   const typed = step.typed_secrets ?? [];
   const byHand = canBeDoneManually(step.kind);
+  const isChecks = isClientChecks(step);
+  const retry = isChecks ? 'run the checks again' : 'retry the step';
+  const override = isChecks && view.mode === 'live' ? 'cut over anyway' : 'continue without completing the step';
   const actions: [isOffered: boolean, key: string, way: StepAction['way'], words: string][] = [
     [isStillRunning, 'k', 'kill', `stop the processes that are still running (PID ${survivors.join(', ')})`],
     [isStillRunning, 'w', 'look', 'check again whether they are still running'],
-    [isStopped && !isStillRunning, 'r', 'retry', isDeferred ? 'run the step now' : 'retry the step'],
+    [isStopped && !isStillRunning, 'r', 'retry', isDeferred ? 'run the step now' : retry],
     [canCorrectDns, 'f', 'dns', 'correct the old addresses in the rebuilt DNS servers'],
     [needsDecision && !isStillRunning && typed.length > 0, 't', 'retype', `re-enter ${typed.join(', ')} and retry`],
     [
@@ -71,7 +75,7 @@ export function availableStepActions(view: RunView, step: StepView, canCorrectDn
     ],
     [step.kind !== 'approve', 's', 'skip', 'skip the step'],
     [!isDeferred, 'd', 'defer', 'defer the step until the other steps are done'],
-    [byHand && isStopped, 'o', 'override', 'override: continue without completing the step'],
+    [byHand && isStopped, 'o', 'override', `override: ${override}`],
     [step.gotos.length > 0, 'g', 'goto', 'go to another step'],
     [(step.output?.size ?? 0) > 0, 'p', 'output', 'show the step output'],
     [view.edited?.problem === null, 'e', 'text', 'use the edited runbook for steps that have not run'],

@@ -8,6 +8,7 @@ import { systemName } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import type { JournalEvent } from '../../engine/audit-log/journal/journal.ts';
 import { listOpenWarnings } from '../../engine/recovery/run/rules/open-warnings.ts';
+import type { RunState } from '../../engine/recovery/run/state/state.ts';
 import { toJsonLine, toOneLine } from '../printable.ts';
 import { formatStepLines } from '../run-text.ts';
 import type { Session } from '../session.ts';
@@ -18,6 +19,9 @@ import type { Questions } from './questions.ts';
 import { StageProgress } from './stage-progress.ts';
 
 const isOfStep = ({ type }: JournalEvent): boolean => type.startsWith('step.') || type === 'comms.sent';
+
+const isClientChecks = ({ steps }: RunState, step: string): boolean =>
+  steps.get(step)?.plan.block.at?.verb === 'client-checks';
 
 export interface WatchOptions {
   jsonLines?: boolean;
@@ -79,9 +83,18 @@ export function watchRuns(
   const keyOf = (run: string, step: string): string => (namesSystems ? `${run} ${step}` : step);
   const transfers = new TransferLines(questions);
   const titles = new Map<string, string>();
+  /** The steps whose results are printed as a table, when the run stops or ends. */
+  const tabulated = new Set<string>();
   const showOutput = (key: string, bytes: Uint8Array): void => {
     const isTransfer = transfers.show(key, bytes, titles.get(key) ?? key);
-    if (!isTransfer && (isVerbose || !namesSystems)) progress.showOutput(key, bytes);
+    if (!isTransfer && (isVerbose || !(namesSystems || tabulated.has(key)))) progress.showOutput(key, bytes);
+  };
+  const showWarnings = (run: RunState, { type }: JournalEvent, prefix: string): void => {
+    const roles = type === 'step.row-done' ? run.createdRoles.map(describeCreatedRole) : [];
+    for (const warning of [...roles, ...listOpenWarnings(run)].map((text) => `Warning: ${prefix}${text}`)) {
+      if (!warned.has(warning)) questions.say(terminal.paint('amber', warning));
+      warned.add(warning);
+    }
   };
   // The output of a step is often hidden, but the run cannot continue without the operator.
   const stopAdvising = folder.journal.subscribe((events) => {
@@ -93,24 +106,21 @@ export function watchRuns(
     if (news.kind !== 'event' || !isOfStep(news.event)) return;
     const run = folder.runs.live(news.run)?.runState ?? folder.runs.stateOf(news.run);
     const prefix = namesSystems ? `${systemName(run.created.system)}: ` : '';
-    const roles = news.event.type === 'step.row-done' ? run.createdRoles.map(describeCreatedRole) : [];
-    for (const warning of [...roles, ...listOpenWarnings(run)].map((text) => `Warning: ${prefix}${text}`)) {
-      if (!warned.has(warning)) questions.say(terminal.paint('amber', warning));
-      warned.add(warning);
-    }
+    showWarnings(run, news.event, prefix);
     if (isWithinStep(news.event)) return;
     const step = news.event.data['step'];
     const own = typeof step === 'string' ? folder.runs.stepProgress(news.run, step) : null;
     if (own === null) return;
     const changed = { ...own, id: keyOf(news.run, own.id), title: `${prefix}${own.title}` };
     titles.set(changed.id, changed.title);
+    if (isClientChecks(run, own.id)) tabulated.add(changed.id);
     // A rebuild has dozens of long ssh commands, which would bury its progress. So would those of several runs.
     const withCommands = isVerbose || !(namesSystems || isRebuild(run.plan));
     if (isBrief || isVerbose || namesSystems || (isAsked && hasLines(run))) progress.showChange(changed, withCommands);
     else if (news.event.type === 'step.looked' && changed.state === 'running' && changed.looked !== undefined)
       questions.say(`      ${toOneLine(`${changed.title}: ${changed.looked.words}`)}`);
     else
-      for (const line of changeLines(terminal, changed, { outageAt: run.created.outage_at, seen, isAsked }))
+      for (const line of changeLines(terminal, changed, { outageAt: run.created.outage_at, seen, tabulated, isAsked }))
         questions.say(toOneLine(line));
   });
   return () => {
@@ -124,6 +134,13 @@ function eventLine({ seq, type, wall, actor, run, data }: JournalEvent) {
   return { seq, type, ...(typeof step === 'string' ? { step } : {}), run, wall, actor, data };
 }
 
+interface ChangeContext {
+  outageAt: string | null;
+  seen: Map<string, string>;
+  tabulated: ReadonlySet<string>;
+  isAsked: boolean;
+}
+
 /**
  * Returns nothing if the step's state is unchanged. In an interactive session, waiting states and failure details are
  * left to the next prompt.
@@ -131,12 +148,13 @@ function eventLine({ seq, type, wall, actor, run, data }: JournalEvent) {
 function changeLines(
   terminal: Terminal,
   changed: RunStepDocument,
-  { outageAt, seen, isAsked }: { outageAt: string | null; seen: Map<string, string>; isAsked: boolean },
+  { outageAt, seen, tabulated, isAsked }: ChangeContext,
 ): string[] {
   if (seen.get(changed.id) === changed.state) return [];
   seen.set(changed.id, changed.state);
   if (isAsked && (changed.state === 'waiting' || changed.state === 'pending')) return [];
   const elapsed = outageAt === null ? undefined : (Date.now() - Date.parse(outageAt)) / 1000;
   const lines = formatStepLines(terminal, changed, elapsed);
-  return isAsked && (changed.state === 'failed' || changed.state === 'unknown') ? lines.slice(0, 1) : lines;
+  const isExplainedLater = isAsked || tabulated.has(changed.id);
+  return isExplainedLater && (changed.state === 'failed' || changed.state === 'unknown') ? lines.slice(0, 1) : lines;
 }

@@ -4,6 +4,7 @@ import { resumeAndExecute, createPageRunView } from './resume-run.ts';
 import type { Handlers } from './serve-page.ts';
 import { systemsByRole } from '../audit-log/people/known-roles.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
+import { decideChecks } from '../recovery/run/manager/decide-checks.ts';
 import { cutOver } from '../recovery/run/manager/cut-over.ts';
 import { toSlot } from '../recovery/point-selection/chosen-copies.ts';
 import { testTargets } from '../features/test-targets/test-targets.ts';
@@ -47,6 +48,10 @@ export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly s
       return createPageRunView(runs, run);
     },
     'run.command': ({ run, command }) => resumeAndExecute(folders.ofRun(run).runs, run, command),
+    'run.decide-checks': async ({ runs, reason }) => {
+      await decideChecks(folders.ofRun(runs[0] ?? '').runs, runs, reason);
+      return {};
+    },
     'run.cut-over': async ({ runs }) => {
       await cutOver(folders.ofRun(runs[0] ?? '').runs, runs);
       return {};

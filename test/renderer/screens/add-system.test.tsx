@@ -13,7 +13,7 @@ import { SETTINGS } from '../../../renderer/src/screens/add-system/texts.ts';
 import { DataCard } from '../../../renderer/src/screens/add-system/DataCard.tsx';
 import { ACCESS } from '../../../renderer/src/screens/prove/texts.ts';
 import { sampleProposal } from '../../support/sample-proposal.ts';
-import { textOf } from '../../support/static-screen.tsx';
+import { markupOf, textOf } from '../../support/static-screen.tsx';
 
 const nothing = (): undefined => undefined;
 const proposal = sampleProposal();
@@ -30,6 +30,15 @@ it('shows only the fields of the selected health check, and names what else term
   expect(shown({})).not.toContain(SETTINGS.token.label);
   expect(shown({ auth: { user: 'kim' } })).toContain(SETTINGS.token.label);
   expect(shown({ check: 'query' })).toContain(SETTINGS.query.hint);
+});
+
+it('offers the proposed checks from a client, without the deselected one', () => {
+  const props = {
+    proposal: { ...proposal, client_checks: ['SMTP answers', 'IMAP answers'] },
+    settings: { ...proposal.settings, without_checks: ['IMAP answers'] },
+  };
+  const markup = markupOf(<SettingsCard {...props} edit={nothing} kubeconfig="" token={token} />);
+  expect(markup).toMatch(/checked=""\/><span>SMTP answers.*"checkbox"\/><span>IMAP answers/u);
 });
 
 it('promises no rehearsal of a namespace without a sandbox, and offers one only for a namespace', () => {

@@ -53,6 +53,13 @@ function isMeasured({ scan: { measured, reading, source }, exclude }: CheckEvide
   return measured !== null && listBaselineGaps(measured.measurement, reading.deployment, settings).length === 0;
 }
 
+/** A rehearsal needs a complete baseline, or a health check that finds stored data, to make a system Ready. */
+export function canBecomeReady({ check, text }: CheckSettings, evidence: CheckEvidence): boolean {
+  const definition = evidence.scan.existing?.definition;
+  const findsData = check === 'query' || (check !== 'none' && text !== '');
+  return isMeasured(evidence) || findsData || (definition !== undefined && expectsContent(definition));
+}
+
 export function listCheckKinds({ existing, reading: { deployment } }: Scan): CheckKind[] {
   const isPossible: Record<CheckKind, boolean> = {
     // The runbooks have steps that run an existing check.

@@ -85,12 +85,20 @@ function listNotes({ addition }: SelectedRow, { proposal, settings }: Details, {
   ];
 }
 
+const NO_EVIDENCE: FindingDraft = {
+  code: 'not-rehearsed',
+  level: 'not-rehearsed',
+  subject: 'Health check',
+  text: 'No rehearsal can make it Ready, because it has neither a complete baseline of production nor a health check that finds its data. Add a page with an expected text, a query, or a command with an expected output.',
+};
+
 function listCheckNotes(addition: SelectedRow['addition']): Finding[] {
   const { system, reading } = addition;
   const checks = addition.clientChecks();
   const text = `These health checks pass on production, and are added: ${checks.map(titleOfCheck).join('; ')}.`;
   const proposed = checks.length === 0 ? [] : [createFinding(system, { code: 'prerequisite', level: 'note', text })];
-  return [...proposed, ...findUncovered(system, reading.deployment, checks)];
+  const unready = addition.canBecomeReady() ? [] : [createFinding(system, NO_EVIDENCE)];
+  return [...unready, ...proposed, ...findUncovered(system, reading.deployment, checks)];
 }
 
 export function listRowFindings(row: Row, details: Details | null, context: RowContext): ProposedFinding[] {

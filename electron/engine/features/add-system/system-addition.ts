@@ -45,6 +45,7 @@ import { isSameCheck, NO_CHECK } from '../../../contract/check-settings.ts';
 import { NOT_SURVEYED, surveyServer } from '../../snapshots/sources/survey-server.ts';
 import { checkSettingsOf } from '../system-plan/health-check/plan-health-check.ts';
 import {
+  canBecomeReady,
   type CheckEvidence,
   type Doubt,
   findDoubt,
@@ -360,6 +361,10 @@ export class SystemAddition {
     const own = sandboxOf(existing?.definition);
     if (own?.kubernetes === sandbox) return own;
     return targetOfContext(this.#folder.options.env, sandbox, [this.#scan.kubeconfig, host.kubeconfig ?? '', '']);
+  }
+
+  canBecomeReady(): boolean {
+    return canBecomeReady(this.settings, this.#evidence(this.settings.covers));
   }
 
   /** Returns why a person must confirm the health check, or null. */

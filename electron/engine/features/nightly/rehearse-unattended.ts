@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { measureCoverage, showsSystemFault } from '../../recovery/run/state/coverage.ts';
+import { listHealthReports } from '../../recovery/run/state/health-results.ts';
 import { comparisonOf, type RunState } from '../../recovery/run/state/state.ts';
 import type { Runbook, SignatureState, Step } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
@@ -97,9 +98,9 @@ export async function rehearseUnattended(
     const drive = async (live: LiveRun): Promise<RunOutcome> => {
       const outcome = await runWithAnswers(live, {}, { people: own.people, folder: own.dataDir, env: {}, signal });
       const run = live.runState;
-      const comparison = comparisonOf(run);
       // The recorded result refers to the rows, and this journal is about to be deleted.
-      if (comparison !== undefined) folder.journal.blobs.put(own.journal.blobs.read(comparison.blob.sha256));
+      for (const { sha256 } of [comparisonOf(run)?.blob ?? [], listHealthReports(run)].flat())
+        folder.journal.blobs.put(own.journal.blobs.read(sha256));
       recordSandboxRestore(folder.journal, run, own.journal.blobs);
       rmSync(live.runDir, { recursive: true, force: true });
       results.set(run.created.system, { result: judgeRun(run, signal), run });

@@ -7,7 +7,7 @@ import type { PlanDigests, PrintedPlan } from './printed-plan.ts';
 
 const VALID_DAYS = 365;
 
-const SYSTEM_TOPICS = ['steps', 'backups', 'secrets', 'objectives', 'scope', 'contacts', 'order'] as const;
+const SYSTEM_TOPICS = ['steps', 'backups', 'secrets', 'objectives', 'scope', 'checks', 'contacts', 'order'] as const;
 const SHARED_TOPICS = ['keys', 'kit', 'fingerprint'] as const;
 type Topic = (typeof SYSTEM_TOPICS)[number] | (typeof SHARED_TOPICS)[number];
 
@@ -18,6 +18,7 @@ const NOUNS: Readonly<Record<Topic, (systems: string) => string>> = {
   secrets: (systems) => `the keys of ${systems}`,
   objectives: (systems) => `the RTO or RPO of ${systems}`,
   scope: (systems) => `the name, owner or host of ${systems}`,
+  checks: (systems) => `the health checks of ${systems}`,
   contacts: () => 'the contacts',
   order: () => 'the recovery order',
   keys: () => 'the key shares or their custodians',
@@ -34,6 +35,7 @@ function digestSystem(system: PlannedSystem): Record<(typeof SYSTEM_TOPICS)[numb
     secrets: digest(system.secrets),
     objectives: digest(system.objectives),
     scope: digest([system.title, system.owner, system.site]),
+    checks: digest(system.checks),
     contacts: digest(system.audiences),
     order: digest(system.dependsOn),
   };

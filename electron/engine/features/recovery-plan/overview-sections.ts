@@ -34,6 +34,20 @@ function renderSiteNames({ systems, siteNames }: PlanFacts): Element[] {
   return rows.length === 0 ? [] : [renderTable(['System', 'Site names, whose DNS records must follow it'], rows)];
 }
 
+/** Systems with the same check, such as a script of their site, share a row. */
+function renderChecks({ systems }: PlanFacts): Element[] {
+  const all = systems.flatMap(({ title, checks }) => checks.map((check) => ({ title, check })));
+  const byCheck = Array.from(
+    Map.groupBy(all, ({ check }) => check),
+    ([check, same]) => ({ check, owners: [...new Set(same.map(({ title }) => title))].join(', ') }),
+  );
+  const rows = Array.from(
+    Map.groupBy(byCheck, ({ owners }) => owners),
+    ([owners, same]) => [owners, same.map(({ check }) => check).join('; ')],
+  );
+  return rows.length === 0 ? [] : [renderTable(['System', 'Health checks, which must pass before the cutover'], rows)];
+}
+
 function renderScope(facts: PlanFacts): Element[] {
   const rows = facts.systems.map(({ title, owner, site, source, dependsOn }) => [
     title,
@@ -51,6 +65,7 @@ function renderScope(facts: PlanFacts): Element[] {
     ),
     renderTable(['System', 'Owner', 'Production host', 'Depends on', 'Recovery'], rows, 'scope'),
     ...renderSiteNames(facts),
+    ...renderChecks(facts),
     ...listReplacements(facts.map.items).map((text) => h('p', text)),
     ...renderMap(facts),
   ];

@@ -22,6 +22,7 @@ import { readSuspicions, type SuspicionSources } from '../../data-folder/open/re
 import { readDeviceVkey } from '../../data-folder/open/trusted-keys.ts';
 import { type PrintedSteps, readPrintedSteps } from './cached-steps.ts';
 import { type LaptopStorage, listPlannedBackups, type PlannedBackup } from './plan-backups.ts';
+import { listPlannedChecks } from './plan-checks.ts';
 import { listPlannedAudiences, type PlannedAudience } from './plan-contacts.ts';
 import { listPlannedKeys, type PlannedKey } from './plan-keys.ts';
 import { type KitReference, readKitReference } from './plan-kit.ts';
@@ -53,6 +54,8 @@ export interface PlannedSystem extends ScreenedSteps {
   backups: PlannedBackup[];
   secrets: PlannedSecret[];
   audiences: PlannedAudience[];
+  /** The titles of its health checks. */
+  checks: string[];
   /** Why the steps could not be generated. */
   stepsProblem: string | null;
 }
@@ -133,6 +136,7 @@ function planSystem(
     backups: listPlannedBackups(filled),
     secrets: needs.flatMap((need) => toSecret(need, filled)),
     audiences: listPlannedAudiences(filled, now),
+    checks: listPlannedChecks(filled),
     ...planSteps(sources, runbooks, now),
   };
 }

@@ -74,7 +74,7 @@ export interface SystemFacts extends LaptopFacts {
 
 /** A row with what only the engine needs of its verdict. */
 export interface JudgedSystem extends SystemRow {
-  inputs: { backupProblem: BackupTests['problem'] };
+  inputs: { backupProblem: BackupTests['problem']; attempts: readonly Attempt[] };
   /** Reads the rows from the audit log. A list of systems does not need them. */
   loadComparisons: () => SystemComparisons;
 }
@@ -231,7 +231,7 @@ function buildRow(
     ...(down?.isLeftDown === true ? { is_left_down: true } : {}),
     ...judged,
     findings: withFirstSeen(judged.findings, facts.firstSeen),
-    inputs: { backupProblem: backups.problem },
+    inputs: { backupProblem: backups.problem, attempts },
     loadComparisons() {
       const shown = findCompared({ attempts, comparisons, now }) ?? selectCompared(attempts, comparisons);
       return {

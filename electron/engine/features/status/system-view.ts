@@ -22,6 +22,7 @@ import { listSystemBackups } from '../../recovery/point-selection/backup-series.
 import { toHistory } from './backup-history.ts';
 import { HEALTH_CHECK_ADDRESS } from '../../runbooks/system-file/health-check-address.ts';
 import { compareTitles } from '../../runbooks/format/compare-titles.ts';
+import { viewHealth } from './system-health.ts';
 import { viewSnapshot } from './snapshot-view.ts';
 import { listChecksToRun, listOpenChecks } from './prerequisite-checks.ts';
 import { type JudgedSystem, withoutInputs } from './system-row.ts';
@@ -63,6 +64,7 @@ export function viewSystem(folder: DataFolder, judged: JudgedSystem): SystemView
         : viewSnapshot(folder.dataDir, row.system, row.disk_space, usesVelero(definition ?? {}), comparisons.rebuild),
     storage: viewStorage(folder.dataDir, runbooks, judged),
     comparisons,
+    health_checks: viewHealth(folder, runbooks, judged.inputs.attempts),
     has_system_file: definition !== undefined,
     not_needed,
     sandbox_server: modelOf(settings)?.site === 'server' ? addressOfSandbox(definition) : undefined,

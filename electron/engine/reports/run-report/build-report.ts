@@ -104,6 +104,7 @@ export function buildReport(sources: ReportSources): Report {
     ...gaps,
     ...(view.rebuild === undefined ? {} : { rebuild: view.rebuild }),
     ...(view.findings === undefined ? {} : { carried_findings: findingsFor('report', view.findings) }),
+    ...(view.health_checks === undefined ? {} : { health_checks: view.health_checks }),
     ...(sources.screenshot === undefined ? {} : { site_screenshot: sources.screenshot }),
     data: dataGroup(sources, checks, execution, facts, history),
     results,

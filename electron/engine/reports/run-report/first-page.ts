@@ -28,6 +28,8 @@ import {
   hasUnrestored,
   NOT_RESTORED,
 } from '../../../contract/recovery-time.ts';
+import { describeHealth } from '../../../contract/health-results.ts';
+import { toHealthList } from '../../../contract/health-table.ts';
 import { comparisonCells, comparisonColumns } from './comparison-part.ts';
 import { COMPARISON_TITLE, listDifferences, summarizeComparisons } from '../../../contract/comparison-view.ts';
 
@@ -61,6 +63,7 @@ export function firstPage(report: Report): Element[] {
     verdictLine(headlineOf(report)),
     ...warningList(results.judgement?.warnings ?? []),
     resultBoxes(report),
+    ...healthSummary(report),
     ...comparisonSummary(report),
     ...picture,
     h('div', { class: 'two' }, [activationBlock(report), peopleBlock(report)]),
@@ -86,6 +89,11 @@ function warningList(warnings: readonly string[]): Element[] {
   const lines = [...warnings.slice(0, FEW), ...(rest > 0 ? [`${rest} more under “Results”.`] : [])];
   const items = lines.map((text) => h('li', text));
   return items.length === 0 ? [] : [h('ul.warnings', items)];
+}
+
+function healthSummary({ identity, health_checks }: Report): Element[] {
+  const table = toHealthList([{ system: identity.system, health_checks }]);
+  return table === null ? [] : [h('p', { class: 'nothing' }, h('strong', describeHealth(table.summary)))];
 }
 
 function comparisonSummary({ rebuild }: Report): Element[] {

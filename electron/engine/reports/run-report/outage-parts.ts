@@ -1,5 +1,5 @@
 /** Builds the annex of an incident's report: the incident as a whole, then every attempt of every system. */
-import type { Attempt, IncidentSummary } from '../../../contract/incident-summary.ts';
+import { type Attempt, type IncidentSummary, listLastAttempts } from '../../../contract/incident-summary.ts';
 import { DNS_TEXTS } from '../../../contract/rebuild.ts';
 import { formatBytes, systemName, toSentence } from '../../../contract/wording.ts';
 import {
@@ -11,6 +11,7 @@ import {
   type ReportPart,
   statusMark,
 } from '../../base/document/block.ts';
+import { healthBlocks, incidentHealthParts, isLiveIncident } from './health-part.ts';
 import { incidentParts } from './incident-parts.ts';
 import { comparisonBlocks, findingBlocks } from './comparison-part.ts';
 import { listBlocks, toDnsRow } from './rebuild-part.ts';
@@ -18,6 +19,7 @@ import { listBlocks, toDnsRow } from './rebuild-part.ts';
 /** @param detailed The run that the numbered parts of the report are about. */
 export function outageParts(outage: IncidentSummary, detailed: string | null): ReportPart[] {
   const { attempts } = outage;
+  const last = listLastAttempts(attempts);
   const rows = attempts.map(({ run, title, state, begun_at, finished_at, operators, aborted }, index) => [
     index + 1,
     title,
@@ -35,11 +37,13 @@ export function outageParts(outage: IncidentSummary, detailed: string | null): R
   };
   return [
     ...incidentParts(outage),
+    ...incidentHealthParts(outage),
     { id: 'attempts', title: 'Recovery attempts', blocks: [table] },
     ...attempts.map((attempt, index) => ({
       id: `attempt-${index + 1}`,
       title: `Attempt ${index + 1}: ${systemName(attempt.system)}`,
       blocks: [
+        ...(last.includes(attempt) ? [] : healthBlocks([attempt], isLiveIncident(outage))),
         ...(attempt.run === detailed ? [] : attemptComparison(attempt)),
         ...attemptBlocks(attempt),
         ...adHocBlocks(attempt),

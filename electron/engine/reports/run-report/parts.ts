@@ -23,6 +23,7 @@ import { people } from './people-part.ts';
 import { results } from './results-part.ts';
 import { outageCorrectionRows } from '../../../contract/outage-correction.ts';
 import { rebuildParts } from './rebuild-part.ts';
+import { healthParts } from './health-part.ts';
 import { comparisonParts } from './comparison-part.ts';
 import { siteScreenshotParts } from './site-screenshot.ts';
 
@@ -42,6 +43,7 @@ function describeLevel({ level, is_read_only }: Report['data']['backups'][number
 
 export function reportParts(report: Report): ReportPart[] {
   return [
+    ...healthParts(report),
     ...comparisonParts(report),
     ...summaryParts(report),
     ...rebuildParts(report),

@@ -9,16 +9,35 @@ type Auth = CheckSettings['auth'];
 
 const NEW_AUTH: Readonly<Record<string, Auth>> = { header: { header: DEFAULT_TOKEN_HEADER }, user: { user: '' } };
 
-interface Props {
-  kinds: readonly CheckKind[];
+interface DirectProps {
   databases: readonly { value: string; label: string }[];
-  note: string | undefined;
   value: CheckSettings;
   onChange(changed: Partial<CheckSettings>): void;
-  token: TokenField;
+  /** Null if this check cannot send one. */
+  token: TokenField | null;
 }
 
-export function HealthCheckFields({ kinds, databases, note, value: settings, onChange: change, token }: Props) {
+interface Props extends DirectProps {
+  kinds: readonly CheckKind[];
+  note: string | undefined;
+}
+
+export function HealthCheckFields({ kinds, note, ...fields }: Props) {
+  return (
+    <>
+      <SelectField
+        label={SETTINGS.check}
+        hint={note}
+        options={kinds.map((kind) => ({ value: kind, label: SETTINGS.checkKinds[kind] }))}
+        value={fields.value.check}
+        onChange={(kind) => fields.onChange({ check: CheckKind.parse(kind) })}
+      />
+      <DirectCheckFields {...fields} />
+    </>
+  );
+}
+
+export function DirectCheckFields({ databases, value: settings, onChange: change, token }: DirectProps) {
   const { check } = settings;
   const field = (name: 'url' | 'text' | 'query' | 'query_database' | 'command') => ({
     value: settings[name],
@@ -26,15 +45,10 @@ export function HealthCheckFields({ kinds, databases, note, value: settings, onC
   });
   return (
     <>
-      <SelectField
-        label={SETTINGS.check}
-        hint={note}
-        options={kinds.map((kind) => ({ value: kind, label: SETTINGS.checkKinds[kind] }))}
-        value={check}
-        onChange={(kind) => change({ check: CheckKind.parse(kind) })}
-      />
       {check === 'page' && <TextField label={SETTINGS.url} mono {...field('url')} />}
-      {check === 'page' && <AuthFields auth={settings.auth} onChange={(auth) => change({ auth })} token={token} />}
+      {check === 'page' && token !== null && (
+        <AuthFields auth={settings.auth} onChange={(auth) => change({ auth })} token={token} />
+      )}
       {check === 'query' && databases.length > 1 && (
         <SelectField
           label={SETTINGS.database}

@@ -8,7 +8,7 @@ import {
 import { SYSTEM_QUESTIONS } from '../../../../electron/contract/system-answers.ts';
 import { Card } from '../../components/Card.tsx';
 import { DependsOnField } from '../../components/DependsOnField.tsx';
-import { SelectField, TextField } from '../../components/Fields.tsx';
+import { CheckField, memberOf, SelectField, TextField } from '../../components/Fields.tsx';
 import { useSandboxContexts } from './use-sandbox-contexts.ts';
 import type { FormProps } from './form-props.ts';
 import { SETTINGS } from './texts.ts';
@@ -58,6 +58,7 @@ export function SettingsCard({ proposal, settings, edit, kubeconfig, token }: Pr
           onChange={(changed) => edit({ ...settings, ...changed, accepts_unverified_text: false })}
           token={token}
         />
+        <ClientCheckFields proposal={proposal} settings={settings} edit={edit} />
         <div className="field">
           <div className="pair">
             <TextField label={SYSTEM_QUESTIONS.rto.label} {...field('rto')} />
@@ -82,6 +83,22 @@ export function SettingsCard({ proposal, settings, edit, kubeconfig, token }: Pr
         {change === 'new' && <TextField label={SETTINGS.into} mono {...field('into')} />}
       </div>
     </Card>
+  );
+}
+
+function ClientCheckFields({ proposal: { client_checks: titles = [] }, settings, edit }: FormProps) {
+  const selected = titles.filter((title) => settings.without_checks?.includes(title) !== true);
+  const select = (kept: string[]): void =>
+    edit({ ...settings, without_checks: titles.filter((title) => !kept.includes(title)) });
+  if (titles.length === 0) return null;
+  return (
+    <div className="field anywhere" role="group" aria-label={SETTINGS.clientChecks}>
+      <span className="label">{SETTINGS.clientChecks}</span>
+      {titles.map((title) => (
+        <CheckField key={title} label={title} {...memberOf(selected, title, select)} />
+      ))}
+      <span className="s12 t3">{SETTINGS.clientChecksHint}</span>
+    </div>
   );
 }
 

@@ -226,6 +226,8 @@ export const SETTINGS = {
   noTls: 'Why no certificate is needed',
   check: 'Health check',
   checkKinds: { none: 'None', page: 'Page', query: 'SQL query', command: 'Command' },
+  clientChecks: 'Health checks from a client',
+  clientChecksHint: 'These pass on production. You can add more, and your own script, in the system’s settings.',
   auth: 'Authentication',
   authKinds: [
     { value: 'none', label: 'None' },

@@ -13,6 +13,7 @@ import { Glyph } from '../../components/Glyph.tsx';
 import { Notice, StatusIcon } from '../../components/StatusLabels.tsx';
 import { systemName } from '../../wording.ts';
 import { RunComparison } from '../comparison/RunComparison.tsx';
+import { HealthResults } from '../health/HealthResults.tsx';
 import { KeptItems } from '../run/rebuild/Handover.tsx';
 import { RehearsalFacts } from '../run/rebuild/RehearsalFacts.tsx';
 import { ServicesLeftRunning } from '../run/ServicesLeftRunning.tsx';
@@ -86,6 +87,7 @@ export function Completion({ summary, outcome, attempts, normal, next, children 
       )}
       {normal !== null && <NormalList list={normal} next={next} summary={summary} runs={runs} />}
       {summary.systems.length > 0 && <Figures summary={summary} runs={runs} />}
+      <HealthResults runs={runs} />
       {compared.map((view) => (
         <RunComparison key={view.id} view={view} name={only === undefined ? systemName(view.system) : undefined} />
       ))}

@@ -17,6 +17,7 @@ import {
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { formatDataLoss, capitalize, formatMeasured } from '../../../../electron/contract/wording.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
+import { toHealthList } from '../../../../electron/contract/health-table.ts';
 import { Meter } from '../../components/Measures.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { type StatusLabel, NOT_RESTORED_LABEL } from '../../components/texts.ts';
@@ -138,13 +139,14 @@ function Health({ systems }: { systems: readonly SystemResult[] }) {
   const passed = rows.filter(({ status }) => status.tone === 'green').length;
   const manual = rows.filter(({ status }) => status === HEALTH_LABELS.manual).length;
   const good = manual > 0 ? HEALTH_LABELS.manual : HEALTH_LABELS.passed;
+  const list = toHealthList(systems.flatMap(({ view }) => view ?? []));
   const bad = rows.some(({ status }) => status.tone === 'red') ? HEALTH_LABELS.failed : HEALTH_LABELS.incomplete;
   return (
     <Figure
       className="checks"
       title={FIGURES.health}
       status={passed === rows.length ? good : bad}
-      value={FIGURES.count(passed, rows.length)}
+      value={list === null ? FIGURES.count(passed, rows.length) : FIGURES.count(list.summary.passed, list.rows.length)}
       note={passed === 0 ? '' : describeHealth(systems, manual)}
     >
       {rows.map(({ result, check, status }) => (

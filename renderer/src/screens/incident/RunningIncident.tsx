@@ -12,6 +12,7 @@ import { NEXT_ACTION } from '../run/texts.ts';
 import { useRunControls } from '../run/use-run-controls.ts';
 import { type Received, type RunSession, useRun } from '../run/use-run.ts';
 import { CutoverContext } from '../run/questions/CutoverQuestion.tsx';
+import { IncidentRunsContext } from '../run/rebuild/FailedChecks.tsx';
 import { Clock } from '../../components/Clock.tsx';
 import { useNow } from '../../use-now.ts';
 import { type IncidentDialog, ResumeIncidentDialog } from './IncidentDialogs.tsx';
@@ -226,7 +227,9 @@ function MemberRun(props: MemberRunProps) {
         </IncidentClocks>
       )}
       <CutoverContext value={isShared ? { cutover, runs: atCutover } : null}>
-        <RunPanes controls={controls} list={list} heading={heading} isCovered={isCovered} hasActions />
+        <IncidentRunsContext value={Array.from(runs.values(), (one) => one.view)}>
+          <RunPanes controls={controls} list={list} heading={heading} isCovered={isCovered} hasActions />
+        </IncidentRunsContext>
       </CutoverContext>
       {onResumed !== null && <Resuming incident={incident} runs={runs} run={run} view={view} onClose={resumed} />}
     </>

@@ -13,6 +13,8 @@ import { ACTIONS, NEXT_ACTION, SHORTCUTS } from './texts.ts';
 import { TOOLS } from './unplanned/texts.ts';
 import { hasOpenTerminal } from './unplanned/use-run-tools.ts';
 import type { RunSession } from './use-run.ts';
+import { findFailedChecks } from '../../../../electron/contract/failed-checks.ts';
+import { HEALTH } from '../health/texts.ts';
 import { CORRECT_OUTAGE } from '../start/texts.ts';
 
 interface ActionBarProps {
@@ -72,11 +74,20 @@ function moreItems({ view, step, tools, onDialog }: ActionBarProps, can: Allowed
   ];
 }
 
+/** Failed health checks have two ways on: they run again, or the operator overrides them. */
+const holdsCutover = (view: RunView, step: StepView | null): boolean =>
+  view.mode === 'live' && !takesNoCommands(view) && step !== null && findFailedChecks(view)?.id === step.id;
+
+function listStepActions(view: RunView, step: StepView | null): AllowedActions {
+  // Hide step actions next to "Start stage", where "Skip" would appear to skip the whole stage.
+  const isHidden = step === null || lineStartedBy(view, step) !== undefined || holdsCutover(view, step);
+  return isHidden ? NO_ACTIONS : allowedActions(step);
+}
+
 export function ActionBar(props: ActionBarProps) {
   const { run, view, step, action, answer, tools, onPress, onDialog } = props;
   const over = takesNoCommands(view);
-  // Hide step actions next to "Start stage", where "Skip" would appear to skip the whole stage.
-  const can = step === null || over || lineStartedBy(view, step) !== undefined ? NO_ACTIONS : allowedActions(step);
+  const can = over ? NO_ACTIONS : listStepActions(view, step);
   const needsDecision = !over && (step?.state === 'failed' || step?.state === 'unknown');
   const running = !over && step?.state === 'running';
   const attach = useAttach(run, step);
@@ -87,7 +98,8 @@ export function ActionBar(props: ActionBarProps) {
     again === null || step?.typed_secrets === undefined
       ? null
       : () => run.send({ do: 'retry', step: again, ask_again: true });
-  const retry = again === null ? null : () => run.send({ do: 'retry', step: again });
+  const retry =
+    again === null ? null : () => (action.kind === 'answer' ? onPress() : run.send({ do: 'retry', step: again }));
   useShortcuts([
     !over && { key: 'n', label: SHORTCUTS.writeNote, run: open({ kind: 'note' }) },
     !over && {
@@ -109,6 +121,7 @@ export function ActionBar(props: ActionBarProps) {
           {ACTIONS.typeSecretAgain}
         </Button>
       )}
+      {holdsCutover(view, step) && <Button onPress={open({ kind: 'override-checks' })}>{HEALTH.override}</Button>}
       <StepActions can={can} step={step} onDialog={onDialog} />
       <span className="end">
         {!over && hasOpenTerminal(view) && (

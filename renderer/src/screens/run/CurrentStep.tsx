@@ -20,6 +20,8 @@ import { Assertions } from './Assertions.tsx';
 import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import { InterruptedStepNotice } from './InterruptedStepNotice.tsx';
 import { StepFailure } from './StepFailure.tsx';
+import { FailedChecks } from './rebuild/FailedChecks.tsx';
+import { findFailedChecks } from '../../../../electron/contract/failed-checks.ts';
 import { LiveOutput } from './LiveOutput.tsx';
 import { NoReturnWarning } from './dialogs/NoReturnWarning.tsx';
 import { isWorking, watchedStep } from './lines/line-steps.ts';
@@ -91,6 +93,13 @@ function Body({ run, view, step, onDialog }: Pick<CurrentStepProps, 'run' | 'vie
             <StepCommands step={step} />
           </>
         )}
+      </>
+    );
+  if (findFailedChecks(view)?.id === step.id && view.abort_only !== true)
+    return (
+      <>
+        {head}
+        <FailedChecks run={run} view={view} />
       </>
     );
   // The generated actions of a rebuild capture dozens of values for each other.

@@ -9,6 +9,7 @@ import type { RunSession } from './use-run.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import type { RunDialog } from './dialogs/RunDialogs.tsx';
+import { HealthResults } from '../health/HealthResults.tsx';
 import { JumpedSteps } from './JumpedSteps.tsx';
 import { FailedStepParams } from './unplanned/FailedStepParams.tsx';
 import { splitStatement } from '../../../../electron/contract/run/confirm-statement.ts';
@@ -102,6 +103,7 @@ export function StepFailure({
       </div>
       <DnsCorrection run={run} />
       {step.missing.length > 0 && <MissingPrograms step={step} />}
+      {step.is_health_check === true && <HealthResults runs={[view]} />}
       {surviving.length > 0 && (
         <Notice tone="amber">
           <b className="med">{FAILURE.stillRunning(surviving.length)}</b>{' '}

@@ -7,6 +7,8 @@ import { NEXT_ACTION, RUN } from './texts.ts';
 import { STEP_PARAMS, TOOLS } from './unplanned/texts.ts';
 import { isDeferredStepDue } from './waiting-label.ts';
 import { findTargetToChange } from '../../../../electron/contract/cutover.ts';
+import { findFailedChecks } from '../../../../electron/contract/failed-checks.ts';
+import { HEALTH_TEXTS } from '../../../../electron/contract/health-table.ts';
 import { HANDOVER } from './rebuild/texts.ts';
 
 /** The effect of the primary button: it sends a command, opens a dialog or navigates. */
@@ -129,6 +131,7 @@ function failureAction(view: RunView, step: StepView, id: string): NextAction {
   if (isDeferredStepDue(step)) return laterAction(step, id);
   if (view.survivors.some((survivor) => survivor.step === step.id))
     return { kind: 'dialog', id, label: NEXT_ACTION.checkRunningProcesses, dialog: 'outcome' };
+  if (findFailedChecks(view)?.id === step.id) return { kind: 'answer', id, label: HEALTH_TEXTS.retry };
   const target = step.verb === 'check-target' ? findTargetToChange(view) : undefined;
   if (target !== undefined) return { kind: 'change', id, label: HANDOVER.changeTarget, name: target.name };
   const [value] = suspectValues(view, step);

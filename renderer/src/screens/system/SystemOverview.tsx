@@ -20,6 +20,7 @@ import { FindingList, FixButton } from '../../components/FindingList.tsx';
 import { FINDINGS } from '../../components/texts.ts';
 import { RequirementsCard } from './RequirementsCard.tsx';
 import { toSentence } from '../../../../electron/contract/wording.ts';
+import { SystemHealthCard } from '../health/SystemHealthCard.tsx';
 import { StorageCards } from './storage/StorageCards.tsx';
 
 function RefreshStatus({ refreshed }: PrerequisiteActions) {
@@ -122,6 +123,7 @@ export function SystemOverview({ view, checks: given, isAssessed, actions, onCha
         ) : (
           <AllChecks {...checks} />
         )}
+        {isAssessed && <SystemHealthCard view={view} />}
         <RequirementsCard
           site={view.row.source === 'kubernetes' ? 'cluster' : 'server'}
           rows={view.storage === undefined ? view.snapshot?.requirements : []}

@@ -7,6 +7,7 @@ import { sampleComparison, summaryOf } from '../../../support/sample-comparison.
 import { FULL_REHEARSAL, runView, smallRunbook, stepView } from '../../../support/run-view.ts';
 import { buildReport } from '../../../../electron/engine/reports/run-report/build-report.ts';
 import { renderReport } from '../../../../electron/engine/reports/run-report/render-report.ts';
+import { ofScript, proposed } from '../../../support/health-rows.ts';
 import { TEXTS } from '../../../support/texts.ts';
 
 function report(view: Partial<RunView> = {}, events: JournalEvent[] = []): Report {
@@ -31,6 +32,15 @@ function report(view: Partial<RunView> = {}, events: JournalEvent[] = []): Repor
     now: new Date('2026-09-15T02:00:00Z'),
   });
 }
+
+it.each(['rehearsal', 'live'] as const)('counts the health checks first, and lists them once: %s', (mode) => {
+  const rows = [proposed('SMB answers'), ofScript('HR is closed', 'failed', { detail: '<b>read</b> salaries' })];
+  const checked = Report.parse(report({ mode, health_checks: { rows } }));
+  const body = renderReport(checked, 'html').replace(/<script[^]*?<\/script>/gu, '');
+  expect(body).toMatch(/1 of 2 health checks failed[^]*1 of 2 health checks failed[^]*HR is closed[^]*SMB answers/u);
+  expect(body).not.toContain('<b>read');
+  expect(renderReport(checked, 'md').match(/salaries/gu)).toHaveLength(1);
+});
 
 describe('the report says first whether the target was met', () => {
   it('has the headline of the terminal, and the time to spare', () => {

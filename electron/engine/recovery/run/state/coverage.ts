@@ -8,7 +8,7 @@ import { runbookOf } from './plan.ts';
 import { comparisonOf, type RunState, stepAndCallers, type StepState } from './state.ts';
 import { actionsOf, isRebuild as rebuilds } from '../../../../contract/step.ts';
 import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
-import { summariseHealthOf } from './health-results.ts';
+import { listHealthReports, listImpliedHealth, summariseHealthOf } from './health-results.ts';
 import { lacksServer, listUnrestored } from './unrestored.ts';
 
 /** A call is represented by its steps. The others take no machine time. */
@@ -95,7 +95,7 @@ export function measureCoverage(run: RunState): RunCoverage {
     ...(lacksServer(run) && { lacks_server: true }),
     ...(procedure === undefined ? {} : { procedure, depends_on: definition?.depends_on ?? [] }),
     ...(comparison === undefined ? {} : { comparison }),
-    ...(health === undefined ? {} : { health }),
+    ...(health === undefined ? {} : { health, health_reports: listHealthReports(run), implied_health: listImpliedHealth(run) }),
     ...transfersOf(run),
   };
 }

@@ -2,6 +2,7 @@
 import {
   addSummaries,
   HealthReport,
+  type HealthRow,
   type HealthSummary,
   summariseHealth,
 } from '../../../../contract/health-results.ts';
@@ -23,16 +24,18 @@ export function summariseHealthOf(run: RunState): HealthSummary | undefined {
   return summaries.length === 0 ? undefined : summaries.reduce(addSummaries);
 }
 
+export const listHealthReports = (run: RunState): BlobReference[] =>
+  listCurrent(run).flatMap(({ recorded }) => recorded?.report ?? []);
+
+export const listImpliedHealth = (run: RunState): HealthRow[] => listCurrent(run).flatMap(({ implied }) => implied);
+
 export function loadHealthReport(
-  run: RunState,
+  blobs: readonly BlobReference[],
+  implied: readonly HealthRow[],
   load: (blob: BlobReference) => string | null,
 ): HealthReport | undefined {
-  const reports = listCurrent(run).flatMap(({ recorded, implied }): HealthReport[] => {
-    const text = recorded === undefined ? null : load(recorded.report);
-    if (text === null) return implied.length === 0 ? [] : [{ rows: implied }];
-    const report = HealthReport.parse(JSON.parse(text));
-    return [{ ...report, rows: [...report.rows, ...implied] }];
-  });
-  const last = reports.at(-1);
-  return last && { ...last, rows: reports.flatMap(({ rows }) => rows) };
+  const texts = blobs.flatMap((blob) => load(blob) ?? []);
+  const reports = texts.map((text) => HealthReport.parse(JSON.parse(text)));
+  if (reports.length === 0 && implied.length === 0) return undefined;
+  return { ...reports.at(-1), rows: [...reports.flatMap(({ rows }) => rows), ...implied] };
 }

@@ -32,7 +32,7 @@ import { formatClusterAddress } from '../../../../contract/cluster-address.ts';
 import { formatHostAddress } from '../../../../contract/host-address.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { effectOf, ProductionComparison } from '../../../../contract/production-comparison.ts';
-import { loadHealthReport } from './health-results.ts';
+import { listHealthReports, listImpliedHealth, loadHealthReport } from './health-results.ts';
 import { findJobsOnlyCheck, lacksServer, listOmittedRestores, listRestores } from './unrestored.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
@@ -60,7 +60,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
   const restores = new Set(listRestores(run).map(({ step }) => step));
   const isJobsOnly = findJobsOnlyCheck(run) !== undefined;
   const isDown = lacksServer(run);
-  const health = loadHealthReport(run, (blob) => sources.load(blob));
+  const health = loadHealthReport(listHealthReports(run), listImpliedHealth(run), (blob) => sources.load(blob));
   const expected = isDown || run.restoredAt !== null ? null : forecast.restored;
   return {
     ...head(run, sources, now, forecast),

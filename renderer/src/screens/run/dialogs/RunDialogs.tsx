@@ -16,6 +16,7 @@ import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { useDraft } from '../../../drafts.ts';
 import { FORM } from '../../../components/texts.ts';
 import { JumpedSteps } from '../JumpedSteps.tsx';
+import { OverrideChecksDialog } from '../rebuild/FailedChecks.tsx';
 import { ChangeDialog } from '../unplanned/ChangeDialog.tsx';
 import { CommandDialog } from '../unplanned/CommandDialog.tsx';
 import { RunbookDialog } from '../unplanned/RunbookDialog.tsx';
@@ -28,7 +29,7 @@ export type RunDialog =
   | { kind: 'outage-time' | 'command' | 'status' | 'runbook' | 'details' }
   | { kind: 'change'; name?: string }
   | { kind: 'tell'; audience: string }
-  | { kind: 'dead' | 'goto' | 'note' | 'abort' | 'outcome' | 'hand' | 'handover' };
+  | { kind: 'dead' | 'goto' | 'note' | 'abort' | 'outcome' | 'hand' | 'handover' | 'override-checks' };
 
 /** A dialog stays bound to the step that it was opened for, even if the run advances. */
 type OpenDialog = RunDialog & { step: string | null };
@@ -83,6 +84,8 @@ function RunDialogs({ run, view, dialog, onShow, onSelect, onClose }: RunDialogs
           onClose={onClose}
         />
       );
+    case 'override-checks':
+      return <OverrideChecksDialog {...given} />;
     case 'abort':
       return <AbortDialog {...given} />;
     case 'dead':

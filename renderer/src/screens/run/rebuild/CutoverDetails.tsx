@@ -5,6 +5,8 @@ import type { RunView } from '../../../../../electron/contract/run.ts';
 import { Card } from '../../../components/Card.tsx';
 import { FindingList } from '../../../components/FindingList.tsx';
 import { PreviewSite } from '../../../components/RebuiltSite.tsx';
+import { TextList } from '../../../components/TextList.tsx';
+import { HealthResults } from '../../health/HealthResults.tsx';
 import { useQuery } from '../../../engine-context.ts';
 import { RunComparison } from '../../comparison/RunComparison.tsx';
 import { DnsCommands, DnsRecords } from './Handover.tsx';
@@ -35,19 +37,6 @@ function Findings({ runs }: Props) {
   );
 }
 
-function TextList({ title, items }: { title: string; items: readonly string[] }) {
-  if (items.length === 0) return null;
-  return (
-    <Card title={title}>
-      <ul className="body stack anywhere">
-        {items.map((item) => (
-          <li key={item}>{item}</li>
-        ))}
-      </ul>
-    </Card>
-  );
-}
-
 const hasSiteWithoutName = ({ rebuild }: RunView): boolean =>
   rebuild?.handover?.dns.length === 0 &&
   rebuild.comparison?.rows.some(({ part, item }) => part === 'sites' && URL.canParse(item)) === true;
@@ -61,6 +50,7 @@ export function CutoverDetails({ runs }: Props) {
       {incident !== undefined && hasHandover && (
         <StolenSecrets incident={incident} systems={runs.map(({ system }) => system)} />
       )}
+      <HealthResults runs={runs} />
       <Findings runs={runs} />
       <TextList title={HANDOVER.itemsAtCutover} items={handover.action_items} />
       {hasHandover && <DnsRecords dns={handover.dns} isPending runs={runs} />}

@@ -3,12 +3,14 @@ import { TaskCard, useTask } from '../../../components/LongTask.tsx';
 import { type ReactNode } from 'react';
 import type { BackupChoice } from '../../../../../electron/contract/add-system.ts';
 import type { SavedEdit, SystemEdit, SystemSettings } from '../../../../../electron/contract/system-settings.ts';
+import type { CheckEdit } from '../../../../../electron/contract/check-edits.ts';
+import { hasOpenChecks, summariseHealth } from '../../../../../electron/contract/health-results.ts';
 import { firstMissing, FormDialog } from '../../../components/FormDialog.tsx';
 import { NameField, usePeopleNames, useYourName } from '../../../components/NameField.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useCredentialFile } from '../../../components/use-credential-file.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { EDIT } from './texts.ts';
+import { CHECKS, EDIT } from './texts.ts';
 
 export interface EditProps {
   title: string;
@@ -22,7 +24,9 @@ export type SettingProps = EditProps & { settings: SystemSettings };
 
 interface Props extends EditProps {
   /** Called once for each attempt, so it can take a secret from its field. */
-  toEdit(): SystemEdit;
+  toEdit(): SystemEdit | CheckEdit;
+  /** Replaces "Save changes". */
+  label?: string;
   isChanged?: boolean;
   missing?: string | undefined;
   /** Whether saving reads or writes the credential store. */
@@ -43,9 +47,20 @@ export function SettingDialog(props: Props) {
   const author = useAuthor();
   const store = useCredentialFile();
   const task = useTask('edit');
+  const saveChecks = async (edit: CheckEdit): Promise<SavedEdit> => {
+    const variables = edit.add !== undefined && 'script' in edit.add ? edit.add.script.variables : [];
+    try {
+      const { signed, warnings, production } = await client.call('system.edit-checks', { by: author.value, edit });
+      const summary = summariseHealth(production);
+      return { signed, warnings: hasOpenChecks(summary) ? [CHECKS.onProduction(summary), ...warnings] : warnings };
+    } finally {
+      for (const { value } of variables) value.fill(0);
+    }
+  };
   const save = useAction(async () => {
     if (needsStore && !(await store.open())) return;
     const edit = toEdit();
+    if ('systems' in edit) return onSaved(await saveChecks(edit));
     const results: SavedEdit[] = [];
     try {
       for (const system of systems) {
@@ -69,7 +84,7 @@ export function SettingDialog(props: Props) {
         wide
         title={title}
         id={title}
-        label={EDIT.save}
+        label={props.label ?? EDIT.save}
         missing={missing ?? firstMissing([isChanged, EDIT.unchanged], [author.value, FORM.needName])}
         submit={save}
         onClose={cancel}

@@ -2,10 +2,8 @@
 import { useState } from 'react';
 import { WITHOUT_SANDBOX } from '../../../../../electron/contract/add-system.ts';
 import type { SystemEdit } from '../../../../../electron/contract/system-settings.ts';
-import { isSameCheck } from '../../../../../electron/contract/check-settings.ts';
-import { CheckField, memberOf, TextField, usePassphrase } from '../../../components/Fields.tsx';
+import { CheckField, memberOf, TextField } from '../../../components/Fields.tsx';
 import { firstMissing } from '../../../components/FormDialog.tsx';
-import { HealthCheckFields } from '../../add-system/HealthCheckFields.tsx';
 import { MasterKeyFields, SandboxFields } from '../../add-system/SettingsCard.tsx';
 import { type EditProps, SettingDialog, type SettingProps } from './SettingDialog.tsx';
 import { EDIT } from './texts.ts';
@@ -97,33 +95,6 @@ export function MasterKeyForm({ settings, ...dialog }: SettingProps) {
       toEdit={() => ({ master_key: key })}
     >
       <MasterKeyFields secrets={settings.secrets} value={key} onChange={setKey} />
-    </SettingDialog>
-  );
-}
-
-export function HealthCheckForm({ settings, ...dialog }: SettingProps) {
-  const [check, setCheck] = useState(
-    settings.check.check === 'none' ? { ...settings.check, check: 'page' as const } : settings.check,
-  );
-  const token = usePassphrase();
-  const hasToken = token.isTyped && check.check === 'page' && check.auth !== null;
-  const isSearched = check.check === 'page' && check.text !== '' && settings.services.length > 0;
-  return (
-    <SettingDialog
-      {...dialog}
-      isChanged={!isSameCheck(check, settings.check) || hasToken || settings.is_check_unverified}
-      needsStore={hasToken || isSearched}
-      toEdit={() => ({ check, check_token: hasToken ? new TextEncoder().encode(token.take()) : undefined })}
-    >
-      <HealthCheckFields
-        kinds={settings.check_kinds}
-        databases={settings.sql_databases.map(({ id, name }) => ({ value: id, label: name }))}
-        note={isSearched ? EDIT.textIsSearched : undefined}
-        value={check}
-        onChange={(changed) => setCheck({ ...check, ...changed })}
-        token={token.field}
-      />
-      <p className="s13 t2">{EDIT.needsRehearsal}</p>
     </SettingDialog>
   );
 }

@@ -21,9 +21,11 @@ interface Props {
   lines: readonly ReactNode[];
   /** Shown if there are no lines. */
   empty?: string;
+  /** Shown below, across the whole row. */
+  children?: ReactNode;
 }
 
-export function SettingRow({ name, forms, lines, empty = EDIT.none }: Props) {
+export function SettingRow({ name, forms, lines, empty = EDIT.none, children }: Props) {
   const editing = use(EditContext);
   const [open, setOpen] = useState(editing?.opened === name ? 0 : null);
   const close = (): void => setOpen(null);
@@ -52,6 +54,7 @@ export function SettingRow({ name, forms, lines, empty = EDIT.none }: Props) {
           {form?.({ title: name, systems: editing.systems, onSaved, onClose: close })}
         </div>
       )}
+      {children}
     </li>
   );
 }

@@ -1,5 +1,4 @@
 /** What each row of the settings shows, and which form edits it. */
-import { describeCheck } from '../../../../../electron/contract/check-settings.ts';
 import type { SystemRow } from '../../../../../electron/contract/home.ts';
 import { formatLinkSpeed } from '../../../../../electron/contract/link-speed.ts';
 import { Prerequisite, PREREQUISITE_LABELS } from '../../../../../electron/contract/prerequisites.ts';
@@ -12,14 +11,7 @@ import { systemName } from '../../../wording.ts';
 import { AssignForm, LocationsForm } from './BackupForms.tsx';
 import { ContactsForm, contactsIn } from './ContactsDialog.tsx';
 import { SandboxDialog } from './SandboxDialog.tsx';
-import {
-  HealthCheckForm,
-  ListForm,
-  MasterKeyForm,
-  SandboxClusterForm,
-  TextsForm,
-  type TextSetting,
-} from './SettingForms.tsx';
+import { ListForm, MasterKeyForm, SandboxClusterForm, TextsForm, type TextSetting } from './SettingForms.tsx';
 import { type Form, SettingRow } from './SettingRow.tsx';
 import { BACKUPS, DEPENDENCIES, EDIT, ROWS, SANDBOX, VALUES } from './texts.ts';
 
@@ -157,20 +149,6 @@ export function MasterKeyRow({ settings }: Pick<Props, 'settings'>) {
   const line = key && ('secret' in key ? <code>{key.secret}</code> : VALUES.notNeeded(key.none));
   const form: Form = (props) => <MasterKeyForm {...props} settings={settings} />;
   return <SettingRow name={ROWS.masterKey} lines={[line]} empty={VALUES.noMasterKey} forms={editWith(form)} />;
-}
-
-export function HealthCheckRow({ settings }: Pick<Props, 'settings'>) {
-  const { check, is_check_unverified: isUnverified, has_baseline: isCompared } = settings;
-  const isSet = check.check !== 'none';
-  const form: Form = (props) => <HealthCheckForm {...props} settings={settings} />;
-  return (
-    <SettingRow
-      name={isCompared ? ROWS.extraCheck : ROWS.check}
-      lines={[isSet && describeCheck(check), isUnverified && warning(VALUES.unverified)]}
-      empty={isCompared ? VALUES.compared : EDIT.none}
-      forms={{ [isSet ? EDIT.edit : EDIT.add]: form }}
-    />
-  );
 }
 
 export function PausedRow({ settings: { services, paused } }: Pick<Props, 'settings'>) {

@@ -6,6 +6,7 @@ import type { SystemView } from '../../../../../electron/contract/system-view.ts
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../../engine-context.ts';
+import { ChecksRow } from './checks/ChecksRow.tsx';
 import { RemoveDialog } from './RemoveDialog.tsx';
 import { EditContext, type Form, SettingRow } from './SettingRow.tsx';
 import {
@@ -14,7 +15,6 @@ import {
   DataFoldersRow,
   DataRow,
   DependenciesRow,
-  HealthCheckRow,
   MasterKeyRow,
   ObjectivesRow,
   PausedRow,
@@ -74,7 +74,7 @@ export function SettingsTab({ view, systems, fix, onChanged }: Props) {
             <DataFoldersRow view={view} settings={settings} />
             <DependenciesRow row={view.row} systems={systems} />
             {source !== null && <MasterKeyRow settings={settings} />}
-            <HealthCheckRow settings={settings} />
+            <ChecksRow row={view.row} systems={systems} settings={settings} />
             {source !== null && <PausedRow settings={settings} />}
             <ReasonRows view={view} settings={settings} />
             {source !== null && <SandboxRow view={view} settings={settings} />}

@@ -1,7 +1,13 @@
 /** UI strings for the settings of a system. */
 import { describeCycle } from '../../../../../electron/contract/recovery-order.ts';
+import {
+  describeHealth,
+  describeUncovered,
+  type HealthSummary,
+  type UncoveredService,
+} from '../../../../../electron/contract/health-results.ts';
 import type { SystemSettings } from '../../../../../electron/contract/system-settings.ts';
-import { pluralize } from '../../../../../electron/contract/wording.ts';
+import { joinWithAnd, pluralize, systemName } from '../../../../../electron/contract/wording.ts';
 
 export const ROWS = {
   objectives: 'Objectives',
@@ -13,8 +19,7 @@ export const ROWS = {
   dataFolders: 'Extra data folders',
   serverFolders: 'Data folders',
   masterKey: 'Master key',
-  check: 'Health check',
-  extraCheck: 'Extra health check',
+  checks: 'Health checks',
   paused: 'Paused after a rebuild',
   exclude: 'Exclusions',
   not_needed: 'Prerequisites not needed',
@@ -67,6 +72,86 @@ export const BACKUPS = {
   encrypted: 'Encrypted backup',
   found: 'Possible backups',
   needChoice: 'Select one of the backups.',
+};
+
+export const CHECKS = {
+  count: (count: number) =>
+    `${pluralize(count, 'check', 'checks')}. Ready and the cutover need ${count === 1 ? 'it' : 'all of them'} to pass.`,
+  uncovered: (services: readonly UncoveredService[], hasScript: boolean) =>
+    `Not covered${hasScript ? ', unless by your script' : ''}: ${services.map(describeUncovered).join(', ')}.`,
+  actions: 'Actions',
+  direct: 'It asks the new site directly, and never runs on production.',
+  shared: (systems: readonly string[]) => `Shared with ${joinWithAnd(systems.map(systemName))}.`,
+  programs: (programs: readonly string[]) => `Needs ${programs.join(', ')}.`,
+  notSafe: 'Not marked as safe',
+  failedOf: (summary: HealthSummary, all: number) =>
+    summary.failed > 0 ? `${summary.failed} of ${all} failed` : `${summary.passed} of ${all} passed`,
+  onProduction: (summary: HealthSummary) => `On production: ${describeHealth(summary)}`,
+  add: 'Add…',
+  addTitle: 'Add a health check',
+  editTitle: 'Edit the health check',
+  propose: {
+    button: 'Propose checks…',
+    title: 'Propose checks',
+    help: 'Blackstart tries the server’s DNS zones, web sites and known protocols on production, without any secret. It adds those that pass.',
+  },
+  remove: {
+    button: 'Remove…',
+    title: 'Remove the health check',
+    help: 'A recovery then no longer shows whether this works.',
+  },
+  safe: {
+    button: 'Mark as safe…',
+    title: 'Mark as safe',
+    help: 'It then runs on production: now, and after each refresh. Do this only if it changes nothing there.',
+  },
+  unsafe: {
+    button: 'Mark as not safe…',
+    title: 'Mark as not safe',
+    help: 'It then only runs in rehearsals and recoveries.',
+  },
+  alsoFor: (systems: readonly string[]) => `This also applies to ${joinWithAnd(systems.map(systemName))}.`,
+};
+
+export const NEW_CHECK = {
+  kind: 'Kind',
+  kinds: {
+    'client-page': 'Page, from a client',
+    protocol: 'Protocol, from a client',
+    dns: 'DNS zone, from a client',
+    script: 'Script, from a client',
+    page: 'Page, directly on the new site',
+    query: 'SQL query',
+    command: 'Command on the new site',
+  },
+  fromClient: 'It runs outside the server, with the site’s own DNS.',
+  direct: 'It never runs on production. An expected text shows that the data is back.',
+  name: { label: 'Check name', hint: 'Say what users must be able to do, such as “Staff can sign in”.' },
+  url: 'URL',
+  status: 'Expected status',
+  contains: 'Expected text',
+  refused: 'The server must turn the client away',
+  protocol: 'Protocol',
+  port: 'Port',
+  zone: { label: 'Zone', hint: 'Each of its names that led to your servers must lead to a live one.' },
+  script: 'Script',
+  results: 'Each “ok” or “not ok” line of its output is a result. Without any, its exit status counts.',
+  stored: 'The script, its files and its variables are saved in the credential store, and go into the kit encrypted.',
+  file: (number: number) => `File ${number}`,
+  addFile: 'Add file',
+  variable: (number: number) => `Variable ${number}`,
+  value: (number: number) => `Value ${number}`,
+  addVariable: 'Add variable',
+  remove: 'Remove',
+  systems: 'Other systems that the script uses',
+  safe: 'It changes nothing, so it may also run on production',
+  needName: 'Enter a name for the check.',
+  nameTaken: 'A check with this name exists. Saving replaces it.',
+  needStatus: 'Enter a status from 100 to 599.',
+  needPort: 'Enter a port from 1 to 65535.',
+  needZone: 'Enter the name of a zone, such as corp.example.',
+  needScript: 'Select the script.',
+  needVariable: 'Enter the name and the value of each variable.',
 };
 
 export const DEPENDENCIES = {

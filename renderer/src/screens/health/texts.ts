@@ -1,0 +1,27 @@
+/** UI strings for the results of health checks. */
+import { type HealthResult, RESULT_LABELS } from '../../../../electron/contract/health-results.ts';
+import { joinWithAnd, systemName } from '../../../../electron/contract/wording.ts';
+import type { StatusLabel } from '../../components/texts.ts';
+
+export const RESULT_LOOKS: Readonly<Record<HealthResult, StatusLabel>> = {
+  passed: { word: RESULT_LABELS.passed, shape: 'sensed', tone: 'green' },
+  failed: { word: RESULT_LABELS.failed, shape: 'failed', tone: 'red' },
+  unknown: { word: RESULT_LABELS.unknown, shape: 'unknown', tone: 'amber' },
+  skipped: { word: RESULT_LABELS.skipped, shape: 'skipped', tone: 'grey' },
+};
+
+export const HEALTH = {
+  results: 'Results of the health checks',
+  at: (time: string) => `at ${time} UTC`,
+  asClient: 'They ran as a client would, with the site’s own DNS.',
+  showFewer: 'Show fewer',
+  together: (systems: readonly string[]) =>
+    `${joinWithAnd(systems.map(systemName))} share a script, so your decision applies to all of them.`,
+  oldAddresses: 'Users still reach the old addresses.',
+  override: 'Cut over anyway…',
+  overridden: 'The cutover comes next. These checks have not passed:',
+  reason: 'Reason for the override',
+  continue: 'Continue to the cutover',
+  notVerified: 'This recovery will end as “Recovery not verified”.',
+  ranOn: (label: string, time: string) => `${label}: ${time} UTC.`,
+};
