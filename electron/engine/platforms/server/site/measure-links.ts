@@ -77,6 +77,11 @@ async function repeat(
     ...targets.map((target) => splitTarget(target).host),
     ...(deployment.links?.resolver?.servers ?? []),
   ].filter((address) => isIP(address) !== 0);
+  const listReachable = async (): Promise<string[]> => {
+    const now = (address: string): string => addresses?.get(address) ?? address;
+    const routed = namesOf(await askAbout(host, 'state_routes', known.map(now)));
+    return [...new Set(known)].filter((address) => routed.includes(now(address)));
+  };
   return {
     names: await askAbout(host, 'state_names', namesOf(production.names)),
     connections: targets.map((name) => ({
@@ -84,7 +89,7 @@ async function repeat(
       value: tried.find((one) => one.name === moved(name))?.value ?? 'closed',
     })),
     accounts: production.accounts && namesOf(await askAbout(host, 'state_directory', production.accounts)),
-    ...(site === 'rehearsal' && { reachable: namesOf(await askAbout(host, 'state_routes', known)) }),
+    ...(site === 'rehearsal' && { reachable: await listReachable() }),
   };
 }
 
