@@ -46,7 +46,7 @@ export const RunCoverage = z.object({
   /** The rows of those steps, in the audit log. */
   health_reports: z.array(ComparisonSummary.shape.blob).exactOptional(),
   /** The rows that no step has recorded, such as those of the checks that a rehearsal leaves out. */
-  implied_health: z.array(HealthRow).optional(),
+  implied_health: z.array(HealthRow.omit({ production: true })).exactOptional(),
   /** Set if a live recovery must send data that the measured time may not cover. */
   transfer: Transfer.exactOptional(),
   sent: z.array(SentData).exactOptional(),

@@ -52,7 +52,7 @@ export async function runBackupJobs(folder: DataFolder, { incident, by, signal, 
     signal.throwIfAborted();
     if (ok) continue;
     const text = `${job.name} failed on ${job.site}. ${toSentence(reason ?? 'It was stopped')}`;
-    const hint = readOwnMessages(stderr.text).trim() || `To see the cause, run this on ${job.site} as root: ${command}`;
+    const hint = readOwnMessages(stderr.text).trim() || `To see the cause, run “${command}” on ${job.site} as root.`;
     failures.push({ rebuild, text, hint });
   }
   if (failures.length === 0) return;

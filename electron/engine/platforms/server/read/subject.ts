@@ -11,4 +11,5 @@ const STATE_VERBS = scriptFile(new URL('../measure/verbs.sh', import.meta.url));
 export const SERVER_SUBJECT: Subject = {
   verbs: [subjectOfUnits([]).verbs, JOB_VERBS, WHOLE_SERVER_VERBS, STATE_VERBS, ZONE_VERBS].join('\n\n'),
   variables: { units: '', whole_server: 'all' },
+  optionalVerbs: ['state_zones'],
 };

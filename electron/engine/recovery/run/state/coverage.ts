@@ -95,7 +95,9 @@ export function measureCoverage(run: RunState): RunCoverage {
     ...(lacksServer(run) && { lacks_server: true }),
     ...(procedure === undefined ? {} : { procedure, depends_on: definition?.depends_on ?? [] }),
     ...(comparison === undefined ? {} : { comparison }),
-    ...(health === undefined ? {} : { health, health_reports: listHealthReports(run), implied_health: listImpliedHealth(run) }),
+    ...(health === undefined
+      ? {}
+      : { health, health_reports: listHealthReports(run), implied_health: listImpliedHealth(run) }),
     ...transfersOf(run),
   };
 }

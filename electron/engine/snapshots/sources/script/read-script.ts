@@ -31,6 +31,8 @@ export interface Subject {
   variables: Readonly<Record<string, string>>;
   /** An argv prefix for the shell that runs the script over SSH. */
   launcher?: readonly string[];
+  /** A snapshot is complete without these, so a read-only key need not have them. */
+  optionalVerbs?: readonly string[];
 }
 
 /** What a forced command may read, apart from what the project's containers use. */
@@ -97,7 +99,11 @@ const codeOf = ({ verbs }: Subject): string =>
 
 const verbsOf = (subject: Subject): string[] => codeOf(subject).match(/(?<=^do_)\w+(?=\(\))/gmu) ?? [];
 
-export const capabilitiesOf = (subject: Subject): string[] => [...verbsOf(subject), ...CAPABILITIES];
+const offeredBy = (subject: Subject): string[] => [...verbsOf(subject), ...CAPABILITIES];
+
+/** A read-only key that lacks one of these is too old. */
+export const capabilitiesOf = (subject: Subject): string[] =>
+  offeredBy(subject).filter((one) => subject.optionalVerbs?.includes(one) !== true);
 
 /** @param scope Null for an ordinary login, which can read everything anyway. */
 export function readScript(subject: Subject, scope: ReadScope | null): string {
@@ -112,7 +118,7 @@ export function readScript(subject: Subject, scope: ReadScope | null): string {
     greeting: GREETING,
     protocol: PROTOCOL,
     subject: subjectDigest(subject),
-    capabilities: capabilitiesOf(subject).join(' '),
+    capabilities: offeredBy(subject).join(' '),
     refused_status: REFUSED,
     listing_bytes: LISTING_BYTES,
     // The extra byte shows that a file is too large.
