@@ -22,7 +22,9 @@ import type { Answers } from '../engine/recovery/run/manager/answers.ts';
 import { mergeAnswers } from '../engine/recovery/run/manager/pending-inputs.ts';
 import type { StartRequest } from '../engine/recovery/run/manager/start.ts';
 import { toRunDocument } from '../engine/recovery/run/state/run-document.ts';
+import { listSome } from '../engine/baselines/files/labels.ts';
 import { printHealthTable } from './health-text.ts';
+import { toOneLine } from './printable.ts';
 import { printRunComparison } from './comparison-text.ts';
 import { toJsonLine } from './printable.ts';
 import { unlockCredentialFile } from './recover/conduct-in-terminal.ts';
@@ -188,7 +190,9 @@ function formatResult(
   const view = runs.view(run);
   const comparison = view.rebuild?.comparison;
   const compared = comparison === undefined ? '' : ` ${describeComparisons([comparison])}`;
-  const line = `${name}: ${formatRecoveryTime(recoveryTimeOf(view))}.${compared}`;
+  const gaps = new Set(comparison?.rows.flatMap(({ result, item }) => (result === 'not-compared' ? item : [])));
+  const uncompared = gaps.size === 0 ? '' : ` Not compared: ${toOneLine(listSome([...gaps]))}.`;
+  const line = `${name}: ${formatRecoveryTime(recoveryTimeOf(view))}.${compared}${uncompared}`;
   const outcome = judgeRun(view);
   return outcome === null || outcome.ok ? line : terminal.paint('amber', `${line} ${outcome.title}.`);
 }

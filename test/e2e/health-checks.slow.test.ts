@@ -62,7 +62,8 @@ describe('health checks in the window', { timeout: FIRST_START_MS }, () => {
 
   const button = (name: string) => page.getByRole('button', { name, exact: true });
   const heading = (name: string) => page.getByRole('heading', { name, exact: true });
-  const resultsOf = (name: string) => page.getByRole('row').filter({ hasText: name, hasNotText: 'Step failed' }).allInnerTexts();
+  const resultsOf = (name: string) =>
+    page.getByRole('row').filter({ hasText: name, hasNotText: 'Step failed' }).allInnerTexts();
 
   async function launch(): Promise<void> {
     opened = await launchConsole({ dataDir: laptop.data, env: { ...lab.env, ...OPERATOR_ENV } });
