@@ -88,7 +88,7 @@ function buildTarget(target, { out, isShipping }) {
   const { config, modes } = TARGETS[target];
   for (const mode of modes) {
     const options = ['--config', join('scripts', config), '--mode', mode, '--outDir', fresh, '--logLevel', 'warn'];
-    const words = [join(MODULES, 'vite', 'bin', 'vite.js'), 'build', '--configLoader', 'runner', ...options];
+    const words = [join(MODULES, 'vite', 'bin', 'vite.js'), 'build', '--configLoader', 'native', ...options];
     const env = { ...process.env, NODE_ENV: 'production', BLACKSTART_SHIPPING: String(isShipping) };
     const { status, error } = spawnSync(findNode(), words, {
       cwd: ROOT,

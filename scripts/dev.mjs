@@ -20,7 +20,7 @@ async function startPageServer() {
     '--config',
     'scripts/vite.page.config.ts',
     '--configLoader',
-    'runner',
+    'native',
     '--clearScreen',
     'false',
   ];

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withLock } from './lock.mjs';
-import { demandUsableHost, hasPinnedNode } from './node.mjs';
+import { hasPinnedNode, requireCurrentNode } from './node.mjs';
 import { MODULES, ROOT, say, stop } from './places.mjs';
 
 const STAMP = join(MODULES, '.blackstart-installed');
@@ -82,7 +82,7 @@ function runNpm(args) {
 /** Ensures that node_modules matches the lockfile. Takes well under a second if it already does. */
 export async function ensureInstalled() {
   if (isStamped()) return;
-  demandUsableHost();
+  requireCurrentNode();
   await withLock('install', () => {
     if (isStamped()) return;
     if (!isInPlace()) {
@@ -93,7 +93,6 @@ export async function ensureInstalled() {
         '--no-audit',
         '--no-fund',
         '--prefer-offline',
-        // npm would warn about every package that needs a newer Node than its own. They run on the bundled Node.
         '--loglevel=error',
         ...LOCAL_INSTALL_FLAGS,
       ]);

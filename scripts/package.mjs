@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { ensureBuilt } from './build.mjs';
 import { ensureElectron } from './electron-runtime.mjs';
 import { ensureInstalled } from './install.mjs';
-import { findNode, READ_TYPESCRIPT } from './node.mjs';
+import { findNode } from './node.mjs';
 import { ROOT, say } from './places.mjs';
 import { recordBuild } from './record-build.mjs';
 import { stagePackage } from './stage-package.mjs';
@@ -34,15 +34,11 @@ export async function makePackage(targets = []) {
     'dist',
     { linux: `linux${arch}-unpacked`, darwin: `mac${arch}`, win32: `win${arch}-unpacked` }[process.platform] ?? '',
   );
-  const { status } = spawnSync(
-    findNode(),
-    [...READ_TYPESCRIPT, script, out, unpacked, JSON.stringify(runtime), ...targets],
-    {
-      cwd: ROOT,
-      stdio: ['ignore', 2, 2],
-      env,
-    },
-  );
+  const { status } = spawnSync(findNode(), [script, out, unpacked, JSON.stringify(runtime), ...targets], {
+    cwd: ROOT,
+    stdio: ['ignore', 2, 2],
+    env,
+  });
   if (status !== 0) throw new Error('electron-builder failed; see the output above');
   return unpacked;
 }

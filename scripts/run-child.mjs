@@ -37,7 +37,7 @@ export function runChild(program, args, options = {}) {
 }
 
 /**
- * Runs the CLI. If this process cannot be replaced with exec, the child is given its PID and exits when it is killed.
+ * Runs the CLI in place of this process. Windows has no exec, so there it is a child.
  * @param {string[]} args
  * @param {string} [cwd]
  * @returns {Promise<number>} The exit code.
@@ -48,6 +48,5 @@ export function runCommandLine(args, cwd) {
   const nodeArgs = ['--no-warnings', ...HEAP_FLAGS, CLI, ...args];
   if (process.platform === 'win32') return runChild(node, nodeArgs, { cwd, env });
   if (cwd !== undefined) process.chdir(cwd);
-  process.execve?.(node, [node, ...nodeArgs], env);
-  return runChild(node, nodeArgs, { env: { ...env, BLACKSTART_LAUNCHER_PID: String(process.pid) } });
+  return process.execve(node, [node, ...nodeArgs], env);
 }

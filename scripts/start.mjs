@@ -5,7 +5,7 @@ import { ensureBuilt, ALL } from './build.mjs';
 import { askDisplays, displaysOf } from './displays.mjs';
 import { ensureElectron } from './electron-runtime.mjs';
 import { ensureInstalled } from './install.mjs';
-import { findNode, READ_TYPESCRIPT } from './node.mjs';
+import { findNode } from './node.mjs';
 import { ROOT, say } from './places.mjs';
 import { runChild, runCommandLine } from './run-child.mjs';
 
@@ -24,7 +24,7 @@ const COMMAND = 'npm run -s blackstart --';
 /** @returns The unfinished runs with their resume commands, or null if the audit log could not be read. */
 function resumeCommands(args, cwd) {
   const named = args.find((word) => word.startsWith('--data-dir='))?.slice('--data-dir='.length);
-  const { status, stdout } = spawnSync(findNode(), [...READ_TYPESCRIPT, OPEN_RUNS, ...(named ? [named] : [])], {
+  const { status, stdout } = spawnSync(findNode(), [OPEN_RUNS, ...(named ? [named] : [])], {
     cwd,
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'ignore'],

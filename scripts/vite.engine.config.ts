@@ -99,7 +99,8 @@ export default defineConfig({
   ssr: { noExternal: true, external: OUTSIDE_BUNDLES },
   build: {
     ssr: true,
-    target: 'node22',
+    // In the window, the engine runs on Electron's Node. That of the stand-in for tests is version 24.
+    target: 'node24',
     minify: false,
     license: { fileName: 'licenses.json' },
     sourcemap: false,

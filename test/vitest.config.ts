@@ -29,7 +29,7 @@ export default defineConfig({
       '--min-semi-space-size=16',
       '--no-flush-bytecode', // Otherwise later files compile the same functions again.
       '--initial-old-space-size=768',
-      ...(Number.parseInt(process.versions.node) >= 24 ? ['--external-memory-accounted-in-global-limit'] : []),
+      '--external-memory-accounted-in-global-limit',
     ],
   },
 });

@@ -9,7 +9,7 @@ runs:
   steps:
     - uses: actions/setup-node@v5
       with:
-        node-version: 24
+        node-version: 26
         cache: npm
     - name: Allow unprivileged user namespaces (Chromium's sandbox)
       if: runner.os == 'Linux'

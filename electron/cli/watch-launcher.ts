@@ -1,33 +1,26 @@
-/**
- * Detects when the launcher dies, because it cannot forward SIGKILL. This affects `npm run`, and our own launcher on
- * Node versions without `process.execve`.
- */
+/** Detects when `npm run` dies, because it cannot forward SIGKILL. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { attempt } from '../engine/base/platform/attempt.ts';
 import { isLiving, type ProcessEntry, readProcess } from '../engine/base/tool/process-table.ts';
 
-const VARIABLE = 'BLACKSTART_LAUNCHER_PID';
 const POLL_MS = 25;
 /** A shell and our launcher may sit between npm and this process. */
 const MAX_ANCESTORS = 3;
 
-/** Treats the launcher's exit as SIGTERM, so a run stops its programs and records the result. */
+/** Treats npm's exit as SIGTERM, so a run stops its programs and records the result. */
 export function stopWithLauncher(): void {
-  const launcher = process.env[VARIABLE];
-  // Child CLI processes have a different parent, so they must not inherit this variable.
-  Reflect.deleteProperty(process.env, VARIABLE);
   const npm = findNpm();
-  if (launcher === undefined && npm === null) return;
+  if (npm === null) return;
   const timer = setInterval(() => {
-    if ((launcher === undefined || String(process.ppid) === launcher) && (npm === null || isLiving(npm))) return;
+    if (isLiving(npm)) return;
     clearInterval(timer);
     process.kill(process.pid, 'SIGTERM');
   }, POLL_MS).unref();
 }
 
-/** Node 24 names its process `MainThread`, which an operator would not think to look for in `top` or `pkill`. */
+/** Node names its process `node-MainThread`, which `pkill -x node` does not find. */
 export function restoreProcessName(): void {
-  if (nameOf('self') === 'MainThread') attempt(() => writeFileSync('/proc/self/comm', 'node'));
+  if (nameOf('self') === 'node-MainThread') attempt(() => writeFileSync('/proc/self/comm', 'node'));
 }
 
 /** Returns the process name. Only works on Linux. */

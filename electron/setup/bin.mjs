@@ -1,6 +1,5 @@
 #!/usr/bin/env node
-// Entry point of `blackstart` when installed from npm. The invoking Node may be too old for the engine, so the Linux
-// package bundles one.
+// Entry point of `blackstart` when installed from npm.
 // Existing installations link to this path, so do not move this file.
 import { runCommandLine } from '../../scripts/run-child.mjs';
 

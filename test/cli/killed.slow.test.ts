@@ -10,7 +10,6 @@ import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { RestoreBench } from '../support/restore-step.ts';
 
-const LIKE_NODE_20 = [process.execPath, '--import', 'data:text/javascript,delete process.execve'];
 const STOP_LIMIT = { timeout: 30_000 };
 /** The first attempt waits for a child that has left its process group. */
 const FIRST = `kind: run
@@ -24,7 +23,7 @@ function isBelow(pid: number, ancestor: number | undefined): boolean {
 
 it.each([
   ['the launcher of the package', [BLACKSTART], 'unknown'],
-  ['the npm command under a Node without execve', [...LIKE_NODE_20, join(ROOT, 'electron/setup/bin.mjs')], 'failed'],
+  ['the npm command', [process.execPath, join(ROOT, 'electron/setup/bin.mjs')], 'unknown'],
   ['npm run', ['npm', '--prefix', ROOT, 'run', '-s', 'blackstart', '--'], 'failed'],
 ])('stops a live run when %s is killed, and resumes it', async (_, [program = '', ...launcherArgs], state) => {
   const cli = commandFolder({ PASS: 'a long passphrase of Kim' });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   Duration,
@@ -69,8 +69,8 @@ describe('a calendar period', () => {
     ).toBe(to);
   });
 
-  it('always gives a later date', () => {
-    fc.assert(
+  it('always gives a later date', async () => {
+    await fc.assert(
       fc.property(
         fc.date({ min: new Date('2000-01-01'), max: new Date('2100-01-01'), noInvalidDate: true }),
         fc.integer({ min: 1, max: 60 }),

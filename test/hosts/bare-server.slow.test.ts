@@ -1,7 +1,7 @@
 // @needs hosts
 /** A Debian 13 server comes back with its container on a host that has no Docker, none of its packages and no internet. */
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { RefreshResult } from '../../electron/contract/snapshot.ts';
@@ -40,7 +40,8 @@ const matchUnrestored = pathMatcher([...NOT_NEEDED, ...OWN_PATHS]);
 async function scatterFiles(host: Host): Promise<string[]> {
   const folders = (await host.run(LIST_FOLDERS)).trim().split('\n');
   const places = fc.tuple(fc.constantFrom(...folders), fc.constantFrom(...STRAY_NAMES));
-  const paths = fc.sample(places, { numRuns: isLongRun ? 1_000 : 200, unbiased: true }).map((parts) => join(...parts));
+  const samples = await fc.sample(fc.noBias(places), { numRuns: isLongRun ? 1_000 : 200 });
+  const paths = samples.map((parts) => join(...parts));
   const input = paths.map((path) => `p=${quote(path)}; mkdir -p "\${p%/*}/"; printf %s "$p" >"$p"\n`).join('');
   await host.run('sh -e', { input });
   return paths;

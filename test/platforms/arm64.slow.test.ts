@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { hasPinnedNode } from '../../scripts/node.mjs';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
-import { fetchOldestNode } from '../support/oldest-node.ts';
+import { fetchForeignNode } from './foreign-node.ts';
 import { npm, packTarball } from '../support/tarball.ts';
 
 /**
@@ -34,7 +34,7 @@ describe.runIf(hasPinnedNode)('on arm64 under qemu', () => {
   let home: string;
 
   function run(...words: string[]): { status: number | null; said: string } {
-    const PATH = `${join(home, 'bin')}:${dirname(fetchOldestNode('linux-arm64'))}:/usr/bin:/bin`;
+    const PATH = `${join(home, 'bin')}:${dirname(fetchForeignNode('linux-arm64'))}:/usr/bin:/bin`;
     const { status, stdout, stderr } = spawnSync(
       'unshare',
       ['--map-root-user', '--mount', '--net', 'sh', '-ec', WITH_QEMU, 'sh', ...words],

@@ -17,7 +17,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { MODULES } from '../../scripts/places.mjs';
-import { fetchOldestNode } from '../support/oldest-node.ts';
+import { fetchForeignNode } from './foreign-node.ts';
 import { npm, packTarball } from '../support/tarball.ts';
 
 export const WORK = 'C:\\My Work';
@@ -73,7 +73,7 @@ export function makeWineLaptop(): WineLaptop {
     spawnSync('wineserver', ['-p600'], { env, stdio: 'ignore' }); // Otherwise Wine restarts for each command.
     expectStatus(await runIn(home, ['winecfg', '-v', 'win10']), 0);
     mkdirSync(path(WORK));
-    cpSync(fetchOldestNode('win-x64'), path(`${NODE_FOLDER}\\node.exe`));
+    cpSync(fetchForeignNode('win-x64'), path(`${NODE_FOLDER}\\node.exe`));
     const tarball = packTarball(home);
     const registry = npm('config', 'get', 'registry').trim();
     const words = ['install', '--global', '--loglevel=error', '--registry', registry];

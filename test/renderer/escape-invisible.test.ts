@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { toPlainLines } from '../../renderer/src/plain-lines.ts';
 import { escapeInvisible } from '../../electron/contract/escape-invisible.ts';
@@ -32,12 +32,12 @@ describe('plain output', () => {
     expect(toPlainLines('10 %\r20 %\r\n30 %')).toBe('10 %\n20 %\n30 %');
   });
 
-  it('never leaves an escape or another control character, whatever a tool prints', () => {
+  it('never leaves an escape or another control character, whatever a tool prints', async () => {
     const nasty = fc.array(
       fc.oneof(fc.string(), fc.constantFrom(ESC, `${ESC}]`, `${ESC}[`, '\u009d', '\u0007', '\r', `${ESC}\\`, ';', 'm')),
       { maxLength: 40 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(nasty, (parts) => {
         expect(
           [...toPlainLines(parts.join(''))].every((character) => {

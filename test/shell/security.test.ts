@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { withoutInjectingVariables, CONTENT_SECURITY_POLICY, resolvePageFile } from '../../electron/security.ts';
 
@@ -28,8 +28,8 @@ describe('the URL of a page asset', () => {
   ])('%s resolves to no file', (address) => {
     expect(resolvePageFile(FOLDER, address)).toBeNull();
   });
-  it('never leaves the folder, whatever the path', () => {
-    fc.assert(
+  it('never leaves the folder, whatever the path', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom('..', '%2e%2e', '.', 'a', '%2f', '%5c', '\\', '%00', 'ä', '%')), (parts) => {
         const file = resolvePageFile(FOLDER, `app://blackstart/${parts.join('/')}`);
         expect(file === null || file.startsWith(`${FOLDER}/`)).toBe(true);

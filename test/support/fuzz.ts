@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { takeFaultsOfErrors } from './engine-errors.ts';
 import { isLongRun } from './property-seed.ts';
@@ -273,7 +273,7 @@ export async function fuzz<T>(
   parse: (input: T) => unknown,
 ): Promise<void> {
   await fc.assert(
-    fc.asyncProperty(inputs, async (input) => {
+    fc.property(inputs, async (input) => {
       const before = getHeapStatistics().external_memory;
       try {
         await parse(input);
@@ -288,7 +288,10 @@ export async function fuzz<T>(
     }),
     isLongRun
       ? // The per-input timeout makes fast-check report the input on which a parser hangs.
-        { numRuns: rounds * LONG.factor, interruptAfterTimeLimit: LONG.milliseconds, timeout: LONG.milliseconds / 2 }
+        {
+          numRuns: rounds * LONG.factor,
+          plugins: [fc.interruptAfterTimeLimit(LONG.milliseconds), fc.timeout(LONG.milliseconds / 2)],
+        }
       : { numRuns: rounds },
   );
 }

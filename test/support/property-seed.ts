@@ -2,7 +2,7 @@
  * The default test run uses a fixed seed, so property tests only fail after a code change. `test:long` uses random
  * seeds.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const isLongRun = process.env['BLACKSTART_LONG_TESTS'] === '1';
 

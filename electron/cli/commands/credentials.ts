@@ -35,43 +35,41 @@ interface SetOptions {
 }
 
 function setCommand(): CliCommand {
-  return (
-    new CliCommand('set')
-      .description('store a credential read from standard input, a file, an environment variable or a prompt')
-      .argument(
-        '<name>',
-        'SERVICE/ACCOUNT, as used after "keychain:" in runbooks; for object stores, blackstart-s3/BUCKET or blackstart-s3/default',
-      )
-      .option('--value-stdin', 'read the value from standard input')
-      .option('--value-file <file>', 'read the value from a file, stripping a trailing newline')
-      .option('--value-env <variable>', 'read the value from an environment variable')
-      .choiceOption(
-        '--in <place>',
-        'credential store to use (default: the one shown by "credentials status")',
-        CredentialStore.options,
-      )
-      .option('--by <name>', 'your name, recorded in the audit log')
-      .note(STORES_NOTE)
-      .note('For an object store, the value is either KEY_ID:SECRET or an AWS credentials file.')
-      .example('blackstart credentials set blackstart-s3/default --value-file keys.txt')
-      // Otherwise commander would echo the extra argument, which may be the secret, in its error message.
-      .allowExcessArguments(true)
-      .handle(async (session, name: string, options: SetOptions, command: CliCommand) => {
-        const { terminal } = session;
-        if (command.args.length > 1)
-          throw new EngineError(
-            'usage',
-            'Do not pass the value as an argument: it is visible to other processes and saved in the shell history.',
-            {
-              hint: 'If you entered a real credential, rotate it. Then provide the new value with --value-stdin, --value-file or --value-env.',
-            },
-          );
-        const value = await valueOf(session, options);
-        const place = await session.writer().credentials.set(name, value, toActorId(options.by), options.in);
-        terminal.document({ credential: { name, place } });
-        terminal.line(`Stored ${name} in ${STORE_LABELS[place]}.`);
-      })
-  );
+  return new CliCommand('set')
+    .description('store a credential read from standard input, a file, an environment variable or a prompt')
+    .argument(
+      '<name>',
+      'SERVICE/ACCOUNT, as used after "keychain:" in runbooks; for object stores, blackstart-s3/BUCKET or blackstart-s3/default',
+    )
+    .option('--value-stdin', 'read the value from standard input')
+    .option('--value-file <file>', 'read the value from a file, stripping a trailing newline')
+    .option('--value-env <variable>', 'read the value from an environment variable')
+    .choiceOption(
+      '--in <place>',
+      'credential store to use (default: the one shown by "credentials status")',
+      CredentialStore.options,
+    )
+    .option('--by <name>', 'your name, recorded in the audit log')
+    .note(STORES_NOTE)
+    .note('For an object store, the value is either KEY_ID:SECRET or an AWS credentials file.')
+    .example('blackstart credentials set blackstart-s3/default --value-file keys.txt')
+    // Otherwise commander would echo the extra argument, which may be the secret, in its error message.
+    .allowExcessArguments(true)
+    .handle(async (session, name: string, options: SetOptions, command: CliCommand) => {
+      const { terminal } = session;
+      if (command.args.length > 1)
+        throw new EngineError(
+          'usage',
+          'Do not pass the value as an argument: it is visible to other processes and saved in the shell history.',
+          {
+            hint: 'If you entered a real credential, rotate it. Then provide the new value with --value-stdin, --value-file or --value-env.',
+          },
+        );
+      const value = await valueOf(session, options);
+      const place = await session.writer().credentials.set(name, value, toActorId(options.by), options.in);
+      terminal.document({ credential: { name, place } });
+      terminal.line(`Stored ${name} in ${STORE_LABELS[place]}.`);
+    });
 }
 
 async function valueOf(session: Session, { valueEnv, valueFile, valueStdin }: SetOptions): Promise<Uint8Array> {

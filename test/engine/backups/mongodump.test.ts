@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BsonFault, DocumentStream, readDocument } from '../../../electron/engine/backups/formats/mongodump/bson.ts';
 import { flipped } from '../../support/damage.ts';
@@ -257,10 +257,10 @@ describe('a MongoDB dump', () => {
 });
 
 describe('a BSON document', () => {
-  it('is parsed regardless of chunk boundaries', () => {
+  it('is parsed regardless of chunk boundaries', async () => {
     const documents = (collections['kredete.users'] ?? []).map(bson);
     const bytes = Buffer.concat(documents);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 200 }), { minLength: 1, maxLength: 20 }), (sizes) => {
         const found: Buffer[] = [];
         const stream = new DocumentStream((document) => found.push(Buffer.from(document)));
@@ -282,7 +282,7 @@ describe('a BSON document', () => {
     expect(readDocument(Buffer.from(hex, 'hex')).has('a')).toBe(true);
   });
 
-  it('that is corrupt is rejected with a clear error, without a crash', () => {
+  it('that is corrupt is rejected with a clear error, without a crash', async () => {
     const document = bson({
       _id: 1,
       name: 'keeper',
@@ -291,7 +291,7 @@ describe('a BSON document', () => {
       blob: Buffer.from('abc'),
     });
     expect(readDocument(document).get('name')).toBe('keeper');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(document.length - 1), fc.integer({ min: 0, max: 255 }), (offset, byte) => {
         const other = Buffer.from(document);
         other[offset] = byte;

@@ -2,7 +2,7 @@
 /** Production is seconds old and has one baseline, so the comparison has as little evidence as it ever gets. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { itemsWith } from '../../support/measure-databases.ts';
 import { MeasuredShop } from '../../support/measured-shop.ts';
@@ -13,7 +13,8 @@ useCheapScryptStandIn();
 
 const runs = (count: number) => ({ numRuns: isLongRun ? count * 10 : count, endOnFailure: true });
 const oneOf = <T>(values: readonly T[]) => fc.noBias(fc.constantFrom(...values));
-const draw = <T>(arbitrary: fc.Arbitrary<T>, count: number): T[] => fc.sample(fc.noBias(arbitrary), count);
+const draw = <T>(arbitrary: fc.Arbitrary<T>, numRuns: number): Promise<T[]> =>
+  fc.sample(fc.noBias(arbitrary), { numRuns });
 
 /** Ends the backup, lets an upload follow, and measures production. */
 async function finishNight(shop: MeasuredShop): Promise<void> {
@@ -23,7 +24,7 @@ async function finishNight(shop: MeasuredShop): Promise<void> {
 }
 
 function isNamedIfRemoved(shop: MeasuredShop, kind: string, paths: readonly string[]) {
-  return fc.asyncProperty(oneOf(paths), async (path) => {
+  return fc.property(oneOf(paths), async (path) => {
     shop.run(`tar -cf "$BACKUPS/site.tar" -C ../copy --exclude='./${path}' .; touch -r ../ended "$BACKUPS/site.tar"`);
     const { outcome, rows } = await shop.check({ site: { at: 'site.tar', only: '.' } });
     expect(itemsWith('different', rows)).toEqual([`${kind} /site/${path}`]);
@@ -38,8 +39,8 @@ it('names any folder or file that is removed from an archive', async () => {
     minLength: 1,
     maxLength: 3,
   });
-  const folders = draw(folder, 10).map((names) => names.join('/'));
-  const endings = draw(oneOf(['.txt', '.bin', '.catalog', '']), 3);
+  const folders = (await draw(folder, 10)).map((names) => names.join('/'));
+  const endings = await draw(oneOf(['.txt', '.bin', '.catalog', '']), 3);
   const files = folders.flatMap((path, index) => endings.map((ending, size) => `${path}/${index}-${size}${ending}`));
   const all = new Set(
     folders.flatMap((path) => path.split('/').map((_, at, names) => names.slice(0, at + 1).join('/'))),
@@ -68,7 +69,7 @@ it('names any database, table or majority of rows that is removed from the dump 
   const databases = ['shop', 'ledger'];
   await shop.startPostgres(databases);
   const key = oneOf(['serial PRIMARY KEY', 'uuid PRIMARY KEY DEFAULT gen_random_uuid()', 'int']);
-  const tables = draw(fc.record({ key, rows: fc.integer({ min: 10, max: 2_000 }) }), 8).map((table, index) => ({
+  const tables = (await draw(fc.record({ key, rows: fc.integer({ min: 10, max: 2_000 }) }), 8)).map((table, index) => ({
     ...table,
     name: `list_${index}`,
     database: databases[index % databases.length],
@@ -92,16 +93,16 @@ it('names any database, table or majority of rows that is removed from the dump 
     expect(itemsWith('different', await check(dump.replace(removed, '')))).toEqual([item]);
   };
   expect(itemsWith('matches', await check(dump))).toEqual(['Database ledger', 'Database shop']);
-  const withoutDatabase = fc.asyncProperty(oneOf(databases), (name) =>
+  const withoutDatabase = fc.property(oneOf(databases), (name) =>
     expectNamed(
       `Database ${name}`,
       new RegExp(`^-- Database "${name}" dump$.*?(?=^-- Database "|^-- PostgreSQL database cluster)`, 'msu'),
     ),
   );
-  const withoutTable = fc.asyncProperty(oneOf(tables), ({ name, database }) =>
+  const withoutTable = fc.property(oneOf(tables), ({ name, database }) =>
     expectNamed(`Table ${name} in ${database}`, new RegExp(`^-- (?:Data for )?Name: ${name}.*?(?=^-- )`, 'gmsu')),
   );
-  const withoutRows = fc.asyncProperty(oneOf(tables), oneOf([5, 7, 9]), ({ name, database }, last) =>
+  const withoutRows = fc.property(oneOf(tables), oneOf([5, 7, 9]), ({ name, database }, last) =>
     expectNamed(`Table ${name} in ${database}`, new RegExp(`^.*row [0-${last}] of ${name}\n`, 'gmu')),
   );
   await fc.assert(withoutDatabase, runs(1));

@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers';
 import { Binary, BSONRegExp, Code, Decimal128, Long, ObjectId, serialize } from 'bson';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pack } from 'tar-stream';
 import { describe, expect, it } from 'vitest';
 import { BsonFault, readDocument } from '../../../electron/engine/backups/formats/mongodump/bson.ts';

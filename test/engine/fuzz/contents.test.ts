@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { digestRows } from '../../../electron/engine/backups/comparison/rows/digest-rows.ts';
 import { TableDigests } from '../../../electron/engine/backups/comparison/rows/digests.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { attempt } from '../../../electron/engine/base/platform/attempt.ts';
 import { formatAddress, parseAddress } from '../../../electron/engine/snapshots/image-server/address.ts';

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MetadataFiles } from '../../../electron/engine/backups/formats/postgres-files/inspect-data-files.ts';
 import { parseJson } from '../../../electron/engine/base/platform/attempt.ts';

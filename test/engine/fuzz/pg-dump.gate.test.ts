@@ -1,7 +1,7 @@
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { CorruptDump, type DumpItems } from '../../../electron/engine/backups/formats/postgres-dump/dump-item.ts';
 import { DumpSurvey } from '../../../electron/engine/backups/formats/postgres-dump/dump-survey.ts';

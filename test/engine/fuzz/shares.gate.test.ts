@@ -1,6 +1,6 @@
 // @needs gfshare, ssss
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { withGfsplitNumber } from '../../../electron/contract/gfsplit-name.ts';

@@ -1,5 +1,5 @@
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EntrySplitter, type VaultEntry } from '../../../electron/engine/keys/vault/entries.ts';
 import { VaultFault } from '../../../electron/engine/keys/vault/faults.ts';

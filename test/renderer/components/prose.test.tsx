@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
 import { Prose } from '../../../renderer/src/components/Prose.tsx';
@@ -71,7 +71,7 @@ describe('runbook prose', () => {
     expect(html('run `rm \u202Efdp`')).toContain('‹U+202E›');
   });
 
-  it('contains only allowlisted elements, for any input', () => {
+  it('contains only allowlisted elements, for any input', async () => {
     const piece = fc.oneof(
       fc.string(),
       fc.constantFrom(
@@ -92,7 +92,7 @@ describe('runbook prose', () => {
         '<a href="x">',
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), (parts) => {
         const markup = html(parts.join(''));
         expect(elementsOf(markup).filter((name) => !ELEMENTS.has(name))).toEqual([]);

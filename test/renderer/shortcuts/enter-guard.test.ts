@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EnterGuard } from '../../../renderer/src/shortcuts/enter-guard.ts';
 
@@ -42,13 +42,13 @@ describe('the primary action guard', () => {
     expect(guard.acceptsEnter(10_000, false)).toBe(false);
   });
 
-  it('never runs two actions while the key is held, whatever happens meanwhile', () => {
+  it('never runs two actions while the key is held, whatever happens meanwhile', async () => {
     const happening = fc.oneof(
       fc.record({ kind: fc.constant('press' as const), repeated: fc.boolean() }),
       fc.record({ kind: fc.constant('present' as const), id: fc.integer({ min: 0, max: 5 }) }),
       fc.constant({ kind: 'release' as const }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.integer({ min: 0, max: 900 }), happening), { maxLength: 60 }), (events) => {
         const guard = new EnterGuard();
         let now = 0;

@@ -119,24 +119,22 @@ function signedPart(text: string): string {
 /** Joins checksums that span several lines, preserving line numbers. */
 function onOneLineEach(text: string): string {
   const joined = (line: string, from: string): string => line + '\n'.repeat(from.split('\n').length - 1);
-  return (
-    text
-      // PowerShell list format: "Algorithm : SHA256", "Hash      : 10…", "Path      : D:\wiki.dump". Long values wrap
-      // onto indented lines.
-      .replace(
-        /^Algorithm *: *(\S+)\s*\nHash *: *(\S+(?:\n {8,}\S+)*)\s*\nPath *: *(.*(?:\n {8,}.*)*)/gmu,
-        (all, label: string, digest: string, path: string) =>
-          joined(`"${label}","${digest.replace(/\s/gu, '')}","${path.replace(/\n +/gu, '').trimEnd()}"`, all),
-      )
-      // certutil, in any language: "SHA256 hash of file D:\wiki.dump:", with the digest on the next line.
-      .replace(/^(MD5|SHA\d+)([ -].*):\n([\da-fA-F ]{32,})$/gmu, (all, label: string, about: string, digest: string) =>
-        joined(`${label} (${certutilName(about)}) = ${digest.trim()}`, all),
-      )
-      // GnuPG: "wiki.dump: 100A051E 175FA662", continued on indented lines.
-      .replace(/^.*[\dA-F]{2}(?:\n +[\dA-F]{2,8}(?: {1,2}[\dA-F]{2,8})*)+$/gmu, (all) =>
-        joined(all.replace(/\n +/gu, ' '), all),
-      )
-  );
+  return text
+    // PowerShell list format: "Algorithm : SHA256", "Hash      : 10…", "Path      : D:\wiki.dump". Long values wrap
+    // onto indented lines.
+    .replace(
+      /^Algorithm *: *(\S+)\s*\nHash *: *(\S+(?:\n {8,}\S+)*)\s*\nPath *: *(.*(?:\n {8,}.*)*)/gmu,
+      (all, label: string, digest: string, path: string) =>
+        joined(`"${label}","${digest.replace(/\s/gu, '')}","${path.replace(/\n +/gu, '').trimEnd()}"`, all),
+    )
+    // certutil, in any language: "SHA256 hash of file D:\wiki.dump:", with the digest on the next line.
+    .replace(/^(MD5|SHA\d+)([ -].*):\n([\da-fA-F ]{32,})$/gmu, (all, label: string, about: string, digest: string) =>
+      joined(`${label} (${certutilName(about)}) = ${digest.trim()}`, all),
+    )
+    // GnuPG: "wiki.dump: 100A051E 175FA662", continued on indented lines.
+    .replace(/^.*[\dA-F]{2}(?:\n +[\dA-F]{2,8}(?: {1,2}[\dA-F]{2,8})*)+$/gmu, (all) =>
+      joined(all.replace(/\n +/gu, ' '), all),
+    );
 }
 
 /**

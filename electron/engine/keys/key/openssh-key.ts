@@ -3,7 +3,7 @@
  * Passphrase-protected keys use the OpenSSH-specific bcrypt_pbkdf, so they are only detected and must be unlocked with
  * ssh-keygen.
  */
-import { type JsonWebKey, type KeyObject, createPrivateKey, createPublicKey } from 'node:crypto';
+import { type KeyObject, type webcrypto, createPrivateKey, createPublicKey } from 'node:crypto';
 import { attempt } from '../../base/platform/attempt.ts';
 
 const ARMOR = /-----BEGIN OPENSSH PRIVATE KEY-----([A-Za-z0-9+/=\s]+)-----END OPENSSH PRIVATE KEY-----/u;
@@ -41,7 +41,7 @@ export function readOpensshPublicKey(text: string): KeyObject | null {
   }
 }
 
-function publicJwkOf(kind: string, key: Fields): JsonWebKey | null {
+function publicJwkOf(kind: string, key: Fields): webcrypto.JsonWebKey | null {
   if (kind === 'ssh-ed25519') return { kty: 'OKP', crv: 'Ed25519', x: key.bytes().toString('base64url') };
   if (kind === 'ssh-rsa') {
     const e = key.integer();
@@ -106,7 +106,7 @@ function readKey(file: Fields): KeyObject | string {
   );
 }
 
-function jwkOf(kind: string, key: Fields): JsonWebKey | null {
+function jwkOf(kind: string, key: Fields): webcrypto.JsonWebKey | null {
   if (kind === 'ssh-ed25519') {
     const x = key.bytes().toString('base64url');
     return { kty: 'OKP', crv: 'Ed25519', x, d: key.bytes().subarray(0, 32).toString('base64url') };

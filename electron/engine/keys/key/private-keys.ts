@@ -2,12 +2,14 @@
  * Parses private keys in PKCS#8, PKCS#1 or SEC1 (PEM or DER, optionally encrypted) and JWK. The commitment covers the
  * public key (SPKI). A test operation confirms that the private key is present and matches it.
  */
-import crypto, {
+import {
   type KeyObject,
   createHash,
   createPrivateKey,
   createPublicKey,
+  decapsulate,
   diffieHellman,
+  encapsulate,
   generateKeyPairSync,
   privateDecrypt,
   publicEncrypt,
@@ -31,22 +33,10 @@ const Secret = z.union([Oct, Asymmetric]);
 const PublicHalf = z.looseObject({ kty: z.enum(['RSA', 'EC', 'OKP', 'AKP']) });
 const KeySet = z.looseObject({ keys: z.array(z.unknown()) });
 
-/** Node 22 reports post-quantum keys as corrupt. */
-const KNOWS_POST_QUANTUM = 'decapsulate' in crypto;
-const NEEDS_NEWER_NODE = 'the key was not checked because post-quantum keys require Node 24.7 or later';
-
-/** Looks for the ML-KEM, ML-DSA or SLH-DSA OID at the start of a PEM or DER PKCS#8 key. */
-function isPostQuantum(bytes: Buffer): boolean {
-  const base64 = /-----BEGIN PRIVATE KEY-----([^-]{48})/u.exec(bytes.toString('latin1', 0, 4096))?.[1];
-  const der = base64 === undefined ? bytes : Buffer.from(base64, 'base64');
-  return /060960864801650304(?:04|031)/u.test(der.toString('hex', 0, 24));
-}
-
 export function openPkcs8({ bytes, passphrase }: KeyInput): OpenedKey | string {
   const text = bytes.toString('latin1', 0, 4096);
   const locked = text.includes('BEGIN ENCRYPTED PRIVATE KEY') || text.includes('Proc-Type: 4,ENCRYPTED');
   if (locked && passphrase === null) return 'the key is encrypted and requires a passphrase';
-  if (!KNOWS_POST_QUANTUM && isPostQuantum(bytes)) return NEEDS_NEWER_NODE;
   const unlock = passphrase === null ? {} : { passphrase: Buffer.from(removeFinalNewline(passphrase)) };
   if (isOpensshKey(text)) {
     const key = readOpensshKey(bytes.toString('latin1'));
@@ -94,7 +84,6 @@ export function openJwk({ bytes }: KeyInput): OpenedKey | string {
     return PublicHalf.safeParse(json).success
       ? 'expected a private JWK but found a public one (no "d" parameter)'
       : 'the file is not a private JWK';
-  if (!KNOWS_POST_QUANTUM && jwk.kty === 'AKP') return NEEDS_NEWER_NODE;
   const key = attempt(() => createPrivateKey({ key: jwk, format: 'jwk' }));
   return key === null ? 'the JWK is corrupt: its parameters are invalid' : openKeyObject(key);
 }
@@ -154,8 +143,8 @@ function isMatchingKeyPair(key: KeyObject, open: KeyObject): boolean | null {
     case 'ml-kem-768':
     case 'ml-kem-1024':
       return attempt(() => {
-        const { sharedKey, ciphertext } = crypto.encapsulate(open);
-        return crypto.decapsulate(key, ciphertext).equals(sharedKey);
+        const { sharedKey, ciphertext } = encapsulate(open);
+        return decapsulate(key, ciphertext).equals(sharedKey);
       });
     default: {
       // An RSA-PSS key may be restricted to one digest.

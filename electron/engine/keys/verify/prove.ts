@@ -1,5 +1,5 @@
 /** Tests a key against samples, dispatching on the canary kind. Runs only in the key child. */
-import { type JsonWebKey, type KeyObject, createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
+import { type KeyObject, type webcrypto, createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import { z } from 'zod';
 import type { KeyProof, KnownAnswer } from '../../../contract/known-answer.ts';
 import { type SampleVerdict, sampleUndecided, toKeyProof, sampleRefused, sampleOpened } from './judge-plain.ts';
@@ -34,7 +34,7 @@ function provePublicKey(secret: Buffer, sample: EncryptedSample): SampleVerdict 
     : sampleRefused('the private key does not match the public key');
 }
 
-function jwkOrPem(bytes: Buffer): { key: JsonWebKey; format: 'jwk' } | Buffer {
+function jwkOrPem(bytes: Buffer): { key: webcrypto.JsonWebKey; format: 'jwk' } | Buffer {
   if (bytes.subarray(0, 1).toString() !== '{') return bytes;
   return { key: Jwk.parse(JSON.parse(bytes.toString('utf8'))), format: 'jwk' };
 }

@@ -1,5 +1,5 @@
 /** Parses a Compose project: its overrides, includes and extended services. The caller decides where files come from. */
-import type { PlatformPath } from 'node:path';
+import type { posix } from 'node:path';
 import { entriesAt, listAt, parseDocuments, textAt, valueAt } from '../../base/files/foreign-yaml.ts';
 
 /** A YAML fragment and the file it came from. */
@@ -20,7 +20,7 @@ export interface ComposeMount {
 }
 
 export interface ComposeReader {
-  paths: Pick<PlatformPath, 'dirname' | 'resolve'>;
+  paths: Pick<typeof posix, 'dirname' | 'resolve'>;
   expand(text: string): string;
   /** What `~` stands for, if that is known. */
   home?: string | undefined;

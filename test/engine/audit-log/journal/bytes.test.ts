@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicalBytes, canonicalJson } from '../../../../electron/engine/audit-log/journal/canonical.ts';
 import type { EventValue } from '../../../../electron/engine/audit-log/journal/journal.ts';
@@ -25,8 +25,8 @@ const value: fc.Arbitrary<EventValue> = fc.letrec<{ value: EventValue }>((tie) =
 })).value;
 
 describe('the canonical encoding', () => {
-  it('of any event data is accepted by the verifier, and round-trips', () => {
-    fc.assert(
+  it('of any event data is accepted by the verifier, and round-trips', async () => {
+    await fc.assert(
       fc.property(value, (said) => {
         const read = readStrictJson(Buffer.from(canonicalJson(said)));
         expect(read).toHaveProperty('value');
@@ -92,8 +92,8 @@ describe('the Merkle tree', () => {
     }
   });
 
-  it('can be extended from any frontier', () => {
-    fc.assert(
+  it('can be extended from any frontier', async () => {
+    await fc.assert(
       fc.property(fc.nat(70), fc.nat(70), (first, more) => {
         const whole = new MerkleFrontier();
         for (let leaf = 0; leaf < first; leaf += 1) whole.append(leafHash(Buffer.from([leaf])));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { MultiPatternSearch, type SearchMatch } from '../../../../electron/engine/base/secrets/multi-search.ts';
 
@@ -13,9 +13,9 @@ function tryEveryPlace(patterns: readonly string[], text: string, from: number):
   return null;
 }
 
-it('finds the same matches as a brute-force search, at any alignment', () => {
+it('finds the same matches as a brute-force search, at any alignment', async () => {
   const patterns = fc.uniqueArray(letters(4, 16), { minLength: 1, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(patterns, letters(0, 30), letters(0, 4), fc.nat(12), fc.nat(6), (wanted, before, after, from, cut) => {
       const text = `${before}${wanted[0]}${after}`;
       const end = Math.max(0, text.length - cut);

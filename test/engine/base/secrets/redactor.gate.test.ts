@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
 import { containsMask, createRedactor } from '../../../../electron/engine/base/secrets/create-redactor.ts';
@@ -111,8 +111,8 @@ describe('masking a stream', () => {
     fc.string({ maxLength: 20 }).map((text) => new TextEncoder().encode(text)),
   );
 
-  it('gives the same output for any chunking, and leaks no encoding of the secret', () => {
-    fc.assert(
+  it('gives the same output for any chunking, and leaks no encoding of the secret', async () => {
+    await fc.assert(
       fc.property(
         fc.array(word, { minLength: 1, maxLength: 3 }),
         fc.array(fc.tuple(noise, fc.nat(), fc.nat()), { maxLength: 12 }),
@@ -140,8 +140,8 @@ describe('masking a stream', () => {
     );
   });
 
-  it('changes nothing where there is no secret', () => {
-    fc.assert(
+  it('changes nothing where there is no secret', async () => {
+    await fc.assert(
       fc.property(fc.string({ maxLength: 500 }), fc.array(fc.nat()), (text, cuts) => {
         fc.pre(!text.includes(SECRET));
         expect(mask(redactorFor(SECRET), split(Buffer.from(text), cuts)).equals(Buffer.from(text))).toBe(true);

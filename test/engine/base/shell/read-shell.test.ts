@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readShell } from '../../../../electron/engine/base/shell/read-shell.ts';
 import { destructiveEffectOfLine } from '../../../../electron/engine/runbooks/format/commands.ts';
@@ -24,9 +24,9 @@ describe('the shell parser', () => {
     expect(new Set([...readShell('pg_dump shop > x; if')].map(({ found }) => found))).toEqual(new Set(['guessed']));
   });
 
-  it('accepts any input', () => {
+  it('accepts any input', async () => {
     const pieces = fc.constantFrom(...'$( ) ` " \' \\ { } ${ $(( <<E E <<< > | ; & \n if do case x'.split(' '), ' ');
-    fc.assert(fc.property(fc.array(pieces), (all) => void [...readShell(all.join(''))]));
+    await fc.assert(fc.property(fc.array(pieces), (all) => void [...readShell(all.join(''))]));
   });
 });
 

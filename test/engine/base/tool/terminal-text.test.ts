@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { plainText, plainTextStream } from '../../../../electron/engine/base/tool/terminal-text.ts';
 
@@ -48,12 +48,12 @@ describe('output as plain text', () => {
     ).toBe('€\ufffdA\ufffd');
   });
 
-  it('is the same for any chunking, and has no control characters except tab and newline', () => {
+  it('is the same for any chunking, and has no control characters except tab and newline', async () => {
     const piece = fc.oneof(
       fc.constantFrom('\x1b[31m', '\x1b]8;;u\x07', '\x1b', '\u009b', '\r', '\n', '\x1b]', '\x1b\\', 'é', '👍'),
       fc.string({ maxLength: 5 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece), fc.array(fc.nat()), fc.uint8Array({ maxLength: 5 }), (pieces, cuts, junk) => {
         const bytes = Buffer.concat([Buffer.from(pieces.join('')), junk, Buffer.from(pieces.join(''))]);
         const places = [0, ...cuts.map((cut) => cut % (bytes.length + 1)).sort((a, b) => a - b), bytes.length];

@@ -1,5 +1,5 @@
 // @needs postgres
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { DAY_MS, HOUR_MS, iso } from '../../../../electron/contract/wording.ts';
 import { listBaselines } from '../../../../electron/engine/baselines/catalog.ts';
@@ -28,7 +28,7 @@ const CONTROLS: Readonly<Record<number, { dump: string; tar: string; named: stri
   [NIGHTS]: { dump: '-T invoices', tar: '--exclude=sitemap', named: ['File /site/sitemap', 'Table invoices in shop'] },
 };
 
-const seeds = fc.sample(fc.noBias(fc.nat()), isLongRun ? 8 : 1);
+const seeds = await fc.sample(fc.noBias(fc.nat()), { numRuns: isLongRun ? 8 : 1 });
 
 it.each(seeds)('raises no false alarm in the nights of a busy shop (seed %i)', { timeout: 900_000 }, async (seed) => {
   const shop = new MeasuredShop();

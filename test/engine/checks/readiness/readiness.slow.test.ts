@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CheckBlock } from '../../../../electron/contract/check.ts';
 import { EngineError } from '../../../../electron/contract/errors.ts';
@@ -179,7 +179,7 @@ describe('the state of a runbook', () => {
     expect(mixtures.map(readinessStateOf)).toEqual(['READY', 'NOT_READY', 'NOT_READY']);
   });
 
-  it('follows the specification for every combination', () => {
+  it('follows the specification for every combination', async () => {
     const one = fc.record({
       severity: fc.constantFrom('blocker', 'warning'),
       outcome: fc.constantFrom<CheckOutcome>('pass', 'warn', 'fail', 'unknown', 'overridden'),
@@ -188,7 +188,7 @@ describe('the state of a runbook', () => {
       expired: fc.boolean(),
       checked_at: fc.constantFrom('2026-03-01T03:00:00.000Z', null),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(one, { maxLength: 6 }), (checks) => {
         const blockers = checks.filter((check) => check.severity === 'blocker');
         const state = readinessStateOf(checks);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judgeAge } from '../../../../electron/engine/backups/core/age.ts';
 import { parseSchedule } from '../../../../electron/engine/runbooks/format/schedule.ts';
@@ -120,8 +120,8 @@ describe('an age', () => {
     expect(judgeAge('It', Date.parse('2026-03-25T11:59:59Z'), NOW, '1mo')).toMatchObject({ ok: false });
   });
 
-  it('never lets something older pass where something younger fails', () => {
-    fc.assert(
+  it('never lets something older pass where something younger fails', async () => {
+    await fc.assert(
       fc.property(
         fc.nat(10_000_000),
         fc.nat(10_000_000),

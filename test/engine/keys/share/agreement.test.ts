@@ -1,5 +1,5 @@
 import { randomBytes, randomInt } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { combinations, compareShares, inferThreshold } from '../../../../electron/engine/keys/share/agreement.ts';
 import { type FiniteField, binaryField, BYTE_FIELD } from '../../../../electron/engine/keys/share/field.ts';
@@ -66,8 +66,8 @@ function bySubsets(word: Word, t: number): number[] | null {
 }
 
 describe('shares compared with each other', () => {
-  it('identify at least the bad shares that a brute-force subset comparison finds', () => {
-    fc.assert(
+  it('identify at least the bad shares that a brute-force subset comparison finds', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 2, max: 4 }),
         fc.integer({ min: 0, max: 4 }),
@@ -172,8 +172,8 @@ describe('shares compared with each other', () => {
 const args = (word: Word): [number[], number[][]] => [word.points, word.columns];
 
 describe('a finite field', () => {
-  const laws = <T>(field: FiniteField<T>, element: fc.Arbitrary<T>): void => {
-    fc.assert(
+  const laws = async <T>(field: FiniteField<T>, element: fc.Arbitrary<T>): Promise<void> => {
+    await fc.assert(
       fc.property(element, element, element, (a, b, c) => {
         expect(field.mul(a, field.mul(b, c))).toEqual(field.mul(field.mul(a, b), c));
         expect(field.mul(a, field.add(b, c))).toEqual(field.add(field.mul(a, b), field.mul(a, c)));
@@ -184,7 +184,7 @@ describe('a finite field', () => {
 
   it('of bytes has products and inverses', () => laws(BYTE_FIELD, fc.integer({ min: 0, max: 255 })));
 
-  it.each([8, 64, 128, 1024])('of %i bits has products and inverses', (degree) => {
-    laws(binaryField(degree, pentanomial(degree)), fc.bigInt({ min: 0n, max: (1n << BigInt(degree)) - 1n }));
+  it.each([8, 64, 128, 1024])('of %i bits has products and inverses', async (degree) => {
+    await laws(binaryField(degree, pentanomial(degree)), fc.bigInt({ min: 0n, max: (1n << BigInt(degree)) - 1n }));
   });
 });

@@ -1,7 +1,7 @@
 // @needs ssss
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { undiffuse } from '../../../../electron/engine/keys/share/diffusion.ts';
 import { horcrux } from '../../../../electron/engine/keys/share/horcrux.ts';
@@ -217,8 +217,8 @@ describe('ssss-split shares', () => {
     ).toEqual([null, null, 'mixed-set']);
   });
 
-  it('use a reversible diffusion layer', () => {
-    fc.assert(
+  it('use a reversible diffusion layer', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 8, maxLength: 128 }), (bytes) => {
         const value = Buffer.from(bytes);
         diffuse(value);

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { z } from 'zod';
 import { type KeyDerivation, type KeyProof, KnownAnswer } from '../../../../electron/contract/known-answer.ts';
@@ -166,7 +166,7 @@ describe('an AEAD sample', () => {
 
   it('never decrypts with any other secret', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ maxLength: 80 }), async (other) => {
+      fc.property(fc.uint8Array({ maxLength: 80 }), async (other) => {
         fc.pre(Buffer.from(other).toString('latin1') !== SECRET);
         expect(await verdict(KRAVN, Buffer.from(other), SEALED.kravn)).toBe('refused none');
       }),

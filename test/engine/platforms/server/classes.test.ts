@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pathMatcher } from '../../../../electron/engine/platforms/server/name-patterns.ts';
 import { NOT_NEEDED, OWN_PATHS } from '../../../../electron/engine/platforms/server/not-restored.ts';
@@ -50,7 +50,7 @@ function classify(sizes: Record<string, number>, rules: Partial<DiskRules> = {})
 }
 
 describe('the files of a server', () => {
-  it('are each counted once, and are stored, named, or in a documented class', () => {
+  it('are each counted once, and are stored, named, or in a documented class', async () => {
     const start = fc.constantFrom(
       '',
       '/etc',
@@ -86,7 +86,7 @@ describe('the files of a server', () => {
         Object.values<number>(sizes).reduce((a, b) => a + b, 0),
       );
     });
-    fc.assert(accountsForAll, { numRuns: isLongRun ? 20_000 : 500 });
+    await fc.assert(accountsForAll, { numRuns: isLongRun ? 20_000 : 500 });
   });
 
   it('are only in clear if their package has verified them', () => {

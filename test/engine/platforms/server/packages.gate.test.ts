@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { chmodSync, existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WAITING_LINE } from '../../../../electron/contract/transfer-progress.ts';
 import { parseAnswer } from '../../../../electron/engine/platforms/server/rebuild/call-merge.ts';
@@ -62,18 +62,18 @@ async function plan(production: string[], own: string[]): Promise<Record<string,
 const version = fc.stringMatching(/^(?:1:)?1[019.~+aZ]{0,4}(?:-[01~a.]{1,3})?$/u);
 
 it('orders versions in the same way in the merge and in the comparison', async () => {
-  const pairs = fc.sample(fc.tuple(version, version), 500);
+  const pairs = await fc.sample(fc.tuple(version, version), { numRuns: 500 });
   const side = (side: 0 | 1): string[] => pairs.map((pair, index) => `p${index} ${pair[side]}`);
   const newer = pairs.flatMap((pair, index) => (compareVersions(...pair) > 0 ? `p${index}` : []));
   expect(await plan(side(0), side(1))).toEqual({ copied: newer.join(' ') });
 });
 
-it.runIf(spawnSync('dpkg', ['--version']).status === 0)('orders versions as dpkg does', () => {
+it.runIf(spawnSync('dpkg', ['--version']).status === 0)('orders versions as dpkg does', async () => {
   const agrees = fc.property(version, version, (a, b) => {
     const operator = ['lt', 'eq', 'gt'][compareVersions(a, b) + 1] ?? '';
     expect(spawnSync('dpkg', ['--compare-versions', a, operator, b]).status).toBe(0);
   });
-  fc.assert(agrees, { numRuns: isLongRun ? 3_000 : 100 });
+  await fc.assert(agrees, { numRuns: isLongRun ? 3_000 : 100 });
 });
 
 it('ignores obsolete configuration files', () => {

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { shellText } from '../../../../electron/contract/quoting.ts';
@@ -146,7 +146,7 @@ async function listDifferences(production: readonly ListedPath[], root: string):
 
 it('keeps owners, modes, links, holes and attributes, and reports damage', { timeout: 600_000 }, async () => {
   let round = 0;
-  const isFaithful = fc.asyncProperty(scripts, async (lines) => {
+  const isFaithful = fc.property(scripts, async (lines) => {
     const { root } = await TargetFolder.create({}, requestOf({}));
     shell(root, ['set -e', 'PATH=$PATH:/sbin', TOOL, ...lines].join('\n'));
     const classes = await classify(root);
@@ -164,5 +164,9 @@ it('keeps owners, modes, links, holes and attributes, and reports damage', { tim
     shell(target.root, `PATH=$PATH:/sbin; ${damage}`);
     expect(await listDifferences(production, target.root)).toContain(`${row} on the disk`);
   });
-  await fc.assert(isFaithful, { numRuns: isLongRun ? 100 : DAMAGES.length, unbiased: true, endOnFailure: true });
+  await fc.assert(isFaithful, {
+    numRuns: isLongRun ? 100 : DAMAGES.length,
+    plugins: [fc.unbiased()],
+    endOnFailure: true,
+  });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   findCriticalPath,
@@ -76,7 +76,7 @@ describe('the critical path', () => {
     expect(path([], at(0))).toEqual([]);
   });
 
-  it('ends with the last system, and each segment starts after the previous one has recovered', () => {
+  it('ends with the last system, and each segment starts after the previous one has recovered', async () => {
     const chain = fc.array(
       fc.record({
         begins: fc.integer({ min: 0, max: 200 }),
@@ -85,7 +85,7 @@ describe('the critical path', () => {
       }),
       { minLength: 1, maxLength: 8 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(chain, (rows) => {
         const stretches = rows.map(({ begins, takes, after }, index) =>
           part(`s${index}`, {

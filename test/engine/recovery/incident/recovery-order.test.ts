@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { findCycleThrough } from '../../../../electron/contract/recovery-order.ts';
 import {
@@ -22,9 +22,9 @@ it('names the path of a cycle, and drops only the dependencies in it', () => {
   expect(withoutCycles(graph)).toEqual(graphOf({ wiki: ['shop'], shop: ['dns'], login: [], dns: [] }));
 });
 
-it('orders every graph completely', () => {
+it('orders every graph completely', async () => {
   const name = fc.constantFrom(...'abcdef');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(name, fc.array(name, { maxLength: 3 })), (entries) => {
       const graph = graphOf(entries);
       const order = recoveryOrder(graph);

@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import type { Journal } from '../../../../electron/engine/audit-log/journal/journal.ts';
@@ -29,9 +29,9 @@ afterEach(() => {
 });
 
 describe('the replication plan', () => {
-  it('covers every entry once, wherever earlier uploads were interrupted', () => {
+  it('covers every entry once, wherever earlier uploads were interrupted', async () => {
     const { size } = journal.head;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 1, max: size }), { maxLength: 6 }), (cuts) => {
         let stored: string[] = [];
         for (const to of [...cuts.sort((a, b) => a - b), size]) {

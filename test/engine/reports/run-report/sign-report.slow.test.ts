@@ -1,7 +1,7 @@
 import { createHash, hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { z } from 'zod';
 import { describe, expect, it } from 'vitest';
 import type { Report } from '../../../../electron/contract/report.ts';
@@ -171,12 +171,12 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
     expect(report.approval.signatures[0]?.note).toContain(`\nsha256 ${reportDigest(report)}\n`);
   });
 
-  it.each(['html', 'json'] as const)('detects one changed byte anywhere in the %s', (format) => {
+  it.each(['html', 'json'] as const)('detects one changed byte anywhere in the %s', async (format) => {
     const whole = format === 'html' ? html : json;
     // The two embedded fonts make up most of the HTML, so choose half of the offsets outside them.
     const after = Math.max(0, whole.lastIndexOf('format("woff2")'));
     const place = fc.oneof(fc.nat(whole.length - 1), fc.integer({ min: after, max: whole.length - 1 }));
-    fc.assert(
+    await fc.assert(
       fc.property(place, fc.integer({ min: 1, max: 255 }), (at, flip) => {
         const changed = Buffer.from(whole);
         changed[at] = (changed[at] ?? 0) ^ flip;
@@ -519,8 +519,8 @@ describe('the canonical text', () => {
     );
   });
 
-  it('is the same for every order of the same members', () => {
-    fc.assert(
+  it('is the same for every order of the same members', async () => {
+    await fc.assert(
       fc.property(
         fc.dictionary(fc.string(), fc.jsonValue()),
         (value) => toCanonicalJson(value) === toCanonicalJson(Object.fromEntries(Object.entries(value).reverse())),

@@ -2,7 +2,7 @@
 import { buffer } from 'node:stream/consumers';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { ZipFile } from 'yazl';
 import { type ImportChoices, ROLES_OF } from '../../../../electron/contract/plan-import.ts';
@@ -201,7 +201,7 @@ it('loses no line, whatever the document and the choices', { timeout: 120_000 },
     maxLength: 14,
   });
   return fc.assert(
-    fc.asyncProperty(parts, fc.array(fc.option(fc.nat(5)), { maxLength: 20 }), async (lines, picks) => {
+    fc.property(parts, fc.array(fc.option(fc.nat(5)), { maxLength: 20 }), async (lines, picks) => {
       const words: string[] = [];
       const text = `${lines.flat().join('')}\n\n1. Call Kim.\n`.replaceAll(
         '§',

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { formatInstant, resolveParams } from '../../../../electron/engine/runbooks/format/params.ts';
 import { parse } from './compose.ts';
@@ -108,8 +108,8 @@ describe('a parameter', () => {
     expect(resolve('{ type: directory }', '/tmp/../etc').problem).toContain('".."');
   });
 
-  it('refuses whatever begins with "-", for every type and text', () => {
-    fc.assert(
+  it('refuses whatever begins with "-", for every type and text', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom('string', 'host', 'url', 'file', 'directory', 'duration', 'datetime', 'bool'),
         fc.string(),
@@ -151,8 +151,8 @@ describe('a time', () => {
     },
   );
 
-  it('round-trips through its format', () => {
-    fc.assert(
+  it('round-trips through its format', async () => {
+    await fc.assert(
       fc.property(
         fc.date({ min: new Date('1980-01-01'), max: new Date('2286-01-01'), noInvalidDate: true }),
         fc.constantFrom('rfc3339' as const, 'postgres' as const, 'epoch' as const),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EngineError } from '../../../../electron/contract/errors.ts';
 import {
@@ -34,8 +34,8 @@ describe('expanding a template', () => {
       expect(fillTemplate('{{v}}', { v: value }, argv)).toBe(value);
   });
 
-  it('substitutes any value verbatim', () => {
-    fc.assert(
+  it('substitutes any value verbatim', async () => {
+    await fc.assert(
       fc.property(
         fc.string().filter((text) => !text.includes('\0')),
         (value) => fillTemplate('a{{v}}z', { v: value }, argv) === `a${value}z`,

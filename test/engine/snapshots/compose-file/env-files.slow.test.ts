@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parseDotenv, parseEnvFile } from '../../../../electron/engine/base/files/env-file.ts';
 import { entriesAt } from '../../../../electron/engine/base/files/foreign-yaml.ts';
@@ -56,10 +56,11 @@ it.each([
   ['CR after a comment', '# note\rA=1\r'],
 ])('reads %s in .env', (_, text) => expectSameAsCompose({ '.env': text }));
 
-it('reads generated values', () => {
+it('reads generated values', async () => {
   const unit = fc.constantFrom(...'an0 \t\r#=:é', '\\\\', '\\"', "\\'", '\\t', '\\0', '\\$A ', '$$', '${A}');
   const line = fc.tuple(fc.constantFrom('=', ': ', ' = '), fc.constantFrom('', '"', "'"), fc.string({ unit }));
-  const lines = fc.sample(line, 500).map(([sign, quote, value], index) => `V${index}${sign}${quote}${value}${quote}\n`);
+  const samples = await fc.sample(line, { numRuns: 500 });
+  const lines = samples.map(([sign, quote, value], index) => `V${index}${sign}${quote}${value}${quote}\n`);
   return expectSameAsCompose({ '.env': `A=1\n${lines.join('')}` });
 });
 

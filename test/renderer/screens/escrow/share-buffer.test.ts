@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ShareBuffer } from '../../../../renderer/src/screens/escrow/ceremony/share-buffer.ts';
 
@@ -79,8 +79,8 @@ describe('a share while it is typed', () => {
     expect(text(buffer.take()).trim()).toBe('duckling enlarge');
   });
 
-  it('deletes complete characters, for any input', () => {
-    fc.assert(
+  it('deletes complete characters, for any input', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: 'grapheme', maxLength: 40 }),
         fc.string({ unit: fc.constantFrom('a', 'Z', '7', '/', 'é', '界', '🔑'), maxLength: 5 }),

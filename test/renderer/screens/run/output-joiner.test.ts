@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { OutputJoiner } from '../../../../renderer/src/screens/run/follow-output.ts';
 
@@ -29,9 +29,9 @@ describe('the output joiner', () => {
     expect(text()).toBe('abc\r\n[1,200 bytes omitted; open the full output to see them]\r\nxyz');
   });
 
-  it('shows every byte once, however the pieces overlap', () => {
+  it('shows every byte once, however the pieces overlap', async () => {
     const whole = 'The quick brown fox jumps over the lazy dog, and again.';
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 0, max: whole.length }),
         fc.array(fc.integer({ min: 1, max: 9 })),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { layoutTimeline } from '../../../../renderer/src/screens/run/timeline-layout.ts';
@@ -99,9 +99,9 @@ describe('the timeline', () => {
     ]);
   });
 
-  it('stays in bounds without overlapping labels, at any width and time', () => {
+  it('stays in bounds without overlapping labels, at any width and time', async () => {
     const minutes = fc.integer({ min: 0, max: 600 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         minutes,
         fc.option(minutes),

@@ -1,6 +1,6 @@
 /** Searches a dump that SQL cannot query. Such formats store most texts as they are. */
 import { createReadStream } from 'node:fs';
-import { type Duplex, Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { listFiles } from '../../../base/files/file-access.ts';
 import { type BackupInput, folderOfInput } from '../../../backups/core/backup-input.ts';
@@ -10,8 +10,8 @@ import { detectCompression } from '../../../backups/layers/compression.ts';
 async function contentOf(file: BackupInput, signal: AbortSignal): Promise<AsyncIterable<Buffer>> {
   const compression = detectCompression((await headOfInput(file)) ?? Buffer.alloc(0));
   const stream = typeof file === 'string' ? createReadStream(file, { signal }) : Readable.from(file.open(), { signal });
-  if (compression === 'gzip') return stream.compose<Duplex>(createGunzip());
-  return compression === 'zstd' ? stream.compose<Duplex>(createZstdDecompress()) : stream;
+  if (compression === 'gzip') return stream.compose(createGunzip());
+  return compression === 'zstd' ? stream.compose(createZstdDecompress()) : stream;
 }
 
 /** @param input A decrypted file or folder. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareCodeUnits } from '../../../../../electron/contract/compare-code-units.ts';
 import { DEMO_ID } from '../../../../../electron/contract/demo.ts';
@@ -57,7 +57,7 @@ describe('the latest runs', () => {
       });
       return toHomeView(judged);
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(finishedRun, { maxLength: 80, size: 'max' }), (drawn) => {
         const runs = drawn.map(
           ({ runbook, mode, state, achieved_s, hasLeftSomething, daysAgo }, place): RunSummary => ({

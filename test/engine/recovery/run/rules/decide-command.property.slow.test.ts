@@ -1,5 +1,5 @@
 /** Property tests for the invariants that must hold for any sequence of user and tool actions. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { RunState, StepState } from '../../../../../electron/engine/recovery/run/state/state.ts';
 import type { ResolvedCommand } from '../../../../../electron/engine/recovery/run/rules/resolved-command.ts';
@@ -219,8 +219,8 @@ function photograph({ finished, order }: RunState): string {
 }
 
 describe('the rules of a run', () => {
-  it('never start a step twice at once, before its needs or past a gate, or reopen a finished one', () => {
-    fc.assert(
+  it('never start a step twice at once, before its needs or past a gate, or reopen a finished one', async () => {
+    await fc.assert(
       fc.property(books, moves, (book, history) => {
         const run = open(book);
         settle(run);
@@ -236,8 +236,8 @@ describe('the rules of a run', () => {
     );
   });
 
-  it('reject every command with a clear error once the run has ended', () => {
-    fc.assert(
+  it('reject every command with a clear error once the run has ended', async () => {
+    await fc.assert(
       fc.property(books, fc.constantFrom(...DEEDS), (book, move) => {
         const run = open(book);
         run.settle();
@@ -250,8 +250,8 @@ describe('the rules of a run', () => {
     );
   });
 
-  it('always terminate if every prompt is answered', () => {
-    fc.assert(
+  it('always terminate if every prompt is answered', async () => {
+    await fc.assert(
       fc.property(books, moves, (book, history) => {
         const run = open(book);
         settle(run);

@@ -1,7 +1,7 @@
 /** Tests the scenario Markdown format and the four built-in scenarios. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { toEnvelope } from '../../../../../electron/contract/errors.ts';
 import { expectationsOf } from '../../../../../electron/contract/runbook.ts';
@@ -83,10 +83,10 @@ it.each([
   expect('message' in refusal ? `${refusal.message} ${refusal.hint ?? ''}` : '').toMatch(words);
 });
 
-it('keeps any input in a text field as literal text', () => {
+it('keeps any input in a text field as literal text', async () => {
   const lines = ['## 5 min: Late', '# A', 'For: me', 'Length: 3', '\\n', '<!-- a', '---', '- item', 'Plain.', '###'];
   const typed = fc.array(fc.constantFrom(...lines), { minLength: 1 }).map((some) => some.join('\n\n'));
-  fc.assert(
+  await fc.assert(
     fc.property(typed, (text) => {
       const inject = { id: 'a', at: 'manual', title: 'A', text, note: text };
       const scenario = { ...parseScenario(LEAST), summary: text, story: text, note: text, injects: [inject] };
