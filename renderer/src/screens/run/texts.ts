@@ -345,14 +345,14 @@ function word(count: number): string {
  * `verdict` describes the failed assertion or why the step ended. `how` gives the exit code and the assertion counts.
  */
 export function describeStepResult(
-  step: Pick<StepView, 'kind' | 'assertions' | 'exit_codes' | 'reason' | 'attempts' | 'missing'>,
+  step: Pick<StepView, 'kind' | 'verb' | 'assertions' | 'exit_codes' | 'reason' | 'attempts' | 'missing'>,
 ): {
   verdict: string;
   how: string;
 } {
   const failed = step.assertions.filter((assertion) => !assertion.ok);
   const exits =
-    step.kind === 'check'
+    step.kind === 'check' || step.verb === 'client-checks'
       ? 'The check failed'
       : step.exit_codes.length === 0
         ? `The command did not ${step.missing.length > 0 ? 'start' : 'finish'}`

@@ -39,7 +39,7 @@ const SHOWN: readonly (readonly [string, RegExp])[] = [
   ['a command', /--type=time.*--target-action=promote/su],
   ['a query with its place, and the values', /username=ampora.*count\(\*\) FROM.*newdb.acme.io/su],
   ['the command of a secret', /get-secret-value --secret-id.*--query SecretString --output text/su],
-  ['a check in a step', /\S\/health\/live returns 200/su],
+  ['a check in a step', /Check 1: \/health\/live returns 200.*\}\/health\/live'.*HTTP 200/su],
   ['what a person confirms', /An agent has reconnected/su],
   ['a symptom', /reads as gibberish.*Wrong master key.*KeyProtection.MasterKey rotation/su],
   ['an inject', /valid but corrupt at the application layer.*disk filled up during archiving/su],
