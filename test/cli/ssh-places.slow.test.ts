@@ -178,7 +178,7 @@ describe.runIf(CAN_RUN_SSHD)('an SSH target', { timeout: 180_000 }, () => {
     const slowly = '{ sleep 2.5; head -c 8M; } | /bin/tar "$@"; touch ~/away ~/down; sleep 600';
     writeFileSync(
       at('bin/tar'),
-      `#!/bin/sh\nif [ "$1" = -x ] && mkdir ~/once 2>/dev/null; then ${slowly}; fi\nexec /bin/tar "$@"\n`,
+      `#!/bin/sh\nif echo "$*" | grep -q -- "-x -p" && mkdir ~/once 2>/dev/null; then ${slowly}; fi\nexec /bin/tar "$@"\n`,
       { mode: 0o755 },
     );
     writeFileSync(at('.bashrc'), 'PATH=~/bin:$PATH\n');
