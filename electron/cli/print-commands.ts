@@ -30,9 +30,9 @@ export function printCommands(terminal: Terminal, runbook: Runbook, dataDir: str
       const stages = ownPrograms(row.block).map(command);
       if (stages.length > 0) printScript(`   $ ${stages.join(' | ')}`);
       else if (row.action?.by_hand !== undefined) printScript(`   ${shown(row.action.by_hand)}`);
+      if ('wait_until' in row.block && row.block.wait_until !== undefined)
+        printScript(`   wait until: $ ${command(row.block.wait_until.run)}`);
     }
-    if ('wait_until' in block && block.wait_until !== undefined)
-      printScript(`   wait until: $ ${command(block.wait_until.run)}`);
     for (const assertion of assertionsIn(block))
       if ('run' in assertion && assertion.run !== undefined) printScript(`   verify: $ ${command(assertion.run)}`);
   }
