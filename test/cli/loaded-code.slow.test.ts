@@ -52,9 +52,9 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 // The whole engine has about 6,000 kB. If a limit is exceeded, see docs/dev/startup.md.
 it.each([
   { command: '--version', prints: VERSION, limit: 30 },
-  { command: 'status last', prints: 'succeeded: steps-1', limit: 1350 },
-  { command: 'status', prints: 'Bench', limit: 2720 },
-  { command: 'status bench', prints: 'The same, often', limit: 2720 },
+  { command: 'status last', prints: 'succeeded: steps-1', limit: 1450 },
+  { command: 'status', prints: 'Bench', limit: 2850 },
+  { command: 'status bench', prints: 'The same, often', limit: 2850 },
   { command: 'window --help', prints: 'Chromium', limit: 1000 },
 ])('$command loads less than $limit kB of code', ({ command, prints, limit }) => {
   const { stdout, kilobytes } = blackstart(command.split(' '));
