@@ -1,3 +1,4 @@
+// @needs hosts
 /** Tests the CLI with the Windows build of Node under Wine. wine.ts lists Wine's limitations. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -31,16 +32,18 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
   const leftovers = (): string[] => globSync('**/scratch/*', { cwd: laptop.path(DATA) });
 
   beforeAll(async () => {
-    ensureSystemPackages(['wine', 'wine64', 'sqlite3', 'zip', '7zip']);
-    laptop = makeWineLaptop();
+    ensureSystemPackages(['sqlite3', 'zip', '7zip']);
+    laptop = await makeWineLaptop();
     await laptop.install();
     execFileSync('sh', ['-ec', MAKE_BACKUPS], { cwd: inWork(''), env: { ...process.env, LC_ALL: 'C.UTF-8' } });
   });
   afterAll(() => laptop.remove());
 
-  it('npm creates the command, and our batch file propagates the exit status', async () => {
-    expect(readFileSync(laptop.path('C:\\My Programs\\blackstart.cmd'), 'utf8')).toContain('electron\\setup\\bin.mjs');
-    const ended = await laptop.run('cmd', '/c', `${INSTALLED}\\electron\\cli\\blackstart.cmd`, 'nonsense');
+  it.each([
+    ["npm's", 'C:\\My Programs\\blackstart.cmd'],
+    ['our', `${INSTALLED}\\electron\\cli\\blackstart.cmd`],
+  ])('%s batch file propagates the exit status', async (_owner, file) => {
+    const ended = await laptop.run('cmd', '/c', file, 'nonsense');
     expectStatus(ended, 2);
     expect(ended.stderr).toContain('nonsense');
   });

@@ -1,23 +1,24 @@
 /**
- * Simulates a Windows laptop with Wine, using the Windows build of Node and an npm installation of Blackstart. The
- * Node, program, data and working folders all have a space in their names.
+ * Simulates a Windows laptop with Debian 13's Wine 10, using the Windows build of Node and an npm installation of
+ * Blackstart. The Node, program, data and working folders all have a space in their names.
  *
- * Workarounds for Wine 8 that are unrelated to Blackstart:
- * - Node 22 is used, because Node 24 aborts on startup.
+ * Workarounds that are unrelated to Blackstart:
  * - Output is redirected to files, because Node cannot open Linux pipes.
- * - npm could not connect to the registry, so the Linux npm populates a cache for it.
+ * - Wine's root has no network, so the Linux npm populates a cache for the Windows one.
  * - Wine has no tar.exe. The Windows one is libarchive's bsdtar, so the conda-forge build is used instead.
  * - Wine's schtasks stores a task's settings, but not its time or command.
- * - Wine's cmd.exe exits early in npm's batch files, so the tests run the underlying command directly.
  */
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
 import { MODULES } from '../../scripts/places.mjs';
 import { fetchForeignNode } from './foreign-node.ts';
+import { supportFile } from '../support/hosts/cache.ts';
+import { startHolder } from '../support/hosts/holder.ts';
+import { debianRoot } from '../support/hosts/roots.ts';
 import { npm, packTarball } from '../support/tarball.ts';
 
 export const WORK = 'C:\\My Work';
@@ -40,11 +41,15 @@ export interface WineLaptop {
   install(): Promise<void>;
   /** Puts 7-Zip and tar.exe on the PATH. Requires micromamba. */
   addArchivers(): void;
-  remove(): void;
+  remove(): Promise<void>;
 }
 
-export function makeWineLaptop(): WineLaptop {
+export async function makeWineLaptop(): Promise<WineLaptop> {
+  const layers = await debianRoot(13, ['wine', 'wine64']);
   const home = mkdtempSync(join(tmpdir(), 'bs-test-wine-'));
+  const mounts = mkdtempSync(join(tmpdir(), 'bs-test-wine-root-'));
+  const holder = await startHolder(['unshare', '-mnipf', 'bash', supportFile('hold-root.sh'), mounts, layers, home]);
+  const inRoot = ['-t', holder.line, '-m', '-n', '-i', '-p', '-r', '-w'];
   const env = {
     PATH: '/usr/bin:/bin',
     HOME: home,
@@ -61,7 +66,10 @@ export function makeWineLaptop(): WineLaptop {
   async function runIn(cwd: string, words: string[]): Promise<Ended> {
     const folder = mkdtempSync(join(home, 'output-'));
     const files = ['stdout', 'stderr'].map((name) => openSync(join(folder, name), 'w'));
-    const child = spawn('wine', words, { cwd, env, stdio: ['ignore', ...files] });
+    const child = spawn('nsenter', [...inRoot, 'env', '-C', cwd, 'wine', ...words], {
+      env,
+      stdio: ['ignore', ...files],
+    });
     for (const file of files) closeSync(file);
     await once(child, 'exit');
     const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
@@ -70,19 +78,19 @@ export function makeWineLaptop(): WineLaptop {
 
   async function install(): Promise<void> {
     mkdirSync(env.WINEPREFIX);
-    spawnSync('wineserver', ['-p600'], { env, stdio: 'ignore' }); // Otherwise Wine restarts for each command.
-    expectStatus(await runIn(home, ['winecfg', '-v', 'win10']), 0);
+    // Otherwise Wine restarts for each command.
+    execFileSync('nsenter', [...inRoot, 'wineserver', '--persistent'], { env, stdio: 'ignore' });
+    expectStatus(await runIn(home, ['wineboot']), 0);
     mkdirSync(path(WORK));
     cpSync(fetchForeignNode('win-x64'), path(`${NODE_FOLDER}\\node.exe`));
+    const npmFolder = `${NODE_FOLDER}\\node_modules\\npm`;
+    cpSync(dirname(dirname(process.env['npm_execpath'] ?? 'run this with npm')), path(npmFolder), { recursive: true });
     const tarball = packTarball(home);
     const registry = npm('config', 'get', 'registry').trim();
     const words = ['install', '--global', '--loglevel=error', '--registry', registry];
     npm(...words, '--cache', path('C:\\cache'), '--prefix', join(home, 'unused'), '--os=win32', tarball);
     const onWindows = ['--cache', 'C:\\cache', '--prefix', 'C:\\My Programs', '--offline', `Z:${tarball}`];
-    expectStatus(
-      await runIn(home, ['node', process.env['npm_execpath'] ?? 'run this with npm', ...words, ...onWindows]),
-      0,
-    );
+    expectStatus(await runIn(home, ['node', `${npmFolder}\\bin\\npm-cli.js`, ...words, ...onWindows]), 0);
   }
 
   function addArchivers(): void {
@@ -105,9 +113,10 @@ export function makeWineLaptop(): WineLaptop {
     addArchivers,
     run: (...words) => runIn(path(WORK), words),
     blackstart: (...words) => runIn(path(WORK), ['node', `${INSTALLED}\\electron\\setup\\bin.mjs`, ...words]),
-    remove: () => {
-      for (const option of ['--kill', '--wait']) spawnSync('wineserver', [option], { env });
-      rmSync(home, { recursive: true, force: true });
+    remove: async () => {
+      // Wine's processes end with the root's PID namespace.
+      await holder.release();
+      for (const folder of [home, mounts]) rmSync(folder, { recursive: true, force: true });
     },
   };
 }

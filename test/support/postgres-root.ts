@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { supportFile } from './hosts/cache.ts';
 import { debianRoot } from './hosts/roots.ts';
 
 const BIN = '/usr/lib/postgresql/17/bin';
@@ -22,7 +23,7 @@ export interface RootServer {
 export async function startPostgresRoot() {
   const layers = await debianRoot(13, ['postgresql-17-timescaledb', 'postgresql-17-cron', 'postgresql-17']);
   const folder = mkdtempSync(join(tmpdir(), 'pg-root-'));
-  const script = join(import.meta.dirname, 'postgres-root.sh');
+  const script = supportFile('hold-root.sh');
   const holder = spawn('unshare', ['-mnipf', 'bash', script, folder, layers], { stdio: ['pipe', 'pipe', 'inherit'] });
   const enter = ['-t', String(await once(holder.stdout, 'data')).trim(), '-m', '-n', '-i', '-p', '-r', '-w'];
   const clients = join(folder, 'clients');
