@@ -63,15 +63,8 @@ export function resolvePageFile(folder: string, address: string): string | null 
 /** Returns pages that the shell generates instead of reading them from a file. */
 export type GeneratedPages = (path: string) => { html: string; print: boolean } | null;
 
-interface Reply {
-  data: Buffer;
-  statusCode?: number;
-  headers: Record<string, string>;
-}
-
-function reply(data: Buffer, type: string, policy: string): Reply {
-  return {
-    data,
+function reply(data: string | Buffer<ArrayBuffer>, type: string, policy: string): Response {
+  return new Response(data, {
     headers: {
       'content-type': type,
       'content-security-policy': policy,
@@ -79,36 +72,32 @@ function reply(data: Buffer, type: string, policy: string): Reply {
       'cache-control': 'no-store',
       'referrer-policy': 'no-referrer',
     },
-  };
+  });
 }
 
-const NOT_THERE: Reply = {
-  data: Buffer.from('File not found.'),
-  statusCode: 404,
-  headers: { 'content-type': 'text/plain', 'content-security-policy': "default-src 'none'" },
-};
+const notThere = (): Response =>
+  new Response('File not found.', {
+    status: 404,
+    headers: { 'content-type': 'text/plain', 'content-security-policy': "default-src 'none'" },
+  });
 
-async function find(folder: string, address: string, answers: GeneratedPages): Promise<Reply> {
+async function find(folder: string, address: string, answers: GeneratedPages): Promise<Response> {
   const own = address.startsWith(`${ORIGIN}/`) ? answers(new URL(address).pathname) : null;
   if (own !== null)
-    return reply(Buffer.from(own.html), 'text/html; charset=utf-8', own.print ? PRINT_POLICY : CONTENT_SECURITY_POLICY);
+    return reply(own.html, 'text/html; charset=utf-8', own.print ? PRINT_POLICY : CONTENT_SECURITY_POLICY);
   const file = resolvePageFile(folder, address);
   const type = file === null ? undefined : TYPES[extname(file)];
-  if (file === null || type === undefined) return NOT_THERE;
+  if (file === null || type === undefined) return notThere();
   try {
     return reply(await readFile(file), type, CONTENT_SECURITY_POLICY);
   } catch {
-    return NOT_THERE;
+    return notThere();
   }
 }
 
 /** Serves only the renderer bundle under `app://blackstart`. */
 export function servePageFiles(session: Session, folder: string, answers: GeneratedPages): void {
-  // The newer `protocol.handle` uses Request and Response, which take Node 30 ms to load and would delay the first
-  // byte.
-  session.protocol.registerBufferProtocol('app', (request, respond) => {
-    void find(folder, request.url, answers).then(respond);
-  });
+  session.protocol.handle('app', (request) => find(folder, request.url, answers));
 }
 
 /** This includes downloads, full screen, and opening a link in another program. */
@@ -140,8 +129,8 @@ export function restrictNavigation(app: App, mayGo: (contents: WebContents, url:
   app.on('web-contents-created', (_event, contents) => {
     contents.setWindowOpenHandler(() => ({ action: 'deny' }));
     contents.on('will-attach-webview', (event) => event.preventDefault());
-    contents.on('will-navigate', (event, url) => {
-      if (!mayGo(contents, url)) event.preventDefault();
+    contents.on('will-navigate', (event) => {
+      if (!mayGo(contents, event.url)) event.preventDefault();
     });
     contents.on('will-redirect', (event) => event.preventDefault());
     contents.on('will-frame-navigate', (event) => {
