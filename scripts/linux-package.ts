@@ -36,11 +36,22 @@ const DEPENDS = [
   'libdrm2',
   'libx11-xcb1',
   'libstdc++6',
+  'libatomic1',
 ];
 /** Ubuntu's AppArmor lets Podman create a rehearsal's user namespaces. A profile for our scripts would let any program. */
 const FOR_REHEARSALS = ['curl', 'dbus-user-session', 'iproute2', 'podman', 'uidmap'];
 const RECOMMENDS = ['age', 'bubblewrap', 'openssh-client', 'openssl', 'postgresql-client', ...FOR_REHEARSALS];
-const RPM_REQUIRES = ['gtk3', 'nss', 'alsa-lib', 'mesa-libgbm', 'libXScrnSaver', 'at-spi2-atk', 'libdrm', 'libX11-xcb'];
+const RPM_REQUIRES = [
+  'gtk3',
+  'nss',
+  'alsa-lib',
+  'mesa-libgbm',
+  'libXScrnSaver',
+  'at-spi2-atk',
+  'libdrm',
+  'libX11-xcb',
+  'libatomic',
+];
 const SUMMARY = 'offline recovery console';
 const DESCRIPTION = [
   'Tests that backups can be restored, guides and times a recovery, and keeps',

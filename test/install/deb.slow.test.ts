@@ -15,6 +15,7 @@ import { VERSION } from '../../electron/engine/base/platform/version.ts';
 import { checkBundle } from '../../scripts/bundle-manifest.ts';
 import { makePackage } from '../../scripts/package.mjs';
 import { CACHE, ROOT } from '../../scripts/places.mjs';
+import { SAMPLE_KEY } from '../support/snapshots.ts';
 import { canMakeRoots, installWithApt, makeCleanRoot, runDemo, type CleanRoot } from './clean-root.ts';
 
 const seed = generateSeed();
@@ -33,7 +34,7 @@ function makeLaptop(suite: 'bookworm' | 'trixie', more = ''): CleanRoot {
 function makeLaptopWithRpm(): CleanRoot {
   const root = makeCleanRoot('trixie');
   cpSync(rpm, root.path('/tmp/blackstart.rpm'));
-  installWithApt(root, 'rpm libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1');
+  installWithApt(root, 'rpm libatomic1 libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1');
   root.must('rpm --install --nodeps /tmp/blackstart.rpm', { asRoot: true });
   return root;
 }
@@ -63,6 +64,10 @@ describe.runIf(canMakeRoots)('the Linux packages', () => {
       const trusted = parseVerifier(signerFromSeed('release.test', seed).vkey);
       expect(await checkBundle(root.path('/opt/Blackstart'), [trusted])).toEqual([]);
       expect(root.must('stat -c %U:%a /opt/Blackstart/chrome-sandbox')).toBe('root:4755\n');
+    });
+
+    it('has the Node that is tested', () => {
+      expect(root.must('/opt/Blackstart/resources/runtime/node --version')).toBe(`${process.version}\n`);
     });
 
     it('lists runnable commands if there is no display', () => {
@@ -100,20 +105,29 @@ describe.runIf(canMakeRoots)('the Linux packages', () => {
     let first: CleanRoot;
     const NEWER = '99.0.0';
     const TRUST = '--trust /media/kit/signer.vkey';
+    /** A clean root has no keyring, so the key that encrypts the kit's backups is in the credential file. */
+    const UNLOCK = '--vault-passphrase-env PASS';
+    const env = { PASS: 'four unrelated words here' };
 
     beforeAll(() => {
       first = makeLaptop('bookworm');
       cpSync(join(ROOT, 'docs', 'examples', 'wiki'), first.path('/tmp/wiki'), { recursive: true });
       first.must('install -d -o kim /media/kit', { asRoot: true });
-      first.must(`PASS="four unrelated words here" blackstart people enroll "Ada Keeper" --role dba --passphrase-env PASS
+      writeFileSync(first.path('/tmp/key'), SAMPLE_KEY);
+      first.must(
+        `blackstart people enroll "Ada Keeper" --role dba --passphrase-env PASS
         blackstart runbook add /tmp/wiki/wiki.runbook.md --sign
-        blackstart kit pack /media/kit && blackstart kit sign /media/kit`);
+        blackstart credentials set blackstart/snapshot-key --in vault --value-file /tmp/key ${UNLOCK}
+        blackstart kit pack /media/kit ${UNLOCK} && blackstart kit sign /media/kit`,
+        { env },
+      );
     });
     afterAll(() => first.remove());
 
     it('sets up a fresh laptop with the program, runbooks and people', () => {
       const fresh = makeCleanRoot('trixie');
       onTestFinished(() => fresh.remove());
+      expect(fresh.must('ldconfig -p')).not.toContain('libatomic');
       cpSync(first.path('/media/kit'), fresh.path('/media/kit'), { recursive: true });
       fresh.must('chmod -R a=rX /media/kit && find /media/kit -type f -exec chmod a-x {} +', { asRoot: true });
       expect(fresh.run('sh /media/kit/install-linux.sh')).toMatchObject({ status: 5 });
@@ -121,7 +135,9 @@ describe.runIf(canMakeRoots)('the Linux packages', () => {
       expect(fresh.must('ls -A').split('\n')).toEqual(['.local', '']);
       expect(fresh.must('blackstart --version')).toBe(first.must('blackstart --version'));
       expect(fresh.must('blackstart people list')).toContain('Ada Keeper');
-      expect(fresh.must('blackstart ready wiki-restore')).toContain('Ready');
+      writeFileSync(fresh.path('/tmp/key'), SAMPLE_KEY);
+      fresh.must(`blackstart kit open --secret-file /tmp/key ${UNLOCK}`, { env });
+      expect(fresh.must(`blackstart ready wiki-restore ${UNLOCK}`, { env })).toContain('Ready');
       expect(runDemo(fresh)).toContain('Demo: rebuild the tea shop');
       expect(fresh.run('blackstart setup')).toMatchObject({ status: 3, said: expect.stringContaining('libgtk-3') });
       installWithApt(fresh, 'libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1');
@@ -133,7 +149,9 @@ describe.runIf(canMakeRoots)('the Linux packages', () => {
       first.must('cp -r /opt/Blackstart next');
       for (const file of globSync(first.path('/home/kim/next/resources/program/build/engine/*.mjs')))
         writeFileSync(file, readFileSync(file, 'utf8').replaceAll(`"${VERSION}"`, `"${NEWER}"`));
-      first.must('next/blackstart-cli kit pack /media/kit && blackstart kit sign /media/kit && rm -r next');
+      first.must(`next/blackstart-cli kit pack /media/kit ${UNLOCK} && blackstart kit sign /media/kit && rm -r next`, {
+        env,
+      });
       expect(first.must('blackstart kit import /media/kit')).toContain('run: blackstart kit update');
       expect(first.must('blackstart kit update')).toContain(`Blackstart ${NEWER} ran the demo successfully`);
       expect(first.must('blackstart --version')).toMatch(`${NEWER}\nBuild: `);

@@ -29,8 +29,8 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
 
   beforeAll(async () => {
     root = makeCleanRoot('bookworm');
-    installWithApt(root, 'git libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1');
-    // Use the host's Node and npm, which may be older than the engine requires. The root has no compiler.
+    installWithApt(root, 'git libatomic1 libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1');
+    // Use the host's Node and npm. The root has no compiler.
     cpSync(process.env['npm_node_execpath'] ?? process.execPath, root.path('/usr/local/bin/node'), {
       dereference: true,
     });
@@ -95,6 +95,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
   it('is packed onto a USB drive with Node, for a laptop without it', () => {
     root.must('blackstart kit pack kit && blackstart kit sign kit', { env: ELECTRON });
     root.must('rm -r /usr/local/bin/node /opt/electron /home/kim/.local', { asRoot: true });
+    root.must('dpkg --purge libatomic1', { asRoot: true });
     root.must('sh kit/install-linux.sh --trust kit/signer.vkey');
     expect(root.driveWindow()).toContain('A small shop is running');
   });

@@ -44,7 +44,13 @@ describe.runIf(hasPinnedNode)('on arm64 under qemu', () => {
   }
 
   beforeAll(() => {
-    ensureSystemPackages(['iproute2', 'qemu-user', 'libc6-arm64-cross', 'libstdc++6-arm64-cross']);
+    ensureSystemPackages([
+      'iproute2',
+      'qemu-user',
+      'libc6-arm64-cross',
+      'libstdc++6-arm64-cross',
+      'libatomic1-arm64-cross',
+    ]);
     home = mkdtempSync(join(tmpdir(), 'bs-test-arm64-'));
     npm('install', '--global', '--prefix', home, '--cpu=arm64', packTarball(home));
   });

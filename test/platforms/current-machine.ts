@@ -21,6 +21,7 @@ const PROGRAMS = [
   'util-linux-extra',
   'apparmor',
   'openssh-client',
+  'libatomic1',
 ];
 
 /** The masked units take minutes under emulation. Docker still loads its own AppArmor profile. */

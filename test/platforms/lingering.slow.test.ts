@@ -32,7 +32,7 @@ describe.runIf(canMakeRoots && process.arch === 'x64')('the systemd timer', () =
     ensureSystemPackages(['debootstrap', 'iproute2']);
     const root = makeCleanRoot('trixie');
     try {
-      installWithApt(root, 'ntfy curl sqlite3');
+      installWithApt(root, 'libatomic1 ntfy curl sqlite3');
       installBlackstart(root);
       laptop = makeVirtualLaptop(root);
     } finally {

@@ -23,7 +23,10 @@ describe.runIf(canMakeRoots)('the timer', () => {
   beforeAll(async () => {
     ensureSystemPackages(['debootstrap', 'iproute2']);
     root = makeCleanRoot('trixie');
-    installWithApt(root, 'cron systemd ntfy dma curl sqlite3 procps dbus-user-session gnome-keyring openssl');
+    installWithApt(
+      root,
+      'libatomic1 cron systemd ntfy dma curl sqlite3 procps dbus-user-session gnome-keyring openssl',
+    );
     installBlackstart(root);
     laptop = await startRoot(root);
     await startNtfy(laptop);

@@ -11,7 +11,9 @@ import { VERSION } from '../../base/platform/version.ts';
 import { archivePath, THIS_SYSTEM } from './find-kit-program.ts';
 import { findElectronFolder, findWindowContext, type WindowContext } from './find-window.ts';
 import { installScript } from './first-install.ts';
+import { makeNodePortable } from './portable-node.ts';
 import { partsOfInstallation, resourcesInArchive, writeProgramArchive } from './program-archive.ts';
+import type { ToolSource } from './stock-tools.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 
 const isPackable = ({ installation }: WindowContext): boolean =>
@@ -35,7 +37,7 @@ export function requirePackableProgram(place: WindowContext): void {
 export async function packProgram(
   folder: string,
   place: WindowContext,
-  signal: AbortSignal,
+  source: ToolSource,
 ): Promise<{ archive: string; script: string }> {
   const { installation } = place;
   const archive = archivePath(VERSION);
@@ -43,7 +45,9 @@ export async function packProgram(
   const partial = join(folder, `${archive}.part`);
   mkdirSync(programs, { recursive: true });
   try {
-    await writeProgramArchive(partsOfInstallation(installation, findElectronFolder(place)), partial, signal);
+    const runtime = await makeNodePortable(installation.node, source);
+    const parts = partsOfInstallation(installation, findElectronFolder(place), runtime);
+    await writeProgramArchive(parts, partial, source.signal);
     for (const name of namesInFolder(programs))
       if (name.endsWith(`-${THIS_SYSTEM}.tar.gz`)) rmSync(join(programs, name));
     renameSync(partial, join(folder, archive));

@@ -83,7 +83,7 @@ async function stageProgram(name: string, staged: string, source: ToolSource): P
 }
 
 /** `libraries` includes the loader. A static program has neither. */
-async function listLibraries(
+export async function listLibraries(
   path: string,
   source: ToolSource,
 ): Promise<{ loader: string | null; libraries: string[] }> {

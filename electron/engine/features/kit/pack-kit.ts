@@ -325,12 +325,9 @@ async function writeKit(
   await writeRunbooks(kit, groups);
   const people = packPeople(kit, journal);
   announce(KIT_STAGES.programs);
-  const tools = await packStockTools(kit, programs, {
-    env: withToolbox(toolEnvironment(env, []), dataDir),
-    dataDir,
-    signal,
-  });
-  const program = withProgram ? await packProgram(kit, findWindowContext(env), signal) : null;
+  const toolSource = { env: withToolbox(toolEnvironment(env, []), dataDir), dataDir, signal };
+  const tools = await packStockTools(kit, programs, toolSource);
+  const program = withProgram ? await packProgram(kit, findWindowContext(env), toolSource) : null;
   signal.throwIfAborted();
   draft.finish();
 
