@@ -8,6 +8,9 @@ import { formatUtcDateTime, iso } from './wording.ts';
 /** The parameter of a run that applies to all of its `restore` steps. */
 export const RECOVERY_TIME = 'recovery_time';
 
+/** @param path The name of a parameter, after the calls that lead to it. */
+export const isRecoveryTime = (path: string): boolean => path.split('/').at(-1) === RECOVERY_TIME;
+
 export const RECOVERY_TIME_EXAMPLES =
   'Use a format such as "2026-04-25 14:30 UTC", "2026-04-25 16:30 +02:00" or "10 min ago".';
 

@@ -114,7 +114,7 @@ export const WrittenStep = z.discriminatedUnion('kind', [
   CommonStep.extend({
     kind: z.literal('restore-rds'),
     on: Id,
-    database: RdsRestore.omit({ regions: true, unless_moved: true }),
+    database: RdsRestore.omit({ regions: true, in_region: true, unless_moved: true }),
   }),
   CommonStep.extend({ kind: z.literal('stop'), ...workloads }),
   CommonStep.extend({

@@ -12,6 +12,7 @@ import {
   startScratchPostgres,
 } from '../../electron/engine/backups/contents/postgres/scratch-postgres.ts';
 import { sealValue } from '../../electron/engine/features/demo/seal-value.ts';
+import { readKitContents } from '../../electron/engine/runbooks/kit/kit-contents.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { MADE_UP_CREDENTIALS, type RdsStandIn, startRdsStandIn } from '../support/rds-stand-in.ts';
@@ -27,6 +28,7 @@ let server: ScratchPostgres;
 let kmsKey: string;
 
 const aws = (...words: string[]): string => rds.aws(...words, '--output=text').trim();
+const hoursAgo = (hours: number): string => new Date(Date.now() - hours * 3600_000).toISOString().replace(/\.\d+/u, '');
 const listDatabases = (): string =>
   aws('rds', 'describe-db-instances', '--query=sort(DBInstances[].DBInstanceIdentifier)');
 const lastChange = (action: string) =>
@@ -42,7 +44,19 @@ beforeAll(async () => {
   await server.query(`CREATE TABLE tokens AS SELECT '${sealValue('token', Buffer.from(KEY))}'::text AS value`);
   rds = await startRdsStandIn(() => server.host);
   kmsKey = aws('kms', 'create-key', '--query=KeyMetadata.KeyId');
-  createInstance('wiki', '--storage-encrypted', `--kms-key-id=${kmsKey}`, '--backup-retention-period=7');
+  createInstance(
+    'wiki',
+    '--storage-encrypted',
+    `--kms-key-id=${kmsKey}`,
+    '--backup-retention-period=7',
+    '--enable-iam-database-authentication',
+  );
+  const id = aws('rds', 'describe-db-instances', '--query=DBInstances[0].DbiResourceId');
+  const window = `<EarliestTime>${hoursAgo(24)}</EarliestTime><LatestTime>${hoursAgo(0)}</LatestTime>`;
+  const names = `<DBInstanceIdentifier>wiki</DBInstanceIdentifier><DbiResourceId>${id}</DbiResourceId>`;
+  rds.backups = [
+    `<DBInstanceAutomatedBackup>${names}<RestoreWindow>${window}</RestoreWindow></DBInstanceAutomatedBackup>`,
+  ];
   aws('rds', 'create-db-snapshot', '--db-instance-identifier=wiki', '--db-snapshot-identifier=wiki-night');
 });
 afterEach(() => {
@@ -54,7 +68,7 @@ afterAll(async () => {
   bench.remove();
 });
 
-function openLaptop({ key = KEY, check = '', database = 'source: wiki' } = {}) {
+function openLaptop({ key = KEY, check = '', database = 'source: wiki', after = '' } = {}) {
   const cli = commandFolder(OPERATOR_ENV);
   onTestFinished(cli.remove);
   const credentials = cli.write('credentials', MADE_UP_CREDENTIALS);
@@ -79,7 +93,7 @@ places:
   const verify = wikiStep('verify', 'kind: check\ncheck: stored-data\non: restored');
   const path = cli.write(
     'wiki.runbook.md',
-    wikiRunbook(`## Restore\n\n\`\`\`yaml check\n${block}\n\`\`\`\n${restore}${verify}`),
+    wikiRunbook(`## Restore\n\n\`\`\`yaml check\n${block}\n\`\`\`\n${restore}${verify}${after}`),
   );
   const Report = z.object({ checks: z.array(z.object({ id: z.string(), outcome: z.string(), summary: z.string() })) });
   async function ready(option = '--only'): Promise<string> {
@@ -163,14 +177,37 @@ describe('a test restore', () => {
 
 describe('a recovery', () => {
   it('restores a point in time to a new instance, whose address the next step uses', async () => {
-    const time = new Date(Date.now() - 3600_000).toISOString().replace(/\.\d+/u, '');
+    const time = hoursAgo(1);
     expect(await openLaptop().recover(`--param=recovery_time=${time}`)).toMatch(/^0: /u);
     expect(lastChange('RestoreDBInstanceToPointInTime')).toMatchObject({
       SourceDBInstanceIdentifier: 'wiki',
       RestoreTime: time,
       DBInstanceClass: 'db.m7g.large',
       PubliclyAccessible: 'false',
+      EnableIAMDatabaseAuthentication: 'true',
     });
+  });
+
+  it('restores again when a resumed run gets another time', async () => {
+    const { cli, recover } = openLaptop({ after: wikiStep('inspect', 'kind: manual\nconfirm: The pages are back.') });
+    expect(await recover(`--param=recovery_time=${hoursAgo(1)}`)).toMatch(/^5: /u);
+    const first = lastChange('RestoreDBInstanceToPointInTime');
+    const time = hoursAgo(2);
+    const { stdout, stderr } = await cli.run('resume', 'last', '--operator=Kim', `--param=recovery_time=${time}`);
+    const second = lastChange('RestoreDBInstanceToPointInTime');
+    expect(second['RestoreTime'], stdout + stderr).toBe(time);
+    expect(second['TargetDBInstanceIdentifier']).not.toBe(first['TargetDBInstanceIdentifier']);
+  });
+
+  it('finds the recorded settings in the kit', async () => {
+    const { cli, path, ready } = openLaptop();
+    await cli.run(...ENROLL);
+    await cli.run('runbook', 'add', path);
+    await ready();
+    const kit = join(cli.data, '..', 'drive');
+    const { stdout, stderr } = await cli.run('kit', 'pack', kit, '--no-program');
+    const [seen] = Object.values(readKitContents(kit)?.rds ?? {});
+    expect(seen, stdout + stderr).toMatchObject([{ settings: { class: 'db.m7g.large', has_iam_login: true } }]);
   });
 
   it('restores the snapshot of a deleted Aurora cluster, and adds an instance', async () => {
@@ -178,12 +215,12 @@ describe('a recovery', () => {
     aws('rds', 'create-db-cluster', id, '--engine=aurora-postgresql', ...LOGIN);
     aws('rds', 'create-db-cluster-snapshot', id, '--db-cluster-snapshot-identifier=pages-night');
     aws('rds', 'delete-db-cluster', id, '--skip-final-snapshot');
-    const { recover } = openLaptop({ database: 'source: pages, as: pages-dr' });
+    // Debian 12's aws command cannot list the retained backups of clusters, so the snapshot is named.
+    const database = 'source: pages, copy: pages-night, as: pages-dr';
+    const { recover } = openLaptop({ database });
     expect(await recover()).toMatch(/^0: /u);
     expect(lastChange('CreateDBInstance')).toMatchObject({ DBClusterIdentifier: 'pages-dr' });
-    expect(await openLaptop({ database: 'source: pages, as: pages-dr' }).recover()).toContain(
-      'this run did not create',
-    );
+    expect(await openLaptop({ database }).recover()).toContain('this run did not create');
   });
 
   it.each([

@@ -1,6 +1,6 @@
 /**
  * A stand-in for RDS: moto keeps the objects, and this proxy adds what moto lacks. It splits each list of snapshots into
- * two pages, lets a test choose states, and gives a restored database the address of a real server.
+ * two pages, lists automated backups with their windows, lets a test choose states, and gives a restored database the address of a real server.
  */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
@@ -16,11 +16,13 @@ export interface RdsStandIn extends Omit<Moto, 'url'> {
   state: string | undefined;
   /** The API's error code for all requests to a region. */
   outages: Map<string, string>;
+  /** The XML of each automated backup in eu-west-1, which starts with its element's name. */
+  backups: string[];
 }
 
 export const MADE_UP_CREDENTIALS = '[default]\naws_access_key_id = made-up\naws_secret_access_key = made-up\n';
 
-const IS_RESTORED = /-(?:test-\w{8}|\d{8}-\d{6}-\w{6}|dr)(?:-1)?$/u;
+const IS_RESTORED = /-(?:test-\w{8}|\d{8}-\d{6}-\w{6}(?:-\w{6})?|dr)(?:-1)?$/u;
 
 /** @param restoredHost Returns where the real server of a restored database is. */
 export async function startRdsStandIn(restoredHost: () => string): Promise<RdsStandIn> {
@@ -37,6 +39,12 @@ export async function startRdsStandIn(restoredHost: () => string): Promise<RdsSt
     if (/^(?:Restore|Create|Delete)/u.test(action)) standIn.changes.push(params);
     if (action.endsWith('Snapshots') && !params.has('Marker')) {
       const result = `<${action}Result><Marker>second</Marker></${action}Result>`;
+      return { status: 200, body: `<${action}Response>${result}</${action}Response>` };
+    }
+    if (action.endsWith('AutomatedBackups')) {
+      const list = action.replace('Describe', '');
+      const items = standIn.backups.filter((xml) => region === 'eu-west-1' && xml.startsWith(`<${list.slice(0, -1)}>`));
+      const result = `<${action}Result><${list}>${items.join('')}</${list}></${action}Result>`;
       return { status: 200, body: `<${action}Response>${result}</${action}Response>` };
     }
     const headers = z.record(z.string(), z.string()).parse({ ...request.headers });
@@ -63,6 +71,7 @@ export async function startRdsStandIn(restoredHost: () => string): Promise<RdsSt
     changes: [],
     state: undefined,
     outages: new Map(),
+    backups: [],
     async stop() {
       server.close();
       await moto.stop();

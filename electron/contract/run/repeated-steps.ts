@@ -1,4 +1,5 @@
 /** Selects the steps that a parameter change repeats. The prompts and the engine share this, so they cannot disagree. */
+import { isRecoveryTime } from '../point-in-time.ts';
 import type { RunView, StepView } from '../run.ts';
 import type { Dependent, ValueView } from './unplanned.ts';
 
@@ -20,7 +21,8 @@ export function impliedRepeats({ steps }: Steps, value: ValueView, selected: rea
   return steps.filter(({ id, off_path }) => ids.includes(id) && !selected.includes(id) && off_path !== true);
 }
 
-/** Another restore point or target has no effect until its steps are repeated. */
+/** Another restore point, time or target has no effect until its steps are repeated. */
 export function proposedRepeats(view: Steps, value: ValueView): string[] {
-  return value.is_copy || value.is_target === true ? optionalRepeats(view, value).map(({ id }) => id) : [];
+  const needsRepeat = value.is_copy || value.is_target === true || isRecoveryTime(value.name);
+  return needsRepeat ? optionalRepeats(view, value).map(({ id }) => id) : [];
 }

@@ -30,6 +30,12 @@ export class AwsFailed extends EngineError {
   }
 }
 
+/** For a `catch` that can continue without the answer. Any other error is thrown again. */
+export function asAwsFailure(thrown: unknown): AwsFailed {
+  if (thrown instanceof AwsFailed) return thrown;
+  throw thrown;
+}
+
 const Time = z.string().transform((text) => Date.parse(text));
 const Encryption = z.object({
   KmsKeyId: z.string().optional(),
@@ -39,9 +45,28 @@ const Encryption = z.object({
 export const keyOf = ({ KmsKeyId, Encrypted, StorageEncrypted }: z.infer<typeof Encryption>): string | undefined =>
   (Encrypted ?? StorageEncrypted) === false ? undefined : KmsKeyId;
 
-const common = {
+/** What a database and each of its backups say about the data. */
+const Content = z.object({
   Engine: z.string(),
+  EngineVersion: z.string().optional(),
   ...Encryption.shape,
+  /** An identifier can be reused, but a resource id cannot. */
+  DbiResourceId: z.string().optional(),
+  DbClusterResourceId: z.string().optional(),
+  IAMDatabaseAuthenticationEnabled: z.boolean().optional(),
+  Port: z.number().optional(),
+});
+export type Content = z.infer<typeof Content>;
+
+export const resourceIdOf = (content: Content): string | undefined =>
+  content.DbClusterResourceId ?? content.DbiResourceId;
+
+export const familyOf = ({ Engine, EngineVersion = '' }: Content): string => `${Engine}${EngineVersion.split('.')[0]}`;
+
+const common = {
+  ...Content.shape,
+  DeletionProtection: z.boolean().optional(),
+  EnabledCloudwatchLogsExports: z.array(z.string()).default([]),
   LatestRestorableTime: Time.optional(),
   BackupRetentionPeriod: z.number().optional(),
   VpcSecurityGroups: z.array(z.object({ VpcSecurityGroupId: z.string() })).default([]),
@@ -55,7 +80,7 @@ const Instance = z.object({
   DBClusterIdentifier: z.string().optional(),
   DBSubnetGroup: z.object({ DBSubnetGroupName: z.string().optional() }).optional(),
   DBParameterGroups: z.array(z.object({ DBParameterGroupName: z.string() })).default([]),
-  Endpoint: z.object({ Address: z.string().optional() }).optional(),
+  Endpoint: z.object({ Address: z.string().optional(), Port: z.number().optional() }).optional(),
   MultiAZ: z.boolean().optional(),
   PubliclyAccessible: z.boolean().optional(),
 });
@@ -69,7 +94,6 @@ const Cluster = z.object({
   DBClusterParameterGroup: z.string().optional(),
   DBSubnetGroup: z.string().optional(),
   Endpoint: z.string().optional(),
-  Port: z.number().optional(),
   ServerlessV2ScalingConfiguration: z.object({ MinCapacity: z.number(), MaxCapacity: z.number() }).optional(),
 });
 export type Cluster = z.infer<typeof Cluster>;
@@ -80,8 +104,7 @@ const Snapshot = z.object({
   DBInstanceIdentifier: z.string().optional(),
   DBClusterIdentifier: z.string().optional(),
   Status: z.string(),
-  Engine: z.string(),
-  ...Encryption.shape,
+  ...Content.shape,
   SnapshotCreateTime: Time.optional(),
   /** Copying the snapshot of an instance changes the other time. */
   OriginalSnapshotCreateTime: Time.optional(),
@@ -89,12 +112,31 @@ const Snapshot = z.object({
 export type Snapshot = z.infer<typeof Snapshot>;
 
 const AutomatedBackup = z.object({
-  DBInstanceIdentifier: z.string(),
+  DBInstanceIdentifier: z.string().optional(),
+  DBClusterIdentifier: z.string().optional(),
   DBInstanceAutomatedBackupsArn: z.string().optional(),
-  ...Encryption.shape,
+  Status: z.string().optional(),
+  /** The region of the source. */
+  Region: z.string().optional(),
+  ...Content.shape,
+  Engine: z.string().default(''),
   RestoreWindow: z.object({ EarliestTime: Time.optional(), LatestTime: Time.optional() }).optional(),
 });
 export type AutomatedBackup = z.infer<typeof AutomatedBackup>;
+
+export type DatabaseKind = 'instance' | 'cluster';
+
+/** How to list a group that a restore can name: the operation, its option, and the field of its answer. */
+const GROUP_LISTINGS = {
+  subnet_group: ['describe-db-subnet-groups', 'db-subnet-group-name', 'DBSubnetGroups'],
+  parameter_group: ['describe-db-parameter-groups', 'db-parameter-group-name', 'DBParameterGroups'],
+  cluster_parameter_group: [
+    'describe-db-cluster-parameter-groups',
+    'db-cluster-parameter-group-name',
+    'DBClusterParameterGroups',
+  ],
+} as const;
+export type GroupKind = keyof typeof GROUP_LISTINGS;
 
 function toWords(options: AwsOptions): string[] {
   return Object.entries(options).flatMap(([name, value]) => {
@@ -158,11 +200,23 @@ export class RdsApi {
     return lists.flat().filter((one) => (one.DBClusterIdentifier ?? one.DBInstanceIdentifier) === source);
   }
 
-  /** Also lists those that are replicated to this region, or retained after the instance was deleted. */
-  async listAutomatedBackups(source: string): Promise<AutomatedBackup[]> {
-    const operation = 'describe-db-instance-automated-backups';
-    const all = await this.#list(operation, {}, 'DBInstanceAutomatedBackups', AutomatedBackup);
-    return all.filter((one) => one.DBInstanceIdentifier === source);
+  /** Also lists those that are replicated to this region, or retained after their database was deleted. */
+  async listAutomatedBackups(source: string, kind: DatabaseKind): Promise<AutomatedBackup[]> {
+    const field = kind === 'cluster' ? 'DBClusterAutomatedBackups' : 'DBInstanceAutomatedBackups';
+    const all = await this.#list(`describe-db-${kind}-automated-backups`, {}, field, AutomatedBackup);
+    return all.filter((one) => (one.DBClusterIdentifier ?? one.DBInstanceIdentifier) === source);
+  }
+
+  async hasGroup(kind: GroupKind, name: string): Promise<boolean> {
+    const [operation, option, field] = GROUP_LISTINGS[kind];
+    return (await this.#list(operation, { [option]: name }, field, z.unknown())).length > 0;
+  }
+
+  /** Returns those of the ids that exist. */
+  async findSecurityGroups(ids: readonly string[]): Promise<string[]> {
+    const filters = JSON.stringify([{ Name: 'group-id', Values: ids }]);
+    const answer = await this.call('describe-security-groups', { filters, query: 'SecurityGroups[].GroupId' }, 'ec2');
+    return z.array(z.string()).parse(answer);
   }
 
   async readKeyState(key: string): Promise<string> {

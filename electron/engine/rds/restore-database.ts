@@ -1,12 +1,13 @@
 /** Restores an RDS database under a new name, and removes such a copy. A tag tells a copy from anything else of that name. */
 import { EngineError } from '../../contract/errors.ts';
-import type { RdsPlacement } from '../../contract/rds.ts';
+import type { RdsSettings } from '../../contract/rds.ts';
 import { formatUtcDateTime, iso } from '../../contract/wording.ts';
 import type { AwsOptions, Cluster, Instance, RdsApi } from './rds-api.ts';
-import type { RegionContent, RestorePoint } from './restore-points.ts';
+import type { RestorePoint } from './restore-points.ts';
 
 const TAG = 'blackstart';
 const POLL_MS = 15_000;
+const SECOND_MS = 1000;
 /** An Aurora snapshot does not record the class of its instances. */
 const USUAL_CLASS = 'db.r6g.large';
 const HOPELESS = /failed|incompatible|inaccessible|restore-error|insufficient-capacity|delet|stopp|storage-full/u;
@@ -23,9 +24,7 @@ export interface RestoreOrder extends Copy {
   point: RestorePoint;
   /** Undefined for the latest data. */
   time: number | undefined;
-  placement: RdsPlacement;
-  /** A test needs no standby. */
-  isTest: boolean;
+  settings: RdsSettings;
   print(line: string): void;
 }
 
@@ -36,44 +35,51 @@ const hasTag = ({ TagList }: Cluster | Instance, { token }: Copy): boolean =>
 /** Lets a restore continue after an interruption, but never take over a database of someone else. */
 function isCreated(found: Cluster | Instance | undefined, copy: Copy): boolean {
   if (found === undefined || hasTag(found, copy)) return found !== undefined;
-  throw new EngineError('refused', `RDS already has a database named ${copy.name}, which this run did not create.`, {
-    hint: 'Choose another name, or delete it.',
-  });
+  throw new EngineError(
+    'refused',
+    `RDS already has a database named ${copy.name}, which this run did not create from this restore point.`,
+    {
+      hint: 'Choose another name, or delete it.',
+    },
+  );
 }
 
-function commonOptions({ cluster, instance }: RegionContent, { placement, token }: RestoreOrder): AwsOptions {
-  const own = (cluster ?? instance)?.VpcSecurityGroups.map((one) => one.VpcSecurityGroupId) ?? [];
-  const groups = placement.security_groups ? placement.security_groups.split(/[\s,]+/u) : own;
+const listOption = (values: readonly string[]): string | undefined =>
+  values.length === 0 ? undefined : JSON.stringify(values);
+
+const tagOption = ({ token }: Copy): AwsOptions => ({ tags: `Key=${TAG},Value=${token}` });
+
+/** For an instance on its own, or for a cluster. */
+function databaseOptions(order: RestoreOrder): AwsOptions {
+  const { settings } = order;
   return {
-    'db-subnet-group-name':
-      placement.subnet_group || (cluster?.DBSubnetGroup ?? instance?.DBSubnetGroup?.DBSubnetGroupName),
-    'vpc-security-group-ids': groups.length === 0 ? undefined : JSON.stringify(groups),
-    tags: `Key=${TAG},Value=${token}`,
+    ...tagOption(order),
+    'db-subnet-group-name': settings.subnet_group,
+    'vpc-security-group-ids': listOption(settings.security_groups),
+    port: settings.port,
+    'enable-iam-database-authentication': settings.has_iam_login,
+    'deletion-protection': settings.has_deletion_protection,
+    'enable-cloudwatch-logs-exports': listOption(settings.log_exports),
   };
 }
 
-function instanceOptions({ instance }: RegionContent, { placement }: RestoreOrder): AwsOptions {
+function instanceOptions({ settings }: RestoreOrder): AwsOptions {
   return {
-    'db-instance-class': placement.class || instance?.DBInstanceClass,
-    'db-parameter-group-name': instance?.DBParameterGroups[0]?.DBParameterGroupName,
-    'publicly-accessible': instance?.PubliclyAccessible ?? false,
+    'db-instance-class': settings.class,
+    'db-parameter-group-name': settings.parameter_group,
+    'publicly-accessible': settings.is_public,
   };
 }
 
-/** RDS refuses a time that is not before the latest restorable one. */
-function timeOptions(name: string, { point, time = Infinity }: RestoreOrder): AwsOptions {
-  return time < point.to ? { [name]: iso(time) } : { 'use-latest-restorable-time': true };
+/** RDS refuses a time that is not before the latest restorable one. In an open window, that one could move past `time`. */
+function timeOptions(name: string, { point, time }: RestoreOrder): AwsOptions {
+  if (time === undefined || (time >= point.to && point.isOpen !== true)) return { 'use-latest-restorable-time': true };
+  return { [name]: iso(time < point.to ? time : point.to - SECOND_MS) };
 }
 
-async function restoreInstance(region: RegionContent, order: RestoreOrder): Promise<void> {
-  const { api, instance } = region;
-  const { name, point, isTest } = order;
-  if (isCreated(await api.findInstance(name), order)) return;
-  const options = {
-    ...commonOptions(region, order),
-    ...instanceOptions(region, order),
-    'multi-az': !isTest && instance?.MultiAZ === true,
-  };
+async function restoreInstance(api: RdsApi, order: RestoreOrder): Promise<void> {
+  const { name, point, settings } = order;
+  const options = { ...databaseOptions(order), ...instanceOptions(order), 'multi-az': settings.is_multi_az };
   if (point.snapshot === undefined) {
     const own = { ...point.origin, 'target-db-instance-identifier': name, ...timeOptions('restore-time', order) };
     await api.call('restore-db-instance-to-point-in-time', { ...own, ...options });
@@ -83,38 +89,36 @@ async function restoreInstance(region: RegionContent, order: RestoreOrder): Prom
   }
 }
 
-async function restoreCluster(region: RegionContent, order: RestoreOrder, engine: string): Promise<void> {
-  const { api, cluster } = region;
-  const { name, point } = order;
-  if (isCreated(await api.findCluster(name), order)) return;
-  const scaling = cluster?.ServerlessV2ScalingConfiguration;
+async function restoreCluster(api: RdsApi, order: RestoreOrder): Promise<void> {
+  const { name, point, settings } = order;
   const options = {
-    ...commonOptions(region, order),
+    ...databaseOptions(order),
     'db-cluster-identifier': name,
-    'db-cluster-parameter-group-name': cluster?.DBClusterParameterGroup,
-    'serverless-v2-scaling-configuration': scaling && JSON.stringify(scaling),
-    // A point-in-time restore would use the engine's default.
-    port: cluster?.Port,
+    'db-cluster-parameter-group-name': settings.cluster_parameter_group,
+    'serverless-v2-scaling-configuration': settings.scaling && JSON.stringify(settings.scaling),
   };
   if (point.snapshot === undefined) {
     const own = { ...point.origin, ...timeOptions('restore-to-time', order) };
     await api.call('restore-db-cluster-to-point-in-time', { ...own, ...options });
-  } else
-    await api.call('restore-db-cluster-from-snapshot', { 'snapshot-identifier': point.snapshot, engine, ...options });
+  } else {
+    // Without a version, the cluster would get the region's default one.
+    const { Engine, EngineVersion } = point.content;
+    const own = { 'snapshot-identifier': point.snapshot, engine: Engine, 'engine-version': EngineVersion };
+    await api.call('restore-db-cluster-from-snapshot', { ...own, ...options });
+  }
 }
 
 /** A restored Aurora cluster has no instance. */
-async function addMember(region: RegionContent, order: RestoreOrder, engine: string): Promise<void> {
+async function addMember(api: RdsApi, order: RestoreOrder): Promise<void> {
   const member = { ...order, name: memberOf(order.name) };
-  if (isCreated(await region.api.findInstance(member.name), member)) return;
-  const options = instanceOptions(region, order);
-  await region.api.call('create-db-instance', {
-    ...options,
+  if (isCreated(await api.findInstance(member.name), member)) return;
+  await api.call('create-db-instance', {
+    ...instanceOptions(order),
+    ...tagOption(order),
     'db-instance-identifier': member.name,
     'db-cluster-identifier': order.name,
-    'db-instance-class': options['db-instance-class'] ?? USUAL_CLASS,
-    engine,
-    tags: commonOptions(region, order)['tags'],
+    'db-instance-class': order.settings.class ?? USUAL_CLASS,
+    engine: order.point.content.Engine,
   });
 }
 
@@ -145,22 +149,24 @@ async function waitUntilUsable<Found extends Cluster | Instance>(
  * Can be repeated.
  * @returns The host name of the new database.
  */
-export async function restoreDatabase(region: RegionContent, order: RestoreOrder): Promise<string> {
-  const { api } = region;
+export async function restoreDatabase(api: RdsApi, order: RestoreOrder): Promise<string> {
   const { name, point, time = Infinity } = order;
-  const engine = point.clusterEngine;
-  if (engine?.startsWith('aurora') === false)
+  const isCluster = point.kind === 'cluster';
+  if (isCluster && !point.content.Engine.startsWith('aurora'))
     throw new EngineError('refused', 'A Multi-AZ DB cluster is not supported.', { hint: 'Restore it in the console.' });
-  const data = `as of ${formatUtcDateTime(iso(Math.min(time, point.to)))}`;
-  order.print(`Restoring ${point.snapshot ?? 'the database'} ${data} to ${name} in ${api.region}.`);
-  if (engine === undefined) {
-    await restoreInstance(region, order);
+  if (isCreated(await (isCluster ? api.findCluster(name) : api.findInstance(name)), order)) {
+    order.print(`Continuing with ${name} in ${api.region}, which this run has already created.`);
+  } else {
+    const data = `as of ${formatUtcDateTime(iso(Math.min(time, point.to)))}`;
+    order.print(`Restoring ${point.snapshot ?? 'the database'} ${data} to ${name} in ${api.region}.`);
+    await (isCluster ? restoreCluster(api, order) : restoreInstance(api, order));
+  }
+  if (!isCluster) {
     const { Endpoint } = await waitUntilUsable(api, order, () => api.findInstance(name));
     return Endpoint?.Address ?? '';
   }
-  await restoreCluster(region, order, engine);
   const { Endpoint = '' } = await waitUntilUsable(api, order, () => api.findCluster(name));
-  await addMember(region, order, engine);
+  await addMember(api, order);
   await waitUntilUsable(api, order, () => api.findInstance(memberOf(name)));
   return Endpoint;
 }

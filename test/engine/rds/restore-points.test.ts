@@ -5,8 +5,8 @@ import { type RestorePoint, selectPoint } from '../../../electron/engine/rds/res
 const point = (from: number, to: number, snapshot?: string): RestorePoint => ({
   from,
   to,
-  key: undefined,
-  clusterEngine: undefined,
+  kind: 'instance',
+  content: { Engine: 'postgres' },
   ...(snapshot !== undefined && { snapshot }),
 });
 const POINTS = [point(50, 90), point(70, 70, 'daily'), point(20, 20, 'monthly')];
@@ -35,7 +35,16 @@ it('reads an address with its copies and options', () => {
   });
 });
 
+it('reads the placement in a region with copies', () => {
+  const address = 'rds://eu-west-1/mill?copy=eu-west-2&subnet_group.eu-west-2=spare&security_groups.eu-west-2=sg-9';
+  expect(parseRdsAddress(address)?.in_region).toEqual({
+    'eu-west-2': { subnet_group: 'spare', security_groups: 'sg-9' },
+  });
+});
+
 it.each([
+  'rds://eu-west-1/mill?subnet_group.eu-west-2=spare',
+  'rds://eu-west-1/mill?copy=eu-west-2&profile.eu-west-2=dr',
   'rds:mill-*',
   'rds://mill-db',
   'rds://europe/mill',

@@ -31,6 +31,7 @@ import { summariseKit } from '../../runbooks/kit/kit-manifest.ts';
 import { nextKitNumber } from '../../runbooks/kit/kits.ts';
 import { signKit } from '../../runbooks/kit/sign-kit.ts';
 import { idsOf } from '../../runbooks/own-runbooks/survey.ts';
+import { collectSeen } from '../../rds/records.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { systemSteps } from '../recovery-script/system-steps.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -213,6 +214,7 @@ async function gather(
       systems,
       scripts,
       timings,
+      rds: collectSeen(dataDir, runbooks),
       missing,
       ...carried,
       ...routes,

@@ -2,6 +2,7 @@
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { KitKey } from '../../../contract/kit.ts';
+import { SeenDatabases } from '../../../contract/rds.ts';
 import { RecoveryTime } from '../../../contract/recovery-time.ts';
 import { Id } from '../../../contract/scalars.ts';
 import { isFolder, tryReadText } from '../../base/files/file-access.ts';
@@ -57,6 +58,8 @@ export const KitContents = z.object({
   store_addresses: z.record(z.string(), z.string()).optional(),
   /** The jump hosts through which the packing laptop has reached a store. */
   store_jump_hosts: z.record(z.string(), z.array(z.string())).optional(),
+  /** The recorded settings of each database on RDS. A nightly server's kit has none. */
+  rds: z.record(z.string(), SeenDatabases).optional(),
   /** What a recovery needs and the kit did not get. */
   missing: z.array(z.string()).default([]),
   /** The files that the next pack may replace or delete. Image layers and backups are not listed. */

@@ -4,7 +4,7 @@ import { ONLY_PROVIDER_SNAPSHOT } from '../../../contract/outside-server.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import type { ProbeContext } from '../../checks/readiness/probe.ts';
-import { TestRecords, type TestResult } from '../../rds/test-records.ts';
+import { RdsRecords, type TestResult } from '../../rds/records.ts';
 import { isOn } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { type Statement, notChecked, passed } from './statement.ts';
 import { findUncovered, judgeCoverage } from './judge-coverage.ts';
@@ -16,7 +16,7 @@ type Host = Pick<ProbeContext, 'dataDir' | 'clock'>;
 function listUntested(probe: Probe, { dataDir, clock }: Host, counts: (test: TestResult) => boolean): string[] {
   return (probe.provider_snapshots ?? []).filter((host) => {
     const source = probe.rds?.[host];
-    const test = source && new TestRecords(dataDir, source).currentTest(clock.now());
+    const test = source && new RdsRecords(dataDir, source).currentTest(clock.now());
     return test === undefined || !counts(test);
   });
 }

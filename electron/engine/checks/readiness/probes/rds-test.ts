@@ -11,11 +11,12 @@ import { QueryFailed } from '../../../backups/core/restored.ts';
 import { answerOrError } from '../../../backups/open/ask-queries.ts';
 import { readProcess } from '../../../base/tool/process-table.ts';
 import { engineOf } from '../../../databases/registry.ts';
-import { AwsFailed, RdsApi } from '../../../rds/rds-api.ts';
+import { AwsFailed, RdsApi, resourceIdOf } from '../../../rds/rds-api.ts';
 import { nameOfCopy } from '../../../rds/recover-database.ts';
 import { removeCopy, restoreDatabase } from '../../../rds/restore-database.ts';
 import { type RegionContent, selectPoint } from '../../../rds/restore-points.ts';
-import type { TestRecords } from '../../../rds/test-records.ts';
+import { planSettings } from '../../../rds/settings.ts';
+import type { RdsRecords } from '../../../rds/records.ts';
 import { secretNamesIn } from '../../../runbooks/format/probe-secrets.ts';
 import type { ProbeContext } from '../probe.ts';
 import { queryTarget } from '../query-target.ts';
@@ -26,7 +27,7 @@ const REMOVAL_MS = 10 * 60_000;
 type Test = NonNullable<ProbeOf<'rds'>['test']>;
 
 /** Deletes the copy of a test that has ended, also by a crash. If that fails, a later check tries again. */
-export async function removeLeftCopy(api: RdsApi, records: TestRecords): Promise<void> {
+export async function removeLeftCopy(api: RdsApi, records: RdsRecords): Promise<void> {
   const { copy } = records.read();
   if (copy === undefined || (copy.pid !== null && readProcess(copy.pid) !== null)) return;
   records.update({ copy: { ...copy, pid: null } });
@@ -66,7 +67,7 @@ async function examine(test: Test, host: string, context: ProbeContext): Promise
 export async function testRestore(
   probe: ProbeOf<'rds'>,
   region: RegionContent,
-  records: TestRecords,
+  records: RdsRecords,
   context: ProbeContext,
 ): Promise<string | null> {
   const { test, source, regions } = probe;
@@ -78,10 +79,12 @@ export async function testRestore(
   const copy = { name: nameOfCopy(source, `test-${token.slice(0, 8)}`), token };
   const print = (line: string): void => context.progress(line, 0, 1, 'items');
   const point = selectPoint(region.points, region.api.region);
-  const order = { ...copy, point, time: undefined, placement: probe, isTest: true, print };
+  const { settings } = await planSettings(region, point, { seen: records.listSeen(), placement: probe, isHome: true });
+  const disposable = { ...settings, is_multi_az: false, has_deletion_protection: false, log_exports: [] };
+  const order = { ...copy, point, time: undefined, settings: disposable, print };
   records.update({ copy: { ...copy, pid: process.pid } });
   try {
-    const results = await restoreDatabase(region, order).then(
+    const results = await restoreDatabase(region.api, order).then(
       (host) => examine(test, host, context),
       (thrown: unknown) => {
         if (!(thrown instanceof EngineError)) throw thrown;
@@ -93,7 +96,9 @@ export async function testRestore(
     if (failure === undefined && open !== undefined) return open.summary;
     const summary = failure?.summary ?? results.map((result) => result.summary).join(' ');
     const isKeyTested = test.keys !== undefined && results.at(-1)?.outcome === 'pass';
-    records.update({ test: { at: iso(context.clock.now()), isPassed: failure === undefined, isKeyTested, summary } });
+    const resourceId = resourceIdOf(point.content);
+    const at = iso(context.clock.now());
+    records.update({ test: { at, isPassed: failure === undefined, isKeyTested, summary, resourceId } });
     return null;
   } finally {
     records.update({ copy: { ...copy, pid: null } });

@@ -1,4 +1,5 @@
 /** Pure rules that find the work that a parameter change makes stale. */
+import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import type { RebuildVerb } from '../../../../contract/rebuild.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { hasHealthActions, isPartOfRebuild, stageRequestOf } from '../../../../contract/step.ts';
@@ -27,7 +28,10 @@ const hasWorked = ({ state, simulated }: StepState): boolean =>
  * The steps of a rebuild are safe to repeat, so they always are. Any other command may not be, so the operator decides.
  * A step can be listed for several reasons.
  */
-export function findStaleSteps(runState: RunState, value: { users: readonly string[]; isCopy: boolean }): StaleStep[] {
+export function findStaleSteps(
+  runState: RunState,
+  value: { name?: string; users: readonly string[]; isCopy: boolean },
+): StaleStep[] {
   const paths = new Set(value.users);
   const users = runState.order.filter(({ plan }) => paths.has(plan.path));
   const rebuilt = findRebuilt(runState, users);
@@ -37,7 +41,9 @@ export function findStaleSteps(runState: RunState, value: { users: readonly stri
   return [
     ...rebuilt.filter(({ state }) => state !== 'pending').map((step) => ({ step, only_with: null })),
     ...followCaptures(runState, new Set(optional)),
-    ...(value.isCopy ? optional.flatMap((restore) => findRestart(runState, restore)) : []),
+    ...(value.isCopy || value.name === RECOVERY_TIME
+      ? optional.flatMap((restore) => findRestart(runState, restore))
+      : []),
   ];
 }
 

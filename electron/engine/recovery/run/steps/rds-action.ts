@@ -3,6 +3,7 @@ import { describeError, EngineError } from '../../../../contract/errors.ts';
 import { RdsRestore } from '../../../../contract/rds.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import { runTool } from '../../../base/tool/run-tool.ts';
+import { RdsRecords } from '../../../rds/records.ts';
 import { recoverDatabase } from '../../../rds/recover-database.ts';
 import { parseHostMap } from '../../../rebuild/addresses.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
@@ -33,8 +34,10 @@ export async function executeRdsAction(
     const request = RdsRestore.parse(JSON.parse(JSON.stringify(written), fill));
     const { host: old = '', addresses = '' } = request.unless_moved ?? {};
     const moved = parseHostMap(addresses)?.[old];
-    const address = moved ?? (await recoverDatabase(request, context.id, host, (line) => print(`${line}\n`)));
+    const history = new RdsRecords(context.dataDir, request).history(context.clock.now());
+    const address = moved ?? (await recoverDatabase(request, context.id, host, (line) => print(`${line}\n`), history));
     print(`The database is at ${address}.\n`);
+    if (step.repeated) print('If this run has restored another point before, delete that database in RDS.\n');
     return { ...result, captures: { [request.host]: address } };
   } catch (thrown) {
     if (signal.aborted)
