@@ -11,6 +11,8 @@ export const CheckListing = z.object({
   title: z.string(),
   /** What it does, if it has a name of its own. */
   description: z.string().optional(),
+  /** The text that its page or output must contain. */
+  expected_text: z.string().optional(),
   origin: CheckOrigin,
   /** A direct check asks the new site itself, and never runs on production. */
   position: z.enum(['direct', 'client']),

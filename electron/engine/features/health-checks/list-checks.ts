@@ -12,10 +12,21 @@ import { originOf, type ProductionHealth } from '../../../contract/health-result
 import type { SystemFile } from '../../../contract/system.ts';
 import { digestOfCheck } from '../../health/check-digest.ts';
 
+function expectedTextOf(check: ListedCheck): string | undefined {
+  if ('expect' in check) return check.expect?.contains;
+  return 'contains' in check ? check.contains : undefined;
+}
+
 function toListing(check: ListedCheck, health: ProductionHealth | null): CheckListing {
   const title = titleOfCheck(check);
   const description = titleOfCheck({ ...check, name: undefined });
-  const common = { title, ...(description !== title && { description }), origin: originOf(check) };
+  const text = expectedTextOf(check);
+  const common = {
+    title,
+    ...(description !== title && { description }),
+    ...(text !== undefined && { expected_text: text }),
+    origin: originOf(check),
+  };
   if (isDirectCheck(check))
     return { ...common, position: 'direct', is_safe: false, systems: [], programs: [], production: [] };
   const isSafe = isSafeOnProduction(check);

@@ -80,6 +80,7 @@ export const CHECKS = {
   uncovered: (services: readonly UncoveredService[], hasScript: boolean) =>
     `Not covered${hasScript ? ', unless by your script' : ''}: ${services.map(describeUncovered).join(', ')}.`,
   actions: 'Actions',
+  expects: (text: string) => `The answer must contain “${text}”.`,
   direct: 'It asks the new site directly, and never runs on production.',
   shared: (systems: readonly string[]) => `Shared with ${joinWithAnd(systems.map(systemName))}.`,
   programs: (programs: readonly string[]) => `Needs ${programs.join(', ')}.`,

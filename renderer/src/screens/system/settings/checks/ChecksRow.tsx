@@ -57,8 +57,10 @@ function Production({ check: { position, is_safe: isSafe, production } }: { chec
   );
 }
 
-function listNotes({ title, description, position, origin, systems, programs, production }: CheckListing): string[] {
+function listNotes(check: CheckListing): string[] {
+  const { title, description, expected_text: text, position, origin, systems, programs, production } = check;
   const facts = [
+    text !== undefined && CHECKS.expects(text),
     position === 'direct' && CHECKS.direct,
     systems.length > 0 && CHECKS.shared(systems),
     origin === 'script' && programs.length > 0 && CHECKS.programs(programs),
