@@ -7,7 +7,7 @@ import { iso } from './wording.ts';
 export interface RestoreLimit {
   /** No later backup is restored. */
   at: number;
-  /** `until` also stops a WAL archive at that time. With `before`, the time is an estimate, and it is replayed to its end. */
+  /** `until` also stops a WAL archive at that time. With `before`, it is replayed to its end. */
   kind: 'before' | 'until';
 }
 

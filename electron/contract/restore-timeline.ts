@@ -16,6 +16,7 @@ import {
 import { selectForSystem, worstWarningsFirst } from './timeline/select-for-system.ts';
 import { DAY_MS, iso } from './wording.ts';
 import { findingsOfPoint } from './copies.ts';
+import { MAX_CLOCK_SKEW_MS } from './wrong-clock.ts';
 
 export * from './timeline/schemas.ts';
 
@@ -96,7 +97,7 @@ function listSoundCandidates(timeline: Evidence, incident?: KnownIncident): Cand
   const { systems } = timeline;
   const start = incident === undefined ? Infinity : Date.parse(incident.outage_at);
   const wasAttacked = isAttack(timeline, incident);
-  const all = listCandidates(systems, wasAttacked ? start : Infinity);
+  const all = listCandidates(systems, start);
   const untampered = withFewest(all, ({ status }) => status === 'tampered');
   const cleanest = withFewest(untampered, ({ isSuspect }) => isSuspect);
   // A backup from after an attack can pass every test, and still hold the attacker's changes.
@@ -104,9 +105,10 @@ function listSoundCandidates(timeline: Evidence, incident?: KnownIncident): Cand
     const earlier = withFewest(cleanest, ({ dataAt }) => dataAt > start);
     return withFewest(earlier, isUnusable);
   }
-  // The start is an estimate, so it does not cut a WAL archive short. A date in the future only shows a wrong clock.
+  // A date in the future only shows a wrong clock. An archive may end seconds ago, so its server's clock gets some leeway.
   const now = Math.min(...systems.map(({ listed_at }) => (listed_at === undefined ? Infinity : Date.parse(listed_at))));
-  const isLate = ({ track, dataAt }: PickedBackup): boolean => track.wal === null && dataAt > start && dataAt <= now;
+  const isLate = ({ track, dataAt }: PickedBackup, { at }: TimeGroup): boolean =>
+    dataAt > start && (track.wal === null ? dataAt <= now : at > start && dataAt <= now + MAX_CLOCK_SKEW_MS);
   const early = withFewestUnusable(systems, withFewest(cleanest, isLate));
   const isUsable = early.some(({ backups }) => !backups.some(isUnusable));
   return isUsable ? early : withFewest(withFewestUnusable(systems, cleanest), isLate);
@@ -187,8 +189,8 @@ function listCandidates(systems: readonly TimelineSystem[], stop = Infinity): Ca
   }));
 }
 
-function withFewest(candidates: readonly Candidate[], isBad: (backup: PickedBackup) => boolean): Candidate[] {
-  const counts = candidates.map(({ backups }) => backups.filter(isBad).length);
+function withFewest(candidates: readonly Candidate[], isBad: (backup: PickedBackup, group: TimeGroup) => boolean): Candidate[] {
+  const counts = candidates.map((one) => one.backups.filter((backup) => isBad(backup, one)).length);
   const fewest = Math.min(...counts);
   return candidates.filter((_, index) => counts[index] === fewest);
 }

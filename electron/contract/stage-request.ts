@@ -57,7 +57,7 @@ export const STAGE_FACTS = [
   'amount', // for example "3 tables with 1,204 rows"
   'newest_at',
   'newest_of', // `row`, `wal` or `copy`
-  'archive_lag_s', // how far behind a WAL archive was when it was read; empty without one
+  'archive_lag_s', // in a rehearsal, how far behind a WAL archive was when it was read, if it reached beyond the start
   'staged', // folder that contains `data`, plus `counts.sql` and `roles.sql` for a server
   'form', // `archive`, `sql` or `folder`; for files, `folder` or `files`
   'new', // name that the data is loaded under; the same for all attempts

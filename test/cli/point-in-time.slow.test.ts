@@ -107,7 +107,7 @@ describe.each(Object.entries(SOURCES))('%s', (name, source) => {
       const target = at(`idle-${name}`);
       const restore = await restoreIn(laptop(), ...source(history.home), '--time', history.times.idle, '--to', target);
       expect(restore, restore.summary).toMatchObject({ outcome: 'pass', recovered_to: history.times.idle });
-      expect(restore.notes).toContain('The archive reaches past that time but has no later commit.');
+      expect(restore.notes).toContain('The archive has no later commit.');
       expect(readFileSync(join(target, 'postgresql.auto.conf'), 'utf8')).toContain("archive_mode = 'off'");
       expect(runPrinted(restore.commands, target)).toBe('1 2 3 4 5|f');
     },

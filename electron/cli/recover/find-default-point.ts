@@ -127,6 +127,8 @@ function keepsLatest(plan: IncidentPlan, { attack, backups = [] }: RunOptions): 
   const tracks = timeline.systems.flatMap((system) => system.tracks);
   // The latest backup of a location that gave no listing may be from after the incident start.
   if (tracks.some(({ points, is_partial }) => points.length === 0 || is_partial === true)) return false;
+  // A WAL archive may reach beyond the incident start, or continue from an earlier base backup.
+  if (tracks.some(({ wal }) => wal !== null)) return false;
   if (latest === undefined) return true;
   return !needsResult(plan) && !needsLocation(timeline) && proposeRestorePoint(timeline, plan) === latest;
 }

@@ -143,6 +143,7 @@ export const RestoreWarning = z.object({
     'none-early',
     'late',
     'wal-gap',
+    'later-wal',
     'later-snapshot',
     'far-apart',
     'untested',

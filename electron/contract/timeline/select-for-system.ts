@@ -4,11 +4,13 @@ import { RECOVERY_TIME } from '../point-in-time.ts';
 import { pairSnapshots } from '../snapshot-pairing.ts';
 import { describeSuspicion, findSuspicion } from '../suspicion.ts';
 import { formatRoughDuration, formatUtcDateTime, HOUR_MS, iso, systemName } from '../wording.ts';
-import { pickBackups, type PickedBackup, type SystemPick } from './pick-backups.ts';
+import { endOfArchive, pickBackups, type PickedBackup, type SystemPick } from './pick-backups.ts';
 import { RestoreWarning, type SystemSelection, type TimelineSystem } from './schemas.ts';
 import { describeFinding } from '../findings.ts';
 
 const FAR_APART_MS = HOUR_MS;
+/** A WAL target is rounded up, so that it is after the system's other backups. */
+const ROUNDING_MS = 1000;
 
 type Warning = [code: RestoreWarning['code'], text: string];
 
@@ -32,6 +34,7 @@ export function selectForSystem(
   const warnings = [
     ...backups.flatMap((one) => warnOfBackup(system, one, outage)),
     ...warnOfSystem(system, pick, snapshot),
+    ...(isAttack ? [] : warnOfLaterWal(system, pick, outage)),
     ...warnOfLaterSnapshot(system, snapshot?.id, pickSnapshot(system, backups, at, false)?.id),
   ];
   return {
@@ -77,6 +80,14 @@ function warnOfLaterSnapshot({ system, snapshots }: TimelineSystem, selected?: s
   return [['later-snapshot', text]];
 }
 
+/** The incident start is often an estimate. If it is too early, stopping there discards sound transactions. */
+function warnOfLaterWal({ system }: TimelineSystem, { backups, walTarget }: SystemPick, outage: number): Warning[] {
+  const end = Math.max(...backups.flatMap(({ track }) => (track.wal === null ? [] : endOfArchive(track))));
+  if (walTarget === null || Math.abs(walTarget - outage) > ROUNDING_MS || end <= walTarget) return [];
+  const text = `The WAL of ${systemName(system)} is replayed to the incident start, but its archive continues to ${formatUtcDateTime(iso(end))}. To keep those transactions, select a later restore point.`;
+  return [['later-wal', text]];
+}
+
 function secondsLost({ track, point, dataAt }: PickedBackup, walTarget: number | null, outage: number): number | null {
   const isReplayKnown = track.wal !== null && (walTarget ?? track.wal.coverage) !== null;
   return secondsLostWith(isReplayKnown ? { ...point, newest_at: iso(dataAt) } : point, outage);
@@ -97,6 +108,11 @@ function warnOfBackup({ system, suspicions }: TimelineSystem, picked: PickedBack
     [status === 'failed', 'failed', `${subject} failed its restore test. ${point.note}`],
     [isTooLate, 'none-early', `${subject} is later than the restore point, but no earlier one exists.`],
     [isLateBackup(point, outage), 'late', `${subject} ${late}`],
+    [
+      track.wal !== null && !isLateBackup(point, outage) && dataAt > outage + ROUNDING_MS,
+      'late',
+      `${subject} is replayed past the incident start and may contain the damage.`,
+    ],
     [status === 'untested', 'untested', `${subject} is not verified.`],
   ];
   // The note of a failed test is its finding.

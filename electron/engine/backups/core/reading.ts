@@ -179,5 +179,8 @@ export function withShownDetail(result: LevelResult, { hidesData }: Pick<BackupC
   return { ok: false, by, fault, detail: hidesData === true ? detail : detailWithData };
 }
 
+/** With a WAL archive, the restored data is later than the backup. */
+export const dataTimeOf = (timing: BackupTiming | null): number | undefined => timing?.recoverable?.at ?? timing?.at;
+
 /** Timing for a backup whose tool records the exact time. */
 export const exactTiming = (at: number, copies: readonly number[]): BackupTiming => ({ at, atLatest: at, copies });

@@ -17,6 +17,8 @@ export type BackupSpec = ProbeOf<'backup'> & {
   stored?: StoredBytes | undefined;
   /** Makes a listing also read which times the WAL archive covers. */
   wantsCoverage?: boolean;
+  /** Lets the WAL archive end before `restore.target`. */
+  isCutoff?: boolean | undefined;
 };
 
 /** Returns true if a listing has selected one restore point of a repository, so that `stanza` has done its job. */

@@ -29,6 +29,7 @@ import { InventoryTaker } from '../consistency/inventory-taker.ts';
 import type { Inventory } from '../consistency/inventory.ts';
 import type { BackupNode, NodeContent, PartNode, QueryAnswer, QueryResult } from '../tree/node.ts';
 import { EVERY_PATH, filterForFiles, type PathFilter } from '../core/restore-scope.ts';
+import { dataTimeOf } from '../core/reading.ts';
 import type { ContentOrigin } from '../core/content-origin.ts';
 import { matchesPath } from '../names/selection.ts';
 import { type DumpSummary, isCountedExactly } from '../core/dump-summary.ts';
@@ -126,7 +127,7 @@ export async function openBackup(
     async use({ input, restored, dump, deferred }, reading) {
       const read = restored ?? dump;
       if (read === undefined) return;
-      const madeMs = nesting.madeMs ?? reading.timing?.at ?? context.clock.now();
+      const madeMs = nesting.madeMs ?? dataTimeOf(reading.timing) ?? context.clock.now();
       if (restored?.files !== undefined) reading.note({ files_bytes: diskSpaceOf(restored.files) });
       if (nesting.depth === 1 && restored?.files !== undefined)
         isInScope = filterForFiles(context.scope?.paths ?? [], restored.files);

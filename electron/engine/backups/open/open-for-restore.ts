@@ -18,6 +18,7 @@ import { RANSOMWARE } from '../../../contract/comparison.ts';
 import { measureFiles } from '../comparison/measure-files.ts';
 import { findSignsInFirstBackup } from '../comparison/ransomware-signs.ts';
 import { filterForFiles, type PathFilter } from '../core/restore-scope.ts';
+import { dataTimeOf } from '../core/reading.ts';
 import type { ContentOrigin } from '../core/content-origin.ts';
 import { type Enclosure, originOf } from './origin-of.ts';
 
@@ -56,7 +57,7 @@ export async function openForRestore(
       if (fault !== undefined) return reading.fail('restored', 'main files', fault);
       found.gaps = gaps;
       const { spec, context, isPart } = request;
-      const madeMs = reading.timing?.at ?? context.clock.now();
+      const madeMs = dataTimeOf(reading.timing) ?? context.clock.now();
       const origin = originOf(reading, enclosure, madeMs);
       await onOpened?.({
         ...copy,

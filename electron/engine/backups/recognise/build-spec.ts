@@ -18,6 +18,8 @@ export interface SpecRequest {
   backup: RecognisedBackup;
   /** The point in time to which a WAL archive is replayed. Defaults to its end. */
   time?: string | undefined;
+  /** Lets the archive end before that time. */
+  isCutoff?: boolean | undefined;
   /** Its secret must be in the context's secrets. */
   key?: BackupSpec['key'];
   /** Additional fields from a runbook check. Paths must be absolute. */
@@ -49,7 +51,7 @@ export async function buildSpec(
   copy: DatedRestorePoint,
   context: BackupContext,
 ): Promise<BackupSpec | CheckVerdict> {
-  const { backup, key, fullSize, check, time } = request;
+  const { backup, key, fullSize, check, time, isCutoff } = request;
   const isReplayed = time !== undefined && hasWalArchive(backup.engine, backup.source.wal);
   const restore = isReplayed ? { ...check?.restore, target: time } : check?.restore;
   const probeOf = (engine: BackupEngine, at: string, answer: RecognisedBackup['cipher']): BackupSpec => ({
@@ -57,6 +59,7 @@ export async function buildSpec(
     ...check,
     wal: backup.source.wal ?? backup.unused_wal,
     restore,
+    ...(isReplayed && { isCutoff }),
     listedAs: copy.name,
     level: key === undefined ? 'restored' : 'key-proven',
     key,

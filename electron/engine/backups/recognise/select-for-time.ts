@@ -2,7 +2,7 @@
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
-import { describeUncovered, endOfRanges, rangesAt } from '../contents/postgres-files/covered-ranges.ts';
+import { describeUncovered, endOfRanges, rangesAt, type TimeLimit, timeWithin } from '../contents/postgres-files/covered-ranges.ts';
 import { withPlace } from '../restore-points/with-place.ts';
 import type { BackupContext } from '../core/context.ts';
 import { BACKUP_SECRET, type BackupSpec, specFor } from '../core/spec.ts';
@@ -11,11 +11,7 @@ import { readSeriesCoverage } from '../formats/postgres-files/separate-archive.t
 import { isReadAsRemote } from '../sources/remote/open-remote.ts';
 import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
 
-export interface TimeLimit {
-  at: number;
-  /** A cutoff only excludes later data, so a WAL archive may end before it. */
-  isCutoff: boolean;
-}
+export type { TimeLimit };
 
 export type TimeSelection =
   /** `copies` is sorted best first. `time` is the point that a WAL archive is replayed to. */
@@ -62,7 +58,7 @@ export function selectForTime(
           : `The restore point ${only} was not created before ${time}. Select another restore point.`,
     };
   }
-  const at = limit.isCutoff && coverage.length > 0 ? Math.min(limit.at, endOfRanges(coverage)) : limit.at;
+  const at = timeWithin(coverage, limit);
   const [first, ...others] = new Set(
     rangesAt(coverage, at).flatMap(({ copy }) => named.filter(({ name }) => name === copy)),
   );

@@ -14,6 +14,11 @@ import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
 
 type Values = Record<string, string>;
 
+interface IncidentLimit extends RestoreLimit {
+  /** It is the start of an outage, which a WAL archive usually does not reach. */
+  isOutage?: boolean;
+}
+
 /** A limit that is more recent stands for "now". */
 const RECENT_MS = 60_000;
 
@@ -22,11 +27,11 @@ export function findRestoreLimit(
   timeline: RestoreTimeline,
   point: string | null,
   incident: KnownIncident,
-): RestoreLimit {
+): IncidentLimit {
   // The default only reflects the backups that are listed. Another one may have a later backup from before the incident.
   const isDefault = timeline.signs.length === 0 && point === proposeRestorePoint(timeline, incident);
   if (point === null || isDefault)
-    return { kind: incident.is_attack ? 'until' : 'before', at: Date.parse(incident.outage_at) };
+    return { kind: 'until', at: Date.parse(incident.outage_at), isOutage: !incident.is_attack };
   const isLatest = point === listRestorePoints(timeline).at(-1)?.at;
   return { kind: isLatest && !incident.is_attack ? 'before' : 'until', at: Date.parse(point) };
 }
@@ -44,7 +49,7 @@ function isOpen({ points: [oldest], is_partial, wal }: TimelineTrack, { at }: Re
 export function limitUnlisted(
   { tracks }: TimelineSystem,
   { selected, given }: { selected: Values; given: Values },
-  limit: RestoreLimit,
+  limit: IncidentLimit,
   now: number,
 ): Values | EngineError {
   if (RECOVERY_TIME in given) return selected;
@@ -54,8 +59,11 @@ export function limitUnlisted(
     const { param } = track;
     if (param === null || param in given) continue;
     // Without its coverage, a WAL archive may reach beyond the limit.
-    if (track.wal?.coverage === null && limit.kind === 'until' && isPast) params[RECOVERY_TIME] ??= iso(limit.at);
-    if (!isOpen(track, limit)) continue;
+    const mayOverrun = track.wal?.coverage === null && limit.kind === 'until' && isPast && !(RECOVERY_TIME in params);
+    // A point in time must be reached, whereas the limit in place of a backup's name lets the archive end earlier.
+    const needsCutoff = mayOverrun && limit.isOutage === true;
+    if (mayOverrun && !needsCutoff) params[RECOVERY_TIME] = iso(limit.at);
+    if (!needsCutoff && !isOpen(track, limit)) continue;
     if (track.has_own_commands === true) {
       if (track.is_partial === true && isPast) return cannotSelect(track, param, limit);
       continue;

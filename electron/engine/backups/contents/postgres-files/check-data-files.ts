@@ -89,6 +89,20 @@ export async function checkRelations(
   };
 }
 
+/** Recovery empties unlogged tables, and backup tools do not copy their rows. Returns a warning if there are any. */
+export async function warnOfUnloggedTables(server: ScratchPostgres): Promise<Caveats> {
+  const unlogged =
+    "SET search_path = pg_catalog; SELECT to_json(oid::regclass::text) FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r' ORDER BY oid";
+  const names: string[] = [];
+  for (const database of await listDatabases(server))
+    for (const json of lines(await server.query(unlogged, database)))
+      names.push(`${String(JSON.parse(json))} in ${database}`);
+  if (names.length === 0) return {};
+  return {
+    warning: `these tables are unlogged, so a physical backup restores them empty: ${listSome(names)}. If you need their rows, run ALTER TABLE … SET LOGGED or dump them`,
+  };
+}
+
 /** A server starts without the extensions of its data, but cannot check their indexes or export their values. */
 export async function hasAllExtensions(server: ScratchPostgres): Promise<boolean> {
   const missing =

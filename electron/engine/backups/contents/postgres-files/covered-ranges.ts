@@ -2,6 +2,12 @@
 import type { CoveredRange } from '../../../../contract/point-in-time.ts';
 import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
 
+export interface TimeLimit {
+  at: number;
+  /** A cutoff only excludes later data, so a WAL archive may end before it. */
+  isCutoff: boolean;
+}
+
 /** pgBackRest rounds the end of a backup down to a second. */
 const ROUNDING_MS = 1000;
 const MAX_SPANS_SHOWN = 4;
@@ -19,6 +25,9 @@ export function rangesAt(ranges: readonly CoveredRange[], at: number): CoveredRa
 /** Returns -Infinity if there are no ranges. */
 export const endOfRanges = (ranges: readonly CoveredRange[]): number =>
   Math.max(...ranges.map(({ to }) => Date.parse(to)));
+
+export const timeWithin = (ranges: readonly CoveredRange[], { at, isCutoff }: TimeLimit): number =>
+  isCutoff && ranges.length > 0 ? Math.min(at, endOfRanges(ranges)) : at;
 
 /** Rounds inwards, so that every time that is shown is accepted. */
 export function describeCoverage(ranges: readonly CoveredRange[]): string {

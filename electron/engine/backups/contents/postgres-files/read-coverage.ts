@@ -12,7 +12,7 @@ export interface BaseBackup {
 }
 
 /** The point at which `child` branched off. The segment at `position` belongs to the child. */
-interface Branch {
+export interface Branch {
   parent: number;
   child: number;
   lsn: number;
@@ -55,7 +55,7 @@ export async function listSegmentsOfTimeline(wal: WalReader, timeline: number): 
   return segmentsOnPath(wal, timeline, await readBranches(wal, timeline));
 }
 
-async function readBranches(wal: WalReader, timeline: number): Promise<Branch[]> {
+export async function readBranches(wal: WalReader, timeline: number): Promise<Branch[]> {
   const lines = [...(await wal.text(historyFileOf(timeline))).matchAll(/^(\d{1,9})\s+([0-9A-F]+\/[0-9A-F]+)\s/gmu)];
   if (lines.length === 0) return [];
   const size = (await wal.segment(wal.segments.at(-1) ?? ''))?.size ?? USUAL_SEGMENT_SIZE;
@@ -67,7 +67,7 @@ async function readBranches(wal: WalReader, timeline: number): Promise<Branch[]>
   }));
 }
 
-function segmentsOnPath({ segments }: WalReader, timeline: number, branches: readonly Branch[]): string[] {
+export function segmentsOnPath({ segments }: WalReader, timeline: number, branches: readonly Branch[]): string[] {
   const ownerOf = (segment: string): number =>
     branches.find(({ position }) => positionOf(segment) < position)?.parent ?? timeline;
   return segments.filter((segment) => timelineOf(segment) === ownerOf(segment));

@@ -5,15 +5,15 @@ import { TIME_EXAMPLES } from '../../../../contract/typed-time.ts';
 import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
-import { describeUncovered, rangesAt } from './covered-ranges.ts';
+import { describeUncovered, rangesAt, type TimeLimit, timeWithin } from './covered-ranges.ts';
 import { parsePostgresTime } from './postgres-time.ts';
 
 export interface RecoveryTarget {
   at: number;
   /** Null if the archive cannot be read without a server. Recovery then follows the latest timeline. */
   range: CoveredRange | null;
-  /** The last record to replay, if recovery by time would drop a database. */
-  stopLsn?: number;
+  /** The last record to replay, if recovery by time would fail or drop a database. */
+  stop?: { lsn: number; isBeforeDrop: boolean };
 }
 
 export const notCovered = (message: string): InconclusiveError => new InconclusiveError('time-not-covered', message);
@@ -21,10 +21,10 @@ export const notCovered = (message: string): InconclusiveError => new Inconclusi
 export const cannotReach = ({ at }: RecoveryTarget): string => `Cannot recover to ${formatUtcDateTime(iso(at))}`;
 
 /** @throws InconclusiveError `refused` */
-export function targetTimeOf({ restore }: BackupSpec): number | undefined {
+export function timeLimitOf({ restore, isCutoff = false }: BackupSpec): TimeLimit | undefined {
   if (restore?.target === undefined || restore.target === '') return undefined;
   const read = parsePostgresTime(restore.target);
-  if ('at' in read) return read.at;
+  if ('at' in read) return { at: read.at, isCutoff };
   throw new InconclusiveError('refused', `The field restore.target is invalid: ${read.problem}. ${TIME_EXAMPLES}`);
 }
 
@@ -34,9 +34,10 @@ export function targetTimeOf({ restore }: BackupSpec): number | undefined {
  */
 export function requireTarget(
   ranges: readonly CoveredRange[],
-  at: number,
+  limit: TimeLimit,
   copy: string | undefined,
 ): RecoveryTarget & { range: CoveredRange } {
+  const at = timeWithin(ranges, limit);
   const range = rangesAt(ranges, at).find((one) => copy === undefined || one.copy === copy);
   if (range === undefined) throw notCovered(describeUncovered(ranges, at, copy));
   return { at, range };
@@ -49,13 +50,14 @@ export const asPostgresTime = (time: string): string => time.replace(/^([\d-]+)T
 export function describeRecovery(facts: BackupFacts): string[] {
   const { recovered_to: reached, target_time: target, target_lsn: lsn, last_commit_at: commit, timeline = 1 } = facts;
   if (reached === undefined) return [];
-  if (target === undefined) return [`The WAL was replayed up to ${formatUtcDateTime(reached)}.`];
+  const point = `${formatUtcDateTime(reached)}${timeline === 1 ? '' : ` on timeline ${timeline}`}`;
+  if (target === undefined) return [`The WAL was replayed up to ${point}.`];
   const why =
     facts.stopped_before_drop === true
       ? 'Recovery stopped before a later DROP DATABASE.'
-      : 'The archive reaches past that time but has no later commit.';
+      : 'The archive has no later commit.';
   return [
-    `Recovered to ${formatUtcDateTime(reached)}${timeline === 1 ? '' : ` on timeline ${timeline}`}.`,
+    `Recovered to ${point}.`,
     commit === undefined
       ? 'No transaction committed between the base backup and that time.'
       : `The last restored transaction is from ${formatUtcDateTime(commit)}.`,

@@ -2,10 +2,12 @@
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { iso } from '../../../../contract/wording.ts';
 import { ageSeconds, judgeAge, timeFacts } from '../../core/age.ts';
+import { asWarning, type Caveats, joinCaveats } from '../../core/caveats.ts';
 import { faultCorrupt, prefixFault } from '../../core/fault.ts';
 import { levelVerified } from '../../core/ladder.ts';
 import { exactTiming, type ReadTask } from '../../core/reading.ts';
 import { RestoreFailed } from '../../core/restored.ts';
+import type { RecoveryPath } from './recovery-path.ts';
 import { describeRecovery, type RecoveryTarget } from './recovery-target.ts';
 import type { StartedDataFiles } from './start-data-files.ts';
 import type { ArchiveEnd } from './wal-reader.ts';
@@ -17,7 +19,9 @@ interface Recovery {
    * Backup tools expire the WAL between older backups, so only the latest backup must replay to the end of the archive.
    */
   isNewest: boolean;
-  target: RecoveryTarget | undefined;
+  /** When the base backup ended. */
+  endedMs: number;
+  path: RecoveryPath;
   start(): Promise<StartedDataFiles>;
 }
 
@@ -30,11 +34,15 @@ export interface Replay {
 /** Returns null if the restore failed or had a target time. */
 export async function replayArchive(task: ReadTask, recovery: Recovery): Promise<Replay | null> {
   const { context, reading } = task;
-  const { target } = recovery;
-  if (target !== undefined) reading.note({ target_time: iso(target.at) });
-  if (target?.range != null) reading.note({ timeline: target.range.timeline });
+  const { path, endedMs } = recovery;
+  const { target } = path;
   const began = context.clock.uptime();
   reading.begin('restored');
+  if (path.movedTo !== undefined && recovery.isNewest) {
+    const advice = 'Take a new backup now. To recover from an earlier backup, specify a time';
+    reading.fail('restored', recovery.by, faultCorrupt(`${describeMove(path.movedTo)}. ${advice}`));
+    return null;
+  }
   let restored: StartedDataFiles;
   try {
     restored = await recovery.start();
@@ -44,20 +52,20 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
     return null;
   }
   try {
-    const { detail, warning, loss, earlyEnd, lastCommitMs } = restored;
+    const { detail, earlyEnd, lastCommitMs } = restored;
     reading.noteServer(restored);
     if (earlyEnd !== null && recovery.isNewest)
       reading.fail('restored', recovery.by, faultCorrupt(`${earlyEnd}. Take a new backup now`));
     else {
       reading.noteRestoreRate(began, recovery.size);
       reading.note(factsOfReplay(restored, target));
-      reading.remarks.push(...describeRecovery(reading.facts));
-      const warnings = [warning ?? [], earlyEnd ?? []].flat();
-      reading.set('restored', {
-        ...levelVerified(recovery.by, detail),
-        warning: warnings.join('. ') || undefined,
-        loss,
-      });
+      reading.remarks.push(...describeRecovery(reading.facts), ...describePassedOver(path));
+      const caveats = joinCaveats([restored, { warning: earlyEnd ?? undefined }, warnOfTimelines(path)]);
+      reading.set('restored', { ...levelVerified(recovery.by, detail), ...caveats });
+      // The data is counted and compared with production as of this time, not that of the base backup.
+      const at = target?.at ?? Math.max(endedMs, lastCommitMs ?? -Infinity);
+      const copies = reading.timing?.copies ?? [endedMs];
+      reading.timing = { ...exactTiming(endedMs, copies), recoverable: { at, isFinal: true } };
       await task.use({ input: null, restored });
     }
     return target === undefined ? { lastCommitMs, isComplete: earlyEnd === null } : null;
@@ -73,8 +81,25 @@ function factsOfReplay({ lastCommitMs, stoppedAtLsn }: StartedDataFiles, target?
     ...commit,
     recovered_to: iso(target.at),
     ...(stoppedAtLsn === null ? {} : { target_lsn: stoppedAtLsn }),
-    ...(target.stopLsn === undefined ? {} : { stopped_before_drop: true }),
   };
+}
+
+const describeMove = (timeline: number): string =>
+  `the WAL archive continues on timeline ${timeline}, which branched off before this backup ended`;
+
+function warnOfTimelines({ timeline, rival, movedTo }: RecoveryPath): Caveats {
+  if (movedTo !== undefined) return asWarning(describeMove(movedTo));
+  if (timeline === null || rival === undefined) return {};
+  return asWarning(
+    `recovery followed timeline ${timeline}, and left out the transactions on timeline ${rival}. Check that only production writes to this archive, then take a new backup`,
+  );
+}
+
+function describePassedOver({ timeline, passedOver }: RecoveryPath): string[] {
+  if (timeline === null || passedOver === undefined) return [];
+  return [
+    `PostgreSQL follows timeline ${passedOver} by default, so set recovery_target_timeline to ${timeline} in a manual restore.`,
+  ];
 }
 
 interface ArchivedBackup {

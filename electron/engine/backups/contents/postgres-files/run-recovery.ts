@@ -34,7 +34,7 @@ export async function runRecovery(
   };
   const target = archive?.target;
   if (target === undefined) return replay({}).then(() => null);
-  const stopLsn = target.stopLsn === undefined ? null : formatLsn(target.stopLsn);
+  const stopLsn = target.stop === undefined || cluster.programs.major < 10 ? null : formatLsn(target.stop.lsn);
   const stop: Settings =
     stopLsn === null ? { recovery_target_time: asPostgresTime(iso(target.at)) } : { recovery_target_lsn: stopLsn };
   const hasStarted = await replay(stop).then(
@@ -83,8 +83,7 @@ function askForRecovery(cluster: PostgresCluster, archive: WalArchive, settings:
 }
 
 /** A timeline can only be named if its history file is in the archive. Without one, it is the backup's own. */
-function timelineSetting({ target, names }: WalArchive): string {
-  const timeline = target?.range?.timeline;
-  if (timeline === undefined) return 'latest';
+function timelineSetting({ timeline, names }: WalArchive): string {
+  if (timeline === null) return 'latest';
   return names.includes(historyFileOf(timeline)) ? String(timeline) : 'current';
 }

@@ -13,7 +13,7 @@ import { lastErrorLine } from '../../core/run-program.ts';
 import { connectScratchPostgres, type ScratchPostgres, startScratchPostgres } from '../postgres/scratch-postgres.ts';
 import { type PostgresCluster, startPostgresServer, withPinnedSocket } from '../postgres/server.ts';
 import { readServerLog } from '../scratch-server.ts';
-import { checkPageChecksums, checkRelations, hasAllExtensions } from './check-data-files.ts';
+import { checkPageChecksums, checkRelations, hasAllExtensions, warnOfUnloggedTables } from './check-data-files.ts';
 import {
   makeScratchWorkspace,
   runServerProgram,
@@ -97,7 +97,7 @@ export function startDataFiles(context: BackupContext, files: DataFiles): Promis
       const cluster = withPrograms(workspace, major, context, choice.image);
       const { archive, warning } = await files.write(cluster);
       const started = await startCluster(context, cluster, { ...choice, archive, database });
-      return warning === undefined ? started : { warning, ...started };
+      return { ...started, ...joinCaveats([started, { warning }]) };
     } catch (thrown) {
       workspace.folder.remove();
       throw thrown;
@@ -180,6 +180,8 @@ async function recoverAndCheck(
     if (archive?.target !== undefined) await requireStateAtTarget(connect('postgres'), archive.target, lastCommitMs);
     if (choice.mustMatch === true) requireMatch(choice, await hasAllExtensions(connect('postgres')));
     const { checked, ...caveats } = await checkRelations(context, connect('postgres'));
+    const needsRecovery = backupLabel !== '' || control('Database cluster state') !== 'shut down';
+    const unlogged = needsRecovery ? await warnOfUnloggedTables(connect('postgres')) : {};
     const listed = await listRestoredDatabases(connect('postgres'), database);
     const restored = connect(listed.database);
     const stoppedAt = archive === undefined ? null : findEarlyEnd(log, archive);
@@ -190,7 +192,7 @@ async function recoverAndCheck(
       isIsolated: restored.isIsolated,
       exported: exportPostgres(restored, context, { database: restored.database, isNamed: true }),
       detail: `to a temporary PostgreSQL ${cluster.programs.major} server, recovery finished; ${hasChecksums ? 'page checksums verified' : 'page checksums not verified (disabled, or PostgreSQL older than 12)'}; ${checked}`,
-      ...joinCaveats([caveats]),
+      ...joinCaveats([caveats, unlogged]),
       lastCommitMs,
       stoppedAtLsn,
       earlyEnd:

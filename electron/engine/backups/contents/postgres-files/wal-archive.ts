@@ -13,6 +13,8 @@ export interface WalArchive {
   names: readonly string[];
   /** The segment that recovery must reach. */
   newest: string | null;
+  /** Null for the latest one. */
+  timeline: number | null;
   /** Point-in-time recovery target, used instead of the last segment. */
   target?: RecoveryTarget | undefined;
   /** True if `fetch` may need network access. */

@@ -52,14 +52,17 @@ export class WalReader {
     return (await this.#read(name, LARGEST_HISTORY))?.toString('latin1') ?? '';
   }
 
-  /** File timestamps are never used, because copying resets them. */
-  async findEnd(segments: readonly string[]): Promise<ArchiveEnd> {
+  /**
+   * File timestamps are never used, because copying resets them.
+   * @param timesOf Selects the records that count.
+   */
+  async findEnd(segments: readonly string[], timesOf = ({ times }: WalSegment) => times): Promise<ArchiveEnd> {
     const end: ArchiveEnd = { at: -Infinity, lsn: null, isFinal: true };
     for (const name of segments.slice(-SEGMENTS_SEARCHED).toReversed()) {
       const segment = await this.segment(name);
       end.isFinal &&= segment !== null;
       end.lsn ??= segment?.lastLsn ?? null;
-      end.at = segment?.times.reduce((latest, { at }) => Math.max(latest, at), -Infinity) ?? -Infinity;
+      end.at = (segment === null ? [] : timesOf(segment)).reduce((latest, { at }) => Math.max(latest, at), -Infinity);
       if (end.at > -Infinity) return end;
     }
     return { ...end, isFinal: end.isFinal && segments.length <= SEGMENTS_SEARCHED };

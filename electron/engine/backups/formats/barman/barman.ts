@@ -11,8 +11,9 @@ import { timeFacts } from '../../core/age.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
-import { withStopBeforeDrop } from '../../contents/postgres-files/stop-before-drop.ts';
-import { type RecoveryTarget, requireTarget, targetTimeOf } from '../../contents/postgres-files/recovery-target.ts';
+import { factsOfPath, findRecoveryPath, lastSegmentOf, type RecoveryPath } from '../../contents/postgres-files/recovery-path.ts';
+import { withStopPosition } from '../../contents/postgres-files/stop-position.ts';
+import { requireTarget, timeLimitOf } from '../../contents/postgres-files/recovery-target.ts';
 import { RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
 import { neededWal, openWalFolder, verifyWal } from '../../contents/postgres-files/wal-folder.ts';
 import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
@@ -80,7 +81,7 @@ interface BarmanTask extends ReadTask {
   backup: BarmanBackup;
   wal: BarmanWal;
   isNewest: boolean;
-  target: RecoveryTarget | undefined;
+  path: RecoveryPath;
 }
 
 function findCoverage(wal: WalReader, backups: readonly BarmanBackup[]): Promise<CoveredRange[]> {
@@ -116,11 +117,11 @@ async function readServer(given: ReadTask): Promise<CheckVerdict | null> {
     );
   const wal = listWal(path);
   const reader = openWalFolder(wal.files, context);
-  const at = targetTimeOf(spec);
+  const limit = timeLimitOf(spec);
   const target =
-    at === undefined
+    limit === undefined
       ? undefined
-      : await withStopBeforeDrop(reader, requireTarget(await findCoverage(reader, backups), at, spec.restore?.set));
+      : await withStopPosition(reader, requireTarget(await findCoverage(reader, backups), limit, spec.restore?.set));
   const backup = backups.find(({ id }) => id === target?.range.copy) ?? named;
   const unfinished = all.filter(({ id, status }) => id > backup.id && UNDER_WAY.has(status)).map(({ id }) => id);
   reading.label = `The backup ${backup.id}`;
@@ -136,12 +137,14 @@ async function readServer(given: ReadTask): Promise<CheckVerdict | null> {
     ...(unfinished.length === 0 ? {} : { unfinished }),
   });
   reading.set('seen', levelVerified('backup.info', pluralize(backups.length, 'backup', 'backups')));
-  const task = { ...given, backup, wal, target, isNewest: backup === backups[0] };
+  const recoveryPath = await findRecoveryPath(reader, backup, target);
+  reading.note(factsOfPath(recoveryPath));
+  const task = { ...given, backup, wal, path: recoveryPath, isNewest: backup === backups[0] };
   await noteRecoverableTime(task, {
     endedMs: backup.endedMs,
     copies: backups.map(({ endedMs }) => endedMs),
     replayed: reading.wants('listed') ? await readLevels(task) : null,
-    findEnd: () => reader.findEnd(wal.segments.filter((segment) => segment >= backup.wal.last)),
+    findEnd: () => reader.findEnd(recoveryPath.segments.filter((segment) => segment >= backup.wal.last)),
   });
   if (unfinished.length > 0)
     reading.remarks.push(`Newer backups that are unfinished and were not checked: ${unfinished.join(', ')}.`);
@@ -149,7 +152,7 @@ async function readServer(given: ReadTask): Promise<CheckVerdict | null> {
 }
 
 async function readLevels(task: BarmanTask): Promise<Replay | null> {
-  const { reading, backup, wal, isNewest, target } = task;
+  const { reading, backup, wal, isNewest, path } = task;
   const fault = findCatalogFault(task);
   if (fault !== null) {
     reading.fail('listed', 'backup.info', fault);
@@ -165,19 +168,21 @@ async function readLevels(task: BarmanTask): Promise<Replay | null> {
     wal: files,
     newest: wal.newest,
     isNewest,
-    target,
+    endedMs: backup.endedMs,
+    path,
   });
 }
 
-function findCatalogFault({ backup, wal, isNewest, target }: BarmanTask): FoundFault | null {
+function findCatalogFault({ backup, wal, isNewest, path }: BarmanTask): FoundFault | null {
   if (backup.status === 'FAILED') return faultCorrupt('Barman marked the backup as failed. Check the Barman log');
   if (segmentOf(backup.wal.first) === null || segmentOf(backup.wal.last) === null)
     return faultCorrupt('backup.info is missing or corrupt');
-  const isToTheEnd = isNewest && target === undefined;
-  const isEndLost = isToTheEnd && wal.newest !== null && !wal.files.has(wal.newest);
+  const isToTheEnd = isNewest && path.target === undefined;
+  const last = lastSegmentOf(path, wal.newest);
+  const isEndLost = isToTheEnd && last !== null && !wal.files.has(last);
   return (
-    findWalGap(wal.segments, backup.wal, isToTheEnd) ??
-    (isEndLost ? faultCorrupt(`WAL segment ${wal.newest ?? ''} is listed in xlog.db but is missing`) : null)
+    findWalGap(path.segments, backup.wal, isToTheEnd) ??
+    (isEndLost ? faultCorrupt(`WAL segment ${last} is listed in xlog.db but is missing`) : null)
   );
 }
 

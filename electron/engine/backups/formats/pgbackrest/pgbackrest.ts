@@ -15,17 +15,19 @@ import {
 } from '../../contents/postgres-files/cluster-programs.ts';
 import { startDataFiles } from '../../contents/postgres-files/start-data-files.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
-import { withStopBeforeDrop } from '../../contents/postgres-files/stop-before-drop.ts';
+import type { TimeLimit } from '../../contents/postgres-files/covered-ranges.ts';
+import { factsOfPath, findRecoveryPath, lastSegmentOf, plainPath, type RecoveryPath } from '../../contents/postgres-files/recovery-path.ts';
+import { withStopPosition } from '../../contents/postgres-files/stop-position.ts';
 import {
   cannotReach,
   notCovered,
   type RecoveryTarget,
   requireTarget,
-  targetTimeOf,
+  timeLimitOf,
 } from '../../contents/postgres-files/recovery-target.ts';
 import { fetchFromFolder, listWalFolder, neededWal, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import { WalReader } from '../../contents/postgres-files/wal-reader.ts';
-import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
+import { findWalGap } from '../../contents/postgres-files/wal-names.ts';
 import { type BackupContext, requireSecret } from '../../core/context.ts';
 import type { RepositoryListing } from '../format.ts';
 import { lastErrorLine, runProgram, requireProgram } from '../../core/run-program.ts';
@@ -103,8 +105,9 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
   );
   const detail = `${info.type} backup ${info.label} of PostgreSQL ${info.version}, WAL up to ${info.walMax ?? 'none'}`;
   reading.set('listed', levelVerified('pgbackrest info', detail));
-  const isToTheEnd = info.isNewest && target === undefined;
-  const isIntact = reading.wants('intact') && reading.set('intact', await verify(repository, info, isToTheEnd));
+  const recoveryPath = await findPath(repository, info, target);
+  reading.note(factsOfPath(recoveryPath));
+  const isIntact = reading.wants('intact') && reading.set('intact', await verify(repository, info, recoveryPath));
   let replayed: Replay | null = null;
   if (isIntact && reading.wants('restored')) {
     replayed = await withFreeSpace(context, info.size, (guarded) => {
@@ -113,12 +116,13 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
         by: 'pgbackrest restore',
         size: info.size,
         isNewest: info.isNewest,
-        target,
+        endedMs: info.stopMs,
+        path: recoveryPath,
         start: () =>
           startDataFiles(guarded, {
             major: info.major,
             database: repository.spec.database,
-            write: (cluster) => restore(inner, cluster, info, target),
+            write: (cluster) => restore(inner, cluster, info, recoveryPath),
           }),
       });
     });
@@ -130,7 +134,7 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
     replayed,
     findEnd: () =>
       withWalReader(repository, info, (wal) =>
-        wal.findEnd(wal.segments.filter((one) => one >= (info.wal?.last ?? ''))),
+        wal.findEnd(recoveryPath.segments.filter((one) => one >= (info.wal?.last ?? ''))),
       ),
   });
   return null;
@@ -172,10 +176,16 @@ async function findCoverage(repository: Repository, { stanza, bases }: Repositor
   return ranges;
 }
 
-async function findTarget(repository: Repository, info: RepositoryInfo, at: number): Promise<RecoveryTarget> {
-  const target = requireTarget(await findCoverage(repository, info), at, repository.spec.restore?.set);
+async function findTarget(repository: Repository, info: RepositoryInfo, limit: TimeLimit): Promise<RecoveryTarget> {
+  const target = requireTarget(await findCoverage(repository, info), limit, repository.spec.restore?.set);
   const { archiveId } = info.bases.find(({ name }) => name === target.range.copy) ?? info;
-  return withWalReader(repository, { stanza: info.stanza, archiveId }, (wal) => withStopBeforeDrop(wal, target));
+  return withWalReader(repository, { stanza: info.stanza, archiveId }, (wal) => withStopPosition(wal, target));
+}
+
+async function findPath(repository: Repository, info: RepositoryInfo, target?: RecoveryTarget): Promise<RecoveryPath> {
+  const { wal: own, stopMs: endedMs } = info;
+  if (own === null) return plainPath([], target);
+  return withWalReader(repository, info, (wal) => findRecoveryPath(wal, { endedMs, wal: own }, target));
 }
 
 /** If the check provides its own config, the repository may be at a different location. */
@@ -187,10 +197,11 @@ async function selectBackup(
   repository: Repository,
 ): Promise<{ info: RepositoryInfo | FoundFault; target?: RecoveryTarget }> {
   const { spec } = repository;
-  const at = targetTimeOf(spec);
+  const limit = timeLimitOf(spec);
   const info = await askInfo(repository);
-  if (at === undefined || 'fault' in info) return { info };
-  const target = isElsewhere(repository, info) ? { at, range: null } : await findTarget(repository, info, at);
+  if (limit === undefined || 'fault' in info) return { info };
+  const { at } = limit;
+  const target = isElsewhere(repository, info) ? { at, range: null } : await findTarget(repository, info, limit);
   const set = target.range?.copy ?? spec.restore?.set ?? info.bases.find(({ endedMs }) => endedMs < at)?.name;
   if (set === undefined || set === info.label) return { info, target };
   return { info: await askInfo({ ...repository, spec: { ...spec, restore: { ...spec.restore, set } } }), target };
@@ -211,12 +222,10 @@ async function askInfo({ call, spec, account }: Repository): Promise<RepositoryI
 }
 
 /** `pgbackrest verify` reports problems as text and exits with 0 either way. It ignores gaps in the WAL archive. */
-async function verify(repository: Repository, info: RepositoryInfo, isToTheEnd: boolean): Promise<LevelResult> {
+async function verify(repository: Repository, info: RepositoryInfo, { segments, target }: RecoveryPath): Promise<LevelResult> {
   const { call, context } = repository;
   context.tracker?.begin('intact');
-  const segments = [...listWal(repository, info.stanza, info.archiveId).keys()].flatMap(
-    (name) => segmentOf(name) ?? [],
-  );
+  const isToTheEnd = info.isNewest && target === undefined;
   const gap = info.wal === null || isElsewhere(repository, info) ? null : findWalGap(segments, info.wal, isToTheEnd);
   if (gap !== null) return levelFailed('the names in the archive', gap);
   context.progress('verifying the repository files');
@@ -244,8 +253,9 @@ async function restore(
   repository: Repository,
   cluster: PostgresCluster,
   info: RepositoryInfo,
-  target?: RecoveryTarget,
+  path: RecoveryPath,
 ): Promise<{ archive?: WalArchive }> {
+  const { target, timeline } = path;
   const { spec, context, program, call } = repository;
   const { account, folder } = cluster;
   context.progress('restoring into a temporary server');
@@ -259,7 +269,7 @@ async function restore(
       `--process-max=${restoreJobs()}`,
       `--set=${info.label}`,
       // The recovery settings are replaced later, but newer versions validate the timeline here.
-      ...(target?.range == null ? [] : [`--target-timeline=${target.range.timeline}`]),
+      ...(timeline === null ? [] : [`--target-timeline=${timeline}`]),
     ],
     info.stanza,
   );
@@ -275,7 +285,8 @@ async function restore(
         ? [...program, `--stanza=${info.stanza}`, ...fetchOptions(cluster), 'archive-get']
         : await copyWal(repository, cluster, info, info.wal.first),
     names: [...listWal(repository, info.stanza, info.archiveId).keys()],
-    newest: info.walMax,
+    newest: lastSegmentOf(path, info.walMax),
+    timeline,
     target,
     needsNetwork: spec.restore?.config !== undefined,
   };

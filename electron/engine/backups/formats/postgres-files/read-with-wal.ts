@@ -1,8 +1,9 @@
 /** Reads a pg_basebackup backup together with its separate WAL archive. */
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
-import { requireTarget, targetTimeOf } from '../../contents/postgres-files/recovery-target.ts';
+import { factsOfPath, findRecoveryPath, plainPath } from '../../contents/postgres-files/recovery-path.ts';
+import { requireTarget, timeLimitOf } from '../../contents/postgres-files/recovery-target.ts';
 import { noteRecoverableTime } from '../../contents/postgres-files/replay-archive.ts';
-import { withStopBeforeDrop } from '../../contents/postgres-files/stop-before-drop.ts';
+import { withStopPosition } from '../../contents/postgres-files/stop-position.ts';
 import { neededWal, openWalFolder, verifyWal, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import { findWalGap } from '../../contents/postgres-files/wal-names.ts';
 import { timeFacts } from '../../core/age.ts';
@@ -38,23 +39,24 @@ async function readLevels(task: ReadTask, path: string, paths: WalPaths): Promis
   const found = await inspectDataFiles(pieces, manifestIn(path), context);
   const { firstSegment: first, major } = found;
   const wal = openWalFolder(paths, context);
-  const at = targetTimeOf(spec);
+  const limit = timeLimitOf(spec);
   const base = first === null ? null : await describeBaseBackup(wal, reading.label, first);
   const bases = base === null ? [] : [base];
   const target =
-    at === undefined
+    limit === undefined
       ? undefined
-      : await withStopBeforeDrop(wal, requireTarget(await readCoverage(wal, bases), at, undefined));
+      : await withStopPosition(wal, requireTarget(await readCoverage(wal, bases), limit, undefined));
   // Old segments are removed on purpose, but never from the middle of an archive.
   if (first === null || first < (wal.segments[0] ?? '')) return WITHOUT_ARCHIVE;
-  const gap = findWalGap(wal.segments, base?.wal ?? { first, last: first }, target === undefined);
+  const recoveryPath = base === null ? plainPath(wal.segments, target) : await findRecoveryPath(wal, base, target);
+  const gap = findWalGap(recoveryPath.segments, base?.wal ?? { first, last: first }, target === undefined);
   if (gap !== null || base === null)
     throw new FaultError(gap?.detail ?? `WAL segment ${first} in the archive is corrupt or not readable`);
   const { endedMs } = base;
   const needed = neededWal(paths, first);
   const newest = wal.segments.at(-1) ?? null;
   if (reading.wants('intact') && !reading.wants('restored')) await verifyWal(needed, context);
-  reading.note({ data_files: true, dumped_from: `PostgreSQL ${major}`, wal_max: newest });
+  reading.note({ data_files: true, dumped_from: `PostgreSQL ${major}`, wal_max: newest, ...factsOfPath(recoveryPath) });
   reading.note({ ...timeFacts(endedMs, context.clock.now()), dated_by: 'its WAL' });
   reading.set('listed', levelVerified('reading the data files', `${found.detail}, WAL up to ${newest ?? 'none'}`));
   if (reading.wants('intact')) reading.set('intact', found.intact);
@@ -62,9 +64,9 @@ async function readLevels(task: ReadTask, path: string, paths: WalPaths): Promis
     endedMs,
     copies: [endedMs, ...(reading.timing?.copies.slice(1) ?? [])],
     replayed: reading.wants('restored')
-      ? await recoverWithWal(task, { ...found, pieces, wal: needed, newest, isNewest: true, target })
+      ? await recoverWithWal(task, { ...found, pieces, wal: needed, newest, isNewest: true, endedMs, path: recoveryPath })
       : null,
-    findEnd: () => wal.findEnd(wal.segments.filter((segment) => segment >= base.wal.last)),
+    findEnd: () => wal.findEnd(recoveryPath.segments.filter((segment) => segment >= base.wal.last)),
   });
   return null;
 }

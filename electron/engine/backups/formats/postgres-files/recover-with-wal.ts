@@ -1,5 +1,5 @@
 /** Recovers a base backup with the WAL in a folder. Used for Barman and pg_basebackup. */
-import type { RecoveryTarget } from '../../contents/postgres-files/recovery-target.ts';
+import { lastSegmentOf, type RecoveryPath } from '../../contents/postgres-files/recovery-path.ts';
 import { type Replay, replayArchive } from '../../contents/postgres-files/replay-archive.ts';
 import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-files/start-data-files.ts';
 import { unpackWal, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
@@ -15,26 +15,28 @@ interface BackupWithWal extends Pick<InspectedDataFiles, 'size' | 'major'> {
   /** The last segment of the archive. */
   newest: string | null;
   isNewest: boolean;
-  target: RecoveryTarget | undefined;
+  endedMs: number;
+  path: RecoveryPath;
 }
 
 export function recoverWithWal(task: ReadTask, backup: BackupWithWal): Promise<Replay | null> {
-  const { size, isNewest, target } = backup;
-  return withFreeSpace(task.context, size, (context) => {
+  return withFreeSpace(task.context, backup.size, (context) => {
     const guarded = { ...task, context };
-    return replayArchive(guarded, { by: 'restore', size, isNewest, target, start: () => recover(guarded, backup) });
+    return replayArchive(guarded, { ...backup, by: 'restore', start: () => recover(guarded, backup) });
   });
 }
 
 function recover({ spec, context }: ReadTask, backup: BackupWithWal): Promise<StartedDataFiles> {
-  const { major, pieces, wal, newest, target } = backup;
+  const { major, pieces, wal, path } = backup;
+  const { timeline, target } = path;
+  const newest = lastSegmentOf(path, backup.newest);
   return startDataFiles(context, {
     major,
     database: spec.database,
     async write(cluster) {
       await restoreDataFiles(pieces, cluster, context);
       const fetch = await unpackWal(wal, cluster, context, target !== undefined);
-      return { archive: { fetch, names: [...wal.keys()], newest, target } };
+      return { archive: { fetch, names: [...wal.keys()], newest, timeline, target } };
     },
   });
 }

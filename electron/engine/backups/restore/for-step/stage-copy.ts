@@ -53,6 +53,8 @@ interface Choice {
   backup: RecognisedBackup;
   copy: DatedRestorePoint;
   time: string | undefined;
+  /** Lets a WAL archive end before that time. */
+  isCutoff?: boolean | undefined;
 }
 
 function targetOf({ into, all_databases: isAll, known_as: at }: StageRequest): BackupRestoreRequest['target'] {
@@ -68,8 +70,8 @@ function targetOf({ into, all_databases: isAll, known_as: at }: StageRequest): B
 
 /** @throws EngineError if the requested data is missing from the backup or is ambiguous */
 export async function stageCopy(choice: Choice, context: BackupContext): Promise<PreparedInput | CheckVerdict> {
-  const { order, restore, backup, copy, time } = choice;
-  const spec = await buildSpec({ backup, time }, copy, context);
+  const { order, restore, backup, copy } = choice;
+  const spec = await buildSpec(choice, copy, context);
   if ('outcome' in spec) return spec;
   const { only = '.', database, holds } = order.backup;
   if (isVeleroPath(only)) return stageVeleroClaim(spec, copy, only, context);

@@ -5,7 +5,8 @@
 import { EngineError } from '../../../../contract/errors.ts';
 import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/prove.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
-import { formatUtcDateTime } from '../../../../contract/wording.ts';
+import { formatDuration, formatUtcDateTime } from '../../../../contract/wording.ts';
+import { endOfRanges } from '../../contents/postgres-files/covered-ranges.ts';
 import { verdictFromError } from '../../core/finding-of.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { backupFailed } from '../../core/fault.ts';
@@ -143,6 +144,11 @@ interface Selection {
   /** Best first. */
   copies: [DatedRestorePoint, ...DatedRestorePoint[]];
   time: string | undefined;
+  isCutoff?: boolean;
+  /** True if the time leaves out nothing that the archive had when the run started. */
+  isLatest?: boolean;
+  /** How far the archive is behind production, if it reaches beyond the start of a rehearsal. */
+  lagMs?: number | undefined;
 }
 
 async function select(
@@ -157,8 +163,27 @@ async function select(
     return unknown('refused', `The backup ${request.name} has no restore point ${request.copy ?? ''}.`);
   const limit = earliestLimit([ofStep, limitOfValue(request.copy, hasWalArchive(backup.engine, backup.source.wal))]);
   if (limit === null) return { backup, copies: [named[0]], time: undefined };
-  const selection = selectForTime(await withCoverage(backup, context), named, limit);
-  return 'problem' in selection ? refuseTime(request, backup, selection.problem) : { backup, ...selection };
+  const covered = await withCoverage(backup, context);
+  const selection = selectForTime(covered, named, limit);
+  if ('problem' in selection) return refuseTime(request, backup, selection.problem);
+  const isLatest = Date.parse(selection.time) === endOfRanges(covered.coverage ?? []);
+  return { backup, ...selection, isCutoff: limit.isCutoff, isLatest };
+}
+
+/**
+ * Production keeps archiving during a rehearsal, but a real outage would have ended that. If the archive does not lead
+ * to the start, the selection stays as it is, so that the restore reports the fault.
+ */
+async function stopAtRehearsalStart(selection: Selection, startMs: number, context: BackupContext): Promise<Selection> {
+  const { backup, copies } = selection;
+  if (selection.time !== undefined || !hasWalArchive(backup.engine, backup.source.wal)) return selection;
+  const covered = await withCoverage(backup, context);
+  const own = covered.coverage?.filter(({ copy }) => copy === copies[0].name);
+  const stopped = selectForTime(covered, copies, { at: startMs, isCutoff: true });
+  if ('problem' in stopped || own?.some(({ ends_at_gap }) => ends_at_gap) === true) return selection;
+  const endMs = endOfRanges(own ?? []);
+  const lagMs = endMs > startMs ? Math.max(0, context.clock.now() - endMs) : undefined;
+  return { backup, ...stopped, isCutoff: true, isLatest: true, lagMs };
 }
 
 /** The other location may have an older dump, so that case counts as a missing backup. */
@@ -177,21 +202,30 @@ async function stageSource(
   limit: TimeLimit | null,
   context: BackupContext,
 ): Promise<PreparedInput | CheckVerdict> {
-  const selection = await select(request, limit, context);
-  if ('outcome' in selection) return selection;
-  const { backup, copies, time } = selection;
+  const selected = await select(request, limit, context);
+  if ('outcome' in selected) return selected;
+  const { rehearsalStartMs: startMs } = restore;
+  const selection = startMs === undefined ? selected : await stopAtRehearsalStart(selected, startMs, context);
+  const { backup, copies, time, isCutoff, isLatest, lagMs } = selection;
   const isReplayed = time !== undefined && hasWalArchive(backup.engine, backup.source.wal);
   for (const copy of copies) {
-    const order = demandsOn(copy === backup.copies[0] && !isReplayed, request);
+    const order = demandsOn(copy === backup.copies[0] && (!isReplayed || isLatest === true), request);
     restore.onSelected(backup, copy);
-    const input = restore.refuseCopy(copy) ?? (await stageCopy({ order, restore, backup, copy, time }, context));
-    if ('outcome' in input || time === undefined || isReplayed) return input;
+    const input = restore.refuseCopy(copy) ?? (await stageCopy({ order, restore, backup, copy, time, isCutoff }, context));
+    if ('outcome' in input || time === undefined) return input;
+    if (isReplayed) return lagMs === undefined ? input : withArchiveLag(input, lagMs);
     // A full read may reveal that the backup is more recent than its name suggests.
     if (Date.parse(input.facts.made_at ?? '') < Date.parse(time))
       return { ...input, notes: [...describeNearest(backup, copy, time), ...input.notes] };
   }
   const problem = `The restore point ${copies[0].name} was not created before ${formatUtcDateTime(time ?? '')}. Select another restore point.`;
   return refuseTime(request, backup, problem);
+}
+
+function withArchiveLag(input: PreparedInput, lagMs: number): PreparedInput {
+  const seconds = Math.ceil(lagMs / 1000);
+  const note = `The WAL archive is ${formatDuration(seconds)} behind, which counts as the data loss. WAL from after the start of the rehearsal was not replayed.`;
+  return { ...input, facts: { ...input.facts, archive_lag_s: String(seconds) }, notes: [...input.notes, note] };
 }
 
 /** `rows` and `holds` only apply to the latest data. Older data may predate a table or file. */

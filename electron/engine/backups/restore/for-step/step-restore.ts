@@ -25,6 +25,8 @@ export interface StepRestore
   targetPolicy?: TargetPolicy | undefined;
   /** True if a service that the backup's first location depends on is down. */
   isFirstDown: boolean;
+  /** Set in a rehearsal, which must not replay the WAL that production has archived since then. */
+  rehearsalStartMs?: number | undefined;
   /** In a rebuild, returns the owners that the target's files have in production, or null if they are unknown. */
   productionOwners(): FileOwners | null;
   /** The user namespaces that production's files have been in, the most likely first. */

@@ -22,6 +22,7 @@ import type { BackupContext, DumpToLoad, OpenedContent } from '../../../backups/
 import type { DataReceiver, StageFacts } from '../../../backups/core/data-receiver.ts';
 import { fail, InconclusiveError, type CheckVerdict } from '../../../backups/core/outcome.ts';
 import { findRestorePointTime, stageForStep } from '../../../backups/restore/for-step/stage-for-step.ts';
+import { outageStart } from '../state/cadence.ts';
 import { plainRestore, type StepRestore } from '../../../backups/restore/for-step/step-restore.ts';
 import { removeLeftoverData } from '../../../checks/restore-test/leftover-data.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
@@ -184,6 +185,7 @@ async function stagePinned(
   const guarded: StepRestore = {
     ...restore,
     isFirstDown,
+    rehearsalStartMs: context.runState.mode === 'rehearsal' ? outageStart(context.runState) : undefined,
     namespaces: findNamespaces(context, step),
     rootGuard: guarding?.guardOfStep(context, step, order) ?? null,
     refuseCopy: pinned.checkListing,

@@ -126,7 +126,7 @@ export function namesOwnRpo(runState: RunState, scope: string): boolean {
 
 /**
  * Measures the data loss, from the latest recovered row to the incident start. Production keeps archiving during a
- * rehearsal, which can thus replay rows from after its own start. A real outage would have lost the archive's lag.
+ * rehearsal, so its archive may reach the start. A real outage would have lost the archive's lag.
  */
 export function measureLoss(
   runState: RunState,
@@ -134,10 +134,9 @@ export function measureLoss(
   archiveLagMs = 0,
 ): { newest_at: string; achieved_ms: number } {
   const lostMs = outageStart(runState) - newestMs;
-  const isAhead = lostMs < 0 && runState.mode === 'rehearsal';
   return {
     newest_at: new Date(newestMs).toISOString(),
-    achieved_ms: Math.max(0, isAhead ? Math.round(archiveLagMs) : lostMs),
+    achieved_ms: Math.max(0, archiveLagMs, lostMs),
   };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Recovery to a time replays everything before the next commit, and DROP DATABASE removes its files before it commits.
- * Recovery must then stop at a position instead, directly after the last transaction that it keeps.
+ * Finds out whether a recovery to a time must stop at a position instead. PostgreSQL replays everything before the next
+ * commit. It fails if there is none, and DROP DATABASE removes its files before it commits.
  */
 import type { CoveredRange } from '../../../../contract/point-in-time.ts';
 import { listSegmentsOfTimeline } from './read-coverage.ts';
@@ -12,21 +12,25 @@ const SEGMENTS_SEARCHED = 32;
 
 type CoveredTarget = RecoveryTarget & { range: CoveredRange };
 
-export async function withStopBeforeDrop(wal: WalReader, target: CoveredTarget): Promise<CoveredTarget> {
+export async function withStopPosition(wal: WalReader, target: CoveredTarget): Promise<CoveredTarget> {
   const { at, range } = target;
+  const end = range.end_lsn;
+  if (end === null) return target;
+  const atEnd = { ...target, stop: { lsn: end, isBeforeDrop: false } };
   const segments = await listSegmentsOfTimeline(wal, range.timeline);
-  const first = await findFirstAfter(wal, segments, at);
-  for (const name of segments.slice(first, first + SEGMENTS_SEARCHED)) {
+  const later = segments.slice(await findFirstAfter(wal, segments, at));
+  for (const name of later.slice(0, SEGMENTS_SEARCHED)) {
     const segment = await wal.segment(name);
-    if (segment === null) break;
+    if (segment === null) return target;
     const { transactions, previousLsn, lastDropLsn } = segment;
-    const next = transactions.findIndex((one) => one.at > at);
-    if (next === -1) continue;
-    const lsn = transactions[next - 1]?.lsn ?? previousLsn;
+    const next = transactions.find((one) => one.at > at);
+    if (next === undefined) continue;
+    if (next.lsn > end) return atEnd;
+    const lsn = transactions[transactions.indexOf(next) - 1]?.lsn ?? previousLsn;
     const hasDrop = lsn !== null && lastDropLsn !== null && lastDropLsn > lsn;
-    return hasDrop && lsn <= (range.end_lsn ?? 0) ? { ...target, stopLsn: lsn } : target;
+    return hasDrop ? { ...target, stop: { lsn, isBeforeDrop: true } } : target;
   }
-  return target;
+  return later.length > SEGMENTS_SEARCHED ? target : atEnd;
 }
 
 /** Returns the index after the last segment whose timestamps are all up to this time. */
