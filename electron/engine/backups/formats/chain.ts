@@ -5,12 +5,15 @@
 import { faultCorrupt, type FoundFault } from '../core/fault.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import type { BackupInput } from '../core/backup-input.ts';
+import type { BackupLocation } from '../sources/location.ts';
 
 export interface EarlierBackup {
   /** Path relative to the chain's directory. */
   name: string;
   /** True if its name differs from the tested backup's only in date, number or level. */
   isRelated: boolean;
+  /** Set if it is a folder, whose files can be read there without opening all of it. */
+  folder?: { at: string; place: BackupLocation };
   /** Returns the decrypted backup, which is valid until `close` or the end of the test. */
   open(): Promise<BackupInput | FoundFault>;
   /** Frees its connection and processes until it is read again. */
@@ -47,7 +50,7 @@ export interface Chain<Reader> {
 /**
  * Never uses the fault codes `cut-off` or `empty`, because they imply that the tested backup is still being written.
  */
-export const brokenLink = ({ name }: EarlierBackup, { detail }: FoundFault): FoundFault =>
+export const brokenLink = ({ name }: Pick<EarlierBackup, 'name'>, { detail }: FoundFault): FoundFault =>
   faultCorrupt(`the backup depends on ${name}, which cannot be read: ${detail}`);
 
 /**

@@ -47,7 +47,7 @@ export function planOpen({ at, source: given, way, hasPassphrase }: OpenedPath):
     const earlier = (evidence.depends_on ?? []).map((link, number) => {
       // A part's chain links were found in a temporary folder, so their paths must be rebased.
       if (index > 0) return open(posix.join(file, posix.relative(evidence.path ?? link, link)));
-      const local = fetchCommands(link, false, source, `${number + 1}-`);
+      const local = fetchCommands(link, isFolder, source, `${number + 1}-`);
       commands.push(...local.commands);
       return open(local.file);
     });

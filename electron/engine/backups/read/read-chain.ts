@@ -18,6 +18,7 @@ import { DEEPEST } from '../sources/location.ts';
 import type { CopyLocation } from './taken-copy.ts';
 import type { BackupInput } from '../core/backup-input.ts';
 import { EarlierFile } from './earlier-file.ts';
+import { EarlierFolder } from './earlier-folder.ts';
 import { RejectedFile, type VerifiedStream } from './verified-stream.ts';
 
 /** Enough for YEAR/MONTH/DAY. */
@@ -41,12 +42,12 @@ export async function withChain(
   const location = followLink(given);
   const top = folderOfChain(location.copy.at);
   const folders: string[] = [];
-  let earlier: EarlierFile[] = [];
+  let earlier: (EarlierFile | EarlierFolder)[] = [];
   const source = {
     name: location.copy.at.slice(top.length + 1),
     isPart: location.isPart,
     async listEarlier() {
-      earlier = (await listEarlier(task, location, top)).map((copy) => new EarlierFile(task, location, copy, top));
+      earlier = (await listEarlier(task, location, top)).map((copy) => copy.folder === undefined ? new EarlierFile(task, location, copy, top) : new EarlierFolder(context, location, copy, top));
       return earlier;
     },
     createFolder() {
@@ -63,10 +64,11 @@ export async function withChain(
     if (links.length > 0) reading.note({ is_increment: true, depends_on: links.map(({ at }) => at) });
     const note = [describeLinks(links), chain.note ?? ''].join(' ').trim();
     if (note !== '') reading.note({ note });
+    const files = links.filter((link) => link instanceof EarlierFile);
     const [attempt] = await Promise.allSettled([
-      work({ ...chain, streams: links.flatMap(({ stream }) => stream ?? []) }),
+      work({ ...chain, streams: files.flatMap(({ stream }) => stream ?? []) }),
     ]);
-    const broken = links.find(({ stream }) => stream?.failure != null);
+    const broken = files.find(({ stream }) => stream?.failure != null);
     if (broken !== undefined) return failLink(task, broken);
     if (attempt.status === 'rejected') throw attempt.reason;
   } finally {
@@ -132,6 +134,11 @@ async function listEarlier(
     for (const one of [...copies, ...aliases]) found.set(one.at, { ...one, name: one.at.slice(top.length + 1) });
   }
   const own = found.get(copy.at) ?? { ...copy, name: copy.at.slice(top.length + 1) };
+  // The content of a folder names its predecessor, which may look later if copying has changed the times.
+  if (copy.folder !== undefined)
+    return [...found.values()]
+      .filter(({ at, folder }) => at !== own.at && folder?.engine === spec.engine)
+      .toSorted((a, b) => Number(byAge(b, own) < 0) - Number(byAge(a, own) < 0) || byAge(b, a));
   const isCandidate = ({ at, name, folder, split }: FoundRestorePoint): boolean =>
     at !== own.at &&
     folder === undefined &&

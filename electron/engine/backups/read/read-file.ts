@@ -137,7 +137,7 @@ async function readFolder(task: FileTask, fetched: FetchedFolder): Promise<void>
   reading.begin('listed');
   const proof = sums ?? fetched.proof;
   const outside = proof != null && isEvidence(proof) ? proof : null;
-  await addWal({ ...task, input: fetched.path, sources: [], outside: () => outside });
+  await unpack({ ...task, input: fetched.path, sources: [], outside: () => outside });
 }
 
 function readStored(task: FileTask, file: StoredFile): Promise<void> {
@@ -151,16 +151,16 @@ function readStored(task: FileTask, file: StoredFile): Promise<void> {
     const isExtracted = reader.stream !== undefined && reading.wants('restored') && !shouldStream(own);
     const input = reader.isSequential === true && !isExtracted ? verified : await verified.onDisk(context);
     reading.note(verified.facts);
-    await addWal({ ...own, input, sources: [verified], outside: () => verified.proof });
+    await unpack({ ...own, input, sources: [verified], outside: () => verified.proof });
   });
 }
 
 async function addWal(task: LocalTask): Promise<void> {
-  const chainWarning =
+  const warning =
     task.spec.wal === undefined
       ? undefined
       : await task.reader.readWithWal?.(task, await pathOfInput(task.input, task.context));
-  if (chainWarning !== null) await unpack({ ...task, chainWarning });
+  if (warning !== null) await inspectAndSettle({ ...task, chainWarning: warning ?? task.chainWarning });
 }
 
 /** Readers that need to seek get a decompressed file. All others decompress on the fly. */
@@ -190,11 +190,12 @@ async function unpack(task: LocalTask): Promise<void> {
 /** An incremental backup is read together with the earlier backups that it depends on. */
 function addChain(task: LocalTask): Promise<void> {
   return withChain(task, task.found.location, (chain) => {
-    if (chain === null) return inspectAndSettle(task);
+    if (chain === null) return addWal(task);
     const { reader = task.reader, path: input = task.input, streams, warning } = chain;
-    const outside = () => (streams.every(({ proof }) => proof?.ok === true) ? task.outside() : null);
+    const hasFolders = chain.dependsOn.some(({ folder }) => folder !== undefined);
+    const outside = () => (!hasFolders && streams.every(({ proof }) => proof?.ok === true) ? task.outside() : null);
     const sources = [...task.sources, ...streams];
-    return inspectAndSettle({ ...task, reader, input, sources, outside, chainWarning: warning });
+    return addWal({ ...task, reader, input, sources, outside, chainWarning: warning });
   });
 }
 

@@ -27,6 +27,7 @@ import { exportPostgres } from '../postgres/export-postgres.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
 import { listRestoredDatabases } from '../postgres/list-restored-databases.ts';
+import { combineIncrements, type UnpackedChain } from './combine-increments.ts';
 import { copyDataFolder } from './copy-data-folder.ts';
 import { requireStateAtTarget } from './require-state-at-target.ts';
 import { RESTART_MS, runRecovery } from './run-recovery.ts';
@@ -67,12 +68,17 @@ export const RECOVERED_FOLDER = {
 interface DataFiles {
   major: number;
   database: string | undefined;
-  /** Fills an empty data folder. Without an archive, only the WAL included with the data files is replayed. */
-  write(cluster: PostgresCluster): Promise<{ archive?: WalArchive | undefined; warning?: string | undefined }>;
+  /** Fills an empty data folder, or unpacks the backups that are to be combined into it. */
+  write(cluster: PostgresCluster): Promise<WrittenFiles & { warning?: string | undefined }>;
 }
 
-interface StartOptions extends ServerChoice {
+interface WrittenFiles {
+  /** Without one, only the WAL included with the data files is replayed. */
   archive?: WalArchive | undefined;
+  chain?: UnpackedChain | undefined;
+}
+
+interface StartOptions extends ServerChoice, WrittenFiles {
   database: string | undefined;
 }
 
@@ -95,8 +101,8 @@ export function startDataFiles(context: BackupContext, files: DataFiles): Promis
     const workspace = makeScratchWorkspace(context);
     try {
       const cluster = withPrograms(workspace, major, context, choice.image);
-      const { archive, warning } = await files.write(cluster);
-      const started = await startCluster(context, cluster, { ...choice, archive, database });
+      const { archive, chain, warning } = await files.write(cluster);
+      const started = await startCluster(context, cluster, { ...choice, archive, chain, database });
       return { ...started, ...joinCaveats([started, { warning }]) };
     } catch (thrown) {
       workspace.folder.remove();
@@ -108,13 +114,16 @@ export function startDataFiles(context: BackupContext, files: DataFiles): Promis
 async function startCluster(
   context: BackupContext,
   cluster: PostgresCluster,
-  options: StartOptions,
+  { chain, ...options }: StartOptions,
 ): Promise<StartedDataFiles> {
-  removeSourceState(cluster);
+  // The last increment provides everything but the unchanged blocks.
+  const source = chain?.dataDirs.at(-1) ?? cluster.folder.dataDir;
+  removeSourceState(source);
   // It is read before the image can replace it.
-  const label = tryReadText(join(cluster.folder.dataDir, 'backup_label')) ?? '';
+  const label = tryReadText(join(source, 'backup_label')) ?? '';
   await enterImage(context, cluster);
   try {
+    if (chain !== undefined) await combineIncrements(context, cluster, chain);
     return await recoverAndCheck(context, cluster, label, options);
   } catch (thrown) {
     const failure = explainFailure(thrown, readServerLog(cluster.folder.log));
@@ -221,8 +230,7 @@ async function readControlFile(context: BackupContext, cluster: PostgresCluster)
       .trim() ?? '';
 }
 
-function removeSourceState(cluster: PostgresCluster): void {
-  const { dataDir } = cluster.folder;
+function removeSourceState(dataDir: string): void {
   const slots = namesInFolder(join(dataDir, 'pg_replslot')).map((slot) => join('pg_replslot', slot));
   for (const name of [...NOT_TAKEN_OVER, ...slots]) rmSync(join(dataDir, name), { recursive: true, force: true });
 }

@@ -1,9 +1,11 @@
 /** Reads a server directory in the layout of Barman and barman-cloud: backups in base/, WAL in wals/. */
 import { join } from 'node:path';
-import { isFolder, listFiles, namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
+import { isFile, isFolder, listFiles, namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
 import { listWalFolder, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import { segmentOf } from '../../contents/postgres-files/wal-names.ts';
 import type { BackupContext } from '../../core/context.ts';
+import { FaultError } from '../../core/fault.ts';
+import type { BaseChain } from '../postgres-files/base-chain.ts';
 import { type DataPiece, findTarPieces } from '../postgres-files/data-files.ts';
 
 export interface BarmanBackup {
@@ -16,6 +18,8 @@ export interface BarmanBackup {
   /** PostgreSQL major version, or null if backup.info does not include it. */
   major: number | null;
   wal: { first: string; last: string };
+  /** The backup that a PostgreSQL incremental backup builds on. */
+  parent: string | null;
 }
 
 const ID = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)$/u;
@@ -57,6 +61,7 @@ export function listBackups(server: string, sizes?: Sizes): BarmanBackup[] {
         size: count('size') || storedSize(folder, sizes),
         major: Math.floor(count('version') / 10_000) || null,
         wal: { first: value('begin_wal'), last: value('end_wal') },
+        parent: ID.test(value('parent_backup_id')) ? value('parent_backup_id') : null,
       };
     });
 }
@@ -67,7 +72,20 @@ export function listBackups(server: string, sizes?: Sizes): BarmanBackup[] {
  */
 export const isCloudLayout = ({ folder }: BarmanBackup): boolean => !isFolder(join(folder, 'data'));
 
-export function findPieces(backup: BarmanBackup): DataPiece[] {
+/** Throws FaultError if an earlier backup is missing. */
+export function findChain(backup: BarmanBackup, all: readonly BarmanBackup[]): BaseChain {
+  const manifest = join(backup.folder, 'data', 'backup_manifest');
+  const own = { pieces: findPieces(backup), manifest: isFile(manifest) ? manifest : null };
+  if (backup.parent === null) return { ...own, earlier: [] };
+  const others = all.filter((one) => one !== backup);
+  const parent = others.find(({ id }) => id === backup.parent);
+  if (parent === undefined)
+    throw new FaultError(`the backup is incremental, and depends on ${backup.parent}, which is missing`);
+  const { earlier, ...files } = findChain(parent, others);
+  return { ...own, earlier: [...earlier, { name: parent.id, ...files }] };
+}
+
+function findPieces(backup: BarmanBackup): DataPiece[] {
   const { folder } = backup;
   if (isCloudLayout(backup)) return findTarPieces(folder);
   const data = join(folder, 'data');

@@ -6,6 +6,9 @@ import { configureRecovery, startCommands, stopOf } from '../../contents/postgre
 import { isS3Address } from '../../sources/s3/s3-address.ts';
 import type { StockCommand, StockCommandInputs } from '../../commands/stock-command.ts';
 
+const INCREMENT_ADVICE =
+  'The backup is incremental. Barman runs pg_combinebackup, and needs a staging path in its configuration.';
+
 /** `barman recover` cannot read the layout of barman-cloud, whose own tools read the bucket directly. */
 export const isCloudBucket = (at: string, { barman_cloud: isCloud }: BackupFacts): boolean =>
   isCloud === true && isS3Address(at);
@@ -23,6 +26,7 @@ function recoverCommands({ input, copy, folder, evidence }: StockCommandInputs):
   ];
   return [
     { comment: 'Run this on a host where Barman is configured for the repository.' },
+    ...(evidence.is_increment === true ? [{ comment: INCREMENT_ADVICE }] : []),
     ...(stop?.why ?? []),
     { run: ['barman', 'recover', ...options, posix.basename(input.file), copy, folder] },
   ];

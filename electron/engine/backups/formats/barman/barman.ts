@@ -3,10 +3,8 @@
  * require Barman.
  */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { CoveredRange } from '../../../../contract/point-in-time.ts';
 import { pluralize } from '../../../../contract/wording.ts';
-import { isFile } from '../../../base/files/file-access.ts';
 import { timeFacts } from '../../core/age.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
@@ -23,12 +21,13 @@ import type { RepositoryFormat, RepositoryListing } from '../format.ts';
 import { levelVerified } from '../../core/ladder.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
 import { withLocalMirror } from '../../sources/with-local-mirror.ts';
-import { type InspectedDataFiles, inspectDataFiles } from '../postgres-files/inspect-data-files.ts';
+import { type BaseChain, inspectChain } from '../postgres-files/base-chain.ts';
+import type { InspectedDataFiles } from '../postgres-files/inspect-data-files.ts';
 import { recoverWithWal } from '../postgres-files/recover-with-wal.ts';
 import {
   type BarmanBackup,
   type BarmanWal,
-  findPieces,
+  findChain,
   infoFilesOf,
   isCloudLayout,
   listBackupIds,
@@ -79,6 +78,7 @@ const UNDER_WAY = new Set(['EMPTY', 'STARTED', 'SYNCING']);
 
 interface BarmanTask extends ReadTask {
   backup: BarmanBackup;
+  backups: readonly BarmanBackup[];
   wal: BarmanWal;
   isNewest: boolean;
   path: RecoveryPath;
@@ -132,6 +132,7 @@ async function readServer(given: ReadTask): Promise<CheckVerdict | null> {
     backups: backups.length,
     ...timeFacts(backup.endedMs, context.clock.now()),
     wal_max: wal.newest,
+    ...(backup.parent === null ? {} : { is_increment: true }),
     ...(isCloudLayout(backup) ? { barman_cloud: true } : {}),
     ...(backup.major === null ? {} : { postgres: String(backup.major), dumped_from: `PostgreSQL ${backup.major}` }),
     ...(unfinished.length === 0 ? {} : { unfinished }),
@@ -139,7 +140,7 @@ async function readServer(given: ReadTask): Promise<CheckVerdict | null> {
   reading.set('seen', levelVerified('backup.info', pluralize(backups.length, 'backup', 'backups')));
   const recoveryPath = await findRecoveryPath(reader, backup, target);
   reading.note(factsOfPath(recoveryPath));
-  const task = { ...given, backup, wal, path: recoveryPath, isNewest: backup === backups[0] };
+  const task = { ...given, backup, backups, wal, path: recoveryPath, isNewest: backup === backups[0] };
   await noteRecoverableTime(task, {
     endedMs: backup.endedMs,
     copies: backups.map(({ endedMs }) => endedMs),
@@ -164,7 +165,6 @@ async function readLevels(task: BarmanTask): Promise<Replay | null> {
   const files = neededWal(wal.files, backup.wal.first);
   return recoverWithWal(task, {
     ...found,
-    pieces: findPieces(backup),
     wal: files,
     newest: wal.newest,
     isNewest,
@@ -186,15 +186,15 @@ function findCatalogFault({ backup, wal, isNewest, path }: BarmanTask): FoundFau
   );
 }
 
-async function verifyFiles({ context, reading, backup, wal }: BarmanTask): Promise<InspectedDataFiles | null> {
+async function verifyFiles({ context, reading, backup, backups, wal }: BarmanTask): Promise<(InspectedDataFiles & { bases: BaseChain }) | null> {
   reading.begin('intact');
-  const manifest = join(backup.folder, 'data', 'backup_manifest');
   try {
-    const found = await inspectDataFiles(findPieces(backup), isFile(manifest) ? manifest : null, context);
+    const bases = findChain(backup, backups);
+    const found = await inspectChain(bases, context);
     // A restore reads the WAL files anyway.
     if (!reading.wants('restored')) await verifyWal(neededWal(wal.files, backup.wal.first), context);
     reading.set('intact', found.intact);
-    return found;
+    return { ...found, bases };
   } catch (thrown) {
     if (!(thrown instanceof FaultError)) throw thrown;
     reading.fail('intact', 'reading to the end', { fault: thrown.fault, detail: thrown.detail });

@@ -7,16 +7,25 @@ import type { BackupContext } from '../../core/context.ts';
 import { FaultError } from '../../core/fault.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { isBaseTar, readLabelText } from './backup-label.ts';
+import { type BaseChain, type BaseFiles, inEarlierBackup } from './base-chain.ts';
+import type { EarlierBase } from './find-increments.ts';
 import { type DataPiece, findLinkedPieces, findTarPieces } from './data-files.ts';
 
 const OTHER_PIECE = /^(?:pg_wal|\d+)\.tar/u;
 
-export function manifestIn(folder: string): string | null {
+/** Throws FaultError if the main archive of a backup is missing. */
+export async function findChainFiles(path: string, bases: readonly EarlierBase[], context: BackupContext): Promise<BaseChain> {
+  const filesOf = async (at: string): Promise<BaseFiles> => ({ pieces: await findPieces(at, context), manifest: manifestIn(at) });
+  const earlier: BaseChain['earlier'][number][] = [];
+  for (const { link: { name }, path: at } of bases) earlier.push({ name, ...(await inEarlierBackup(name, () => filesOf(at))) });
+  return { ...(await filesOf(path)), earlier };
+}
+
+function manifestIn(folder: string): string | null {
   return isFolder(folder) && isFile(join(folder, 'backup_manifest')) ? join(folder, 'backup_manifest') : null;
 }
 
-/** Throws FaultError if the main archive is missing. */
-export async function findPieces(path: string, context: BackupContext): Promise<DataPiece[]> {
+async function findPieces(path: string, context: BackupContext): Promise<DataPiece[]> {
   if (!isFile(path)) return findPiecesInFolder(path, context);
   const isOneOfSeveral =
     basename(path).startsWith('base.tar') && namesInFolder(dirname(path)).some((name) => OTHER_PIECE.test(name));

@@ -5,7 +5,7 @@ import { FaultError } from '../../core/fault.ts';
 import { levelVerified, type LevelResult, levelUnverified } from '../../core/ladder.ts';
 import { ManifestCheck } from './backup-manifest.ts';
 import { type DataFileReader, type DataPiece, readDataFiles } from './data-files.ts';
-import { InconclusiveError } from '../../core/outcome.ts';
+import { parseBackupLabel } from './backup-label.ts';
 
 const CONTROL_FILE = 'global/pg_control';
 const METADATA_FILES = new Set(['PG_VERSION', 'backup_label', CONTROL_FILE]);
@@ -21,6 +21,7 @@ export interface DataFolderFacts {
   tablespaceFolder: string;
   /** The WAL segment at which recovery of a base backup starts, or null for a plain copy of the data directory. */
   firstSegment: string | null;
+  isIncrement: boolean;
   /** True if the files were copied from a running server that was not in backup mode. */
   isUnannounced: boolean;
   /**
@@ -36,9 +37,6 @@ export interface InspectedDataFiles extends DataFolderFacts {
   detail: string;
   intact: LevelResult;
 }
-
-export const firstSegmentIn = (label: string): string | null =>
-  /START WAL LOCATION: \S+ \(file ([0-9A-F]{24})\)/u.exec(label)?.[1] ?? null;
 
 /** Captures the small metadata files of a data directory while all files are read. */
 export class MetadataFiles {
@@ -58,19 +56,14 @@ export class MetadataFiles {
     };
   }
 
-  /** Throws FaultError if the metadata is corrupt, or InconclusiveError for an incremental backup. */
+  /** Throws FaultError if the metadata is corrupt. */
   facts(): DataFolderFacts {
     const [version, label, control] = [...METADATA_FILES].map((name) => Buffer.concat(this.#chunks.get(name) ?? []));
     const major = Number(/^(\d{1,2})(?:\.\d)?\s*$/u.exec(version?.toString() ?? '')?.[1]);
     if (Number.isNaN(major)) throw new FaultError('PG_VERSION is missing or corrupt');
     if (control?.length !== CONTROL_BYTES) throw new FaultError(`${CONTROL_FILE} is missing or corrupt`);
-    const labelText = label?.toString() ?? '';
-    if (labelText.includes('\nINCREMENTAL FROM LSN:'))
-      throw new InconclusiveError(
-        'unsupported',
-        'This is an incremental PostgreSQL backup. Combine it with the earlier backups (pg_combinebackup), then test the result.',
-      );
-    const firstSegment = firstSegmentIn(labelText);
+    const parsed = parseBackupLabel(label?.toString() ?? '');
+    const firstSegment = parsed?.firstSegment ?? null;
     if (firstSegment === null && this.#chunks.has('backup_label')) throw new FaultError('backup_label is corrupt');
     // The offsets of these pg_control fields have not changed since PostgreSQL 9.
     const catalog = control.readUInt32LE(12);
@@ -81,6 +74,7 @@ export class MetadataFiles {
       major,
       tablespaceFolder: `PG_${major}_${catalog}`,
       firstSegment,
+      isIncrement: parsed?.parent != null,
       isUnannounced: firstSegment === null && state !== SHUT_DOWN && state !== SHUT_DOWN_AS_STANDBY,
       madeMs: isDated ? seconds * 1000 : null,
     };

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import { startDataFiles, RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
 import { FaultError, faultCorrupt } from '../../core/fault.ts';
-import { type BackupInspection, type FileFormat, notListed } from '../format.ts';
+import { type BackupInspection, type BackupReader, type FileFormat, notListed } from '../format.ts';
 import { levelVerified } from '../../core/ladder.ts';
 import { LIVE_POSTGRES_COPY } from '../copied-directory.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
@@ -14,9 +14,10 @@ import { namesInFolder } from '../../../base/files/file-access.ts';
 import { appendSettings, configureRecovery, startCommands } from '../../contents/postgres-files/start-commands.ts';
 import { fetchCommands } from '../../commands/fetch-commands.ts';
 import { copyFolder, feed, type StockCommand, type StockCommandInputs } from '../../commands/stock-command.ts';
-import { findPieces, manifestIn } from './backup-pieces.ts';
-import { inspectDataFiles } from './inspect-data-files.ts';
-import { restoreDataFiles } from './restore-data-files.ts';
+import { combineArguments } from '../../contents/postgres-files/combine-increments.ts';
+import { findChainFiles } from './backup-pieces.ts';
+import { inspectChain, unpackChain } from './base-chain.ts';
+import { type EarlierBase, findEarlierBases } from './find-increments.ts';
 import { readWithWal } from './read-with-wal.ts';
 
 /** There are several markers, so a backup that is missing one is still detected and then fails the test. */
@@ -29,11 +30,22 @@ export const postgresFiles: FileFormat = {
   stockCommands: postgresFilesCommands,
   ...RECOVERED_FOLDER,
   mayHoldDatabases: true,
-  readWithWal,
+  ...readerOf([]),
+
+  async findChain(path, source, context) {
+    const earlier = await findEarlierBases(path, source, context);
+    if ('fault' in earlier) return earlier;
+    return earlier.length === 0 ? null : { dependsOn: earlier.map(({ link }) => link), reader: readerOf(earlier) };
+  },
+};
+
+function readerOf(earlier: readonly EarlierBase[]): BackupReader {
+  return {
+  readWithWal: (task, path) => readWithWal(task, path, earlier),
 
   async inspect(path, context): Promise<BackupInspection> {
     try {
-      const found = await inspectDataFiles(await findPieces(path, context), manifestIn(path), context);
+      const found = await inspectChain(await findChainFiles(path, earlier, context), context);
       const { firstSegment, madeMs } = found;
       if (firstSegment !== null && !found.ownSegments.includes(firstSegment))
         return notListed(
@@ -60,15 +72,32 @@ export const postgresFiles: FileFormat = {
       major: Number(dumpedFrom?.series),
       database,
       async write(cluster) {
-        const { isUnannounced } = await restoreDataFiles(await findPieces(path, context), cluster, context);
-        return { warning: isUnannounced ? LIVE_POSTGRES_COPY : undefined };
+        const { isUnannounced, chain } = await unpackChain(await findChainFiles(path, earlier, context), cluster, context);
+        return { chain, warning: isUnannounced ? LIVE_POSTGRES_COPY : undefined };
       },
     }),
 };
+}
 
 /** Builds the standard commands that restore a PostgreSQL data directory. */
 function postgresFilesCommands(inputs: StockCommandInputs): StockCommand[] {
-  return [...unpackCommands(inputs), ...recoveryCommands(inputs), ...startCommands(inputs.folder)];
+  const data = inputs.earlier.length === 0 ? unpackCommands(inputs) : combineCommands(inputs);
+  return [...data, ...recoveryCommands(inputs), ...startCommands(inputs.folder)];
+}
+
+function combineCommands(inputs: StockCommandInputs): StockCommand[] {
+  const commands: StockCommand[] = [];
+  const folders = [...inputs.earlier, inputs.input].map((input, index) => {
+    if (existsSync(`${input.file}/PG_VERSION`)) return input.file;
+    const folder = `${inputs.folder}-base-${index + 1}`;
+    commands.push({ run: ['mkdir', '-m', '700', folder] }, ...unpackCommands({ ...inputs, input, folder }));
+    return folder;
+  });
+  return [
+    ...commands,
+    { comment: 'The backup is incremental. For each tablespace, add --tablespace-mapping=OLD=NEW.' },
+    { run: ['pg_combinebackup', ...combineArguments(folders, inputs.folder)] },
+  ];
 }
 
 function unpackCommands({ input, isFolder, folder, source }: StockCommandInputs): StockCommand[] {

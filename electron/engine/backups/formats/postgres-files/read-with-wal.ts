@@ -10,19 +10,20 @@ import { timeFacts } from '../../core/age.ts';
 import { FaultError } from '../../core/fault.ts';
 import { levelVerified } from '../../core/ladder.ts';
 import type { ReadTask } from '../../core/reading.ts';
-import { findPieces, manifestIn } from './backup-pieces.ts';
-import { inspectDataFiles } from './inspect-data-files.ts';
+import { findChainFiles } from './backup-pieces.ts';
+import { type BaseChain, inspectChain } from './base-chain.ts';
+import type { EarlierBase } from './find-increments.ts';
 import { recoverWithWal } from './recover-with-wal.ts';
 import { describeBaseBackup, withSeparateArchive } from './separate-archive.ts';
 
 const WITHOUT_ARCHIVE = 'the WAL archive does not reach back to this backup, so only its own WAL was replayed';
 
 /** Returns a warning if the backup must be read without the archive. */
-export async function readWithWal(task: ReadTask, path: string): Promise<string | null> {
+export async function readWithWal(task: ReadTask, path: string, earlier: readonly EarlierBase[]): Promise<string | null> {
   const { spec, reading } = task;
   try {
-    const read = await withSeparateArchive(spec, task.context, (paths, context) =>
-      readLevels({ ...task, context, use: (copy) => task.use({ ...copy, input: path }) }, path, paths),
+    const read = await withSeparateArchive(spec, task.context, async (paths, context) =>
+      readLevels({ ...task, context, use: (copy) => task.use({ ...copy, input: path }) }, await findChainFiles(path, earlier, context), paths),
     );
     if (read === null || typeof read === 'string') return read;
     throw new FaultError(read.summary, read.evidence.fault);
@@ -33,10 +34,9 @@ export async function readWithWal(task: ReadTask, path: string): Promise<string 
   }
 }
 
-async function readLevels(task: ReadTask, path: string, paths: WalPaths): Promise<string | null> {
+async function readLevels(task: ReadTask, chain: BaseChain, paths: WalPaths): Promise<string | null> {
   const { spec, context, reading } = task;
-  const pieces = await findPieces(path, context);
-  const found = await inspectDataFiles(pieces, manifestIn(path), context);
+  const found = await inspectChain(chain, context);
   const { firstSegment: first, major } = found;
   const wal = openWalFolder(paths, context);
   const limit = timeLimitOf(spec);
@@ -64,7 +64,7 @@ async function readLevels(task: ReadTask, path: string, paths: WalPaths): Promis
     endedMs,
     copies: [endedMs, ...(reading.timing?.copies.slice(1) ?? [])],
     replayed: reading.wants('restored')
-      ? await recoverWithWal(task, { ...found, pieces, wal: needed, newest, isNewest: true, endedMs, path: recoveryPath })
+      ? await recoverWithWal(task, { ...found, bases: chain, wal: needed, newest, isNewest: true, endedMs, path: recoveryPath })
       : null,
     findEnd: () => wal.findEnd(recoveryPath.segments.filter((segment) => segment >= base.wal.last)),
   });

@@ -5,12 +5,11 @@ import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-f
 import { unpackWal, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import type { ReadTask } from '../../core/reading.ts';
 import { withFreeSpace } from '../../core/with-free-space.ts';
-import type { DataPiece } from './data-files.ts';
+import { type BaseChain, unpackChain } from './base-chain.ts';
 import type { InspectedDataFiles } from './inspect-data-files.ts';
-import { restoreDataFiles } from './restore-data-files.ts';
 
 interface BackupWithWal extends Pick<InspectedDataFiles, 'size' | 'major'> {
-  pieces: readonly DataPiece[];
+  bases: BaseChain;
   wal: WalPaths;
   /** The last segment of the archive. */
   newest: string | null;
@@ -27,16 +26,16 @@ export function recoverWithWal(task: ReadTask, backup: BackupWithWal): Promise<R
 }
 
 function recover({ spec, context }: ReadTask, backup: BackupWithWal): Promise<StartedDataFiles> {
-  const { major, pieces, wal, path } = backup;
+  const { major, bases, wal, path } = backup;
   const { timeline, target } = path;
   const newest = lastSegmentOf(path, backup.newest);
   return startDataFiles(context, {
     major,
     database: spec.database,
     async write(cluster) {
-      await restoreDataFiles(pieces, cluster, context);
+      const { chain } = await unpackChain(bases, cluster, context);
       const fetch = await unpackWal(wal, cluster, context, target !== undefined);
-      return { archive: { fetch, names: [...wal.keys()], newest, timeline, target } };
+      return { chain, archive: { fetch, names: [...wal.keys()], newest, timeline, target } };
     },
   });
 }

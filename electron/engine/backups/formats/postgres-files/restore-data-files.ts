@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { chownToServer, type ScratchWorkspace } from '../../contents/postgres-files/cluster-programs.ts';
+import { tablespacesBeside } from '../../contents/postgres-files/combine-increments.ts';
 import { makeFolderFor } from '../../contents/postgres/account.ts';
 import { FaultError } from '../../core/fault.ts';
 import { type DataPiece, readDataFiles } from './data-files.ts';
@@ -43,7 +44,7 @@ export async function restoreDataFiles(
   context: BackupContext,
 ): Promise<DataFolderFacts> {
   const { dataDir } = place.folder;
-  const tablespaces = join(dirname(dataDir), 'tablespaces');
+  const tablespaces = tablespacesBeside(dataDir);
   const makeFolder = (path: string): void => {
     if (existsSync(path)) return;
     makeFolder(dirname(path));

@@ -1,9 +1,6 @@
 /** The WAL archive that `wal` names for a series of pg_basebackup backups. */
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
 import type { CoveredRange } from '../../../../contract/point-in-time.ts';
 import type { DatedRestorePoint } from '../../../../contract/prove.ts';
-import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
 import { type BaseBackup, readCoverage } from '../../contents/postgres-files/read-coverage.ts';
 import { listWalFolder, openWalFolder, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import type { WalReader } from '../../contents/postgres-files/wal-reader.ts';
@@ -15,12 +12,7 @@ import type { BackupLocation } from '../../sources/location.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
 import { withStoredCredentials } from '../../sources/s3/stored-credentials.ts';
 import { withLocalMirror } from '../../sources/with-local-mirror.ts';
-import { readLabelText } from './backup-label.ts';
-import { firstSegmentIn } from './inspect-data-files.ts';
-
-const LABEL_FILES = ['backup_label', ...['', '.gz', '.zst', '.lz4', '.bz2', '.xz'].map((end) => `base.tar${end}`)];
-/** Enough for one block of every compression. */
-const HEAD_BYTES = 5 * 2 ** 20;
+import { parseBackupLabel, readStoredLabel } from './backup-label.ts';
 
 /** Files in a bucket are only downloaded when they are read. */
 export async function withSeparateArchive<T>(
@@ -62,27 +54,9 @@ export function readSeriesCoverage(
     const wal = openWalFolder(paths, here);
     const backups: BaseBackup[] = [];
     for (const { name, at = '' } of copies) {
-      const first = await readFirstSegment(at, place, context);
+      const first = parseBackupLabel(await readStoredLabel(at, place, context))?.firstSegment ?? null;
       backups.push(...(first === null ? [] : [(await describeBaseBackup(wal, name, first)) ?? []].flat()));
     }
     return readCoverage(wal, backups);
-  });
-}
-
-/** Returns null for a copied data directory, or if the label is unreadable. */
-function readFirstSegment(at: string, place: BackupLocation, context: BackupContext): Promise<string | null> {
-  return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
-    const head = join(folder, 'head');
-    for (const file of [...LABEL_FILES.map((name) => `${at}/${name}`), at]) {
-      // Only one of the files exists, so errors are expected.
-      const text = await place.copyBeginning(file, HEAD_BYTES, head).then(
-        () => readLabelText(head, context),
-        () => '',
-      );
-      context.signal.throwIfAborted();
-      rmSync(head, { force: true });
-      if (text !== '') return firstSegmentIn(text);
-    }
-    return null;
   });
 }

@@ -133,12 +133,12 @@ function toSourceFile(file: ListedFile, base: string): SourceFile {
 
 const parentOf = (at: string): string => at.slice(0, at.lastIndexOf('/'));
 
-async function listFolder(at: string, store: SourceStore): Promise<Content> {
+async function listFolder(at: string, store: SourceStore, base = parentOf(at)): Promise<Content> {
   const { files, folders } = await store.listTree(at);
-  const name = posix.basename(at);
+  const name = at.slice(base.length + 1);
   return {
     name,
-    files: files.map((file) => toSourceFile(file, parentOf(at))),
+    files: files.map((file) => toSourceFile(file, base)),
     folders: folders.map((one) => `${name}/${one.name}`),
   };
 }
@@ -224,7 +224,7 @@ async function listRestorePoint(
   }
   const { depends_on: earlier = [] } = tested ?? (await readInFull(spec, store.context));
   const [found] = (await findRestorePoints(at, store.place, spec)).copies;
-  const content = found?.folder === undefined ? await listFiles(spec, earlier, store) : await listFolder(at, store);
+  const content = found?.folder === undefined ? await listFiles(spec, earlier, store) : await listFolders(at, earlier, store);
   if (isDated(posix.basename(at))) return content;
   // The date may come from a folder around the backup, which the copy does not have.
   return { ...content, files: content.files.map((file) => ({ ...file, mtimeMs: Math.min(file.mtimeMs, madeMs) })) };
@@ -258,7 +258,14 @@ async function listFiles(spec: BackupSpec, earlier: readonly string[], { place }
   return { name: at.slice(base.length + 1), files: files.map((file) => toSourceFile(file, base)), folders: [] };
 }
 
-function commonFolder(folder: string, files: readonly ListedFile[]): string {
+async function listFolders(at: string, earlier: readonly string[], store: SourceStore): Promise<Content> {
+  const base = commonFolder(parentOf(at), earlier.map((link) => ({ at: link })));
+  const all: Content[] = [];
+  for (const link of [at, ...earlier]) all.push(await listFolder(link, store, base));
+  return { name: all[0]?.name ?? '', files: all.flatMap(({ files }) => files), folders: all.flatMap(({ folders }) => folders) };
+}
+
+function commonFolder(folder: string, files: readonly Pick<ListedFile, 'at'>[]): string {
   const isCommon = folder === '' || files.every(({ at }) => at.startsWith(`${folder}/`));
   return isCommon ? folder : commonFolder(parentOf(folder), files);
 }
