@@ -115,8 +115,9 @@ const TIME = {
   restored_parts: z.array(z.object({ path: Text, made_at: Text, age_s: Count })),
   /** Age of the latest recoverable point, if there is a WAL archive. */
   newest_s: Count,
-  /** The target of a point-in-time recovery, and the timeline that it followed. */
+  /** The target of a point-in-time recovery. */
   target_time: Text,
+  /** The timeline that recovery follows. Without a target, it is only set if the archive has several. */
   timeline: Count,
   /** Where recovery stopped instead, if the archive has no commit after `target_time`, or a database is dropped next. */
   target_lsn: Text,
@@ -220,6 +221,9 @@ const OF_FORMATS = {
   type: Text,
   backups: Count,
   wal_max: Text.nullable(),
+  /** The first segment that the base backup needs, and the last one on the timeline that a recovery follows. */
+  wal_start: Text,
+  wal_end: Text,
   barman_cloud: z.boolean(),
   postgres: z.union([Text, Count]),
   data_files: z.boolean(),

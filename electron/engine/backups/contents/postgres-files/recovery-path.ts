@@ -107,8 +107,11 @@ export function lastSegmentOf({ timeline, segments, target }: RecoveryPath, newe
 }
 
 /** The standard commands take their recovery settings from these. */
-export function factsOfPath({ timeline, target }: RecoveryPath): BackupFacts {
+export function factsOfPath(path: RecoveryPath, first: string | undefined, newest: string | null): BackupFacts {
+  const { timeline, target } = path;
+  const last = lastSegmentOf(path, newest);
   return {
+    ...(first !== undefined && last !== null && { wal_start: first, wal_end: last }),
     ...(timeline !== null && { timeline }),
     ...(target !== undefined && { target_time: iso(target.at) }),
     ...(target?.stop !== undefined && { target_lsn: formatLsn(target.stop.lsn) }),

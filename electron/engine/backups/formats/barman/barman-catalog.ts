@@ -4,8 +4,7 @@ import { isFile, isFolder, listFiles, namesInFolder, tryReadText } from '../../.
 import { listWalFolder, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import { segmentOf } from '../../contents/postgres-files/wal-names.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { FaultError } from '../../core/fault.ts';
-import type { BaseChain } from '../postgres-files/base-chain.ts';
+import type { BaseChain, BaseFiles } from '../postgres-files/base-chain.ts';
 import { type DataPiece, findTarPieces } from '../postgres-files/data-files.ts';
 
 export interface BarmanBackup {
@@ -72,17 +71,21 @@ export function listBackups(server: string, sizes?: Sizes): BarmanBackup[] {
  */
 export const isCloudLayout = ({ folder }: BarmanBackup): boolean => !isFolder(join(folder, 'data'));
 
-/** Throws FaultError if an earlier backup is missing. */
-export function findChain(backup: BarmanBackup, all: readonly BarmanBackup[]): BaseChain {
-  const manifest = join(backup.folder, 'data', 'backup_manifest');
-  const own = { pieces: findPieces(backup), manifest: isFile(manifest) ? manifest : null };
-  if (backup.parent === null) return { ...own, earlier: [] };
+/** Returns the backups that an incremental one builds on, oldest first, as far as they exist. */
+export function listAncestors(backup: BarmanBackup, all: readonly BarmanBackup[]): BarmanBackup[] {
   const others = all.filter((one) => one !== backup);
   const parent = others.find(({ id }) => id === backup.parent);
-  if (parent === undefined)
-    throw new FaultError(`the backup is incremental, and depends on ${backup.parent}, which is missing`);
-  const { earlier, ...files } = findChain(parent, others);
-  return { ...own, earlier: [...earlier, { name: parent.id, ...files }] };
+  return parent === undefined ? [] : [...listAncestors(parent, others), parent];
+}
+
+export const findChain = (backup: BarmanBackup, all: readonly BarmanBackup[]): BaseChain => ({
+  ...filesOf(backup),
+  earlier: listAncestors(backup, all).map((one) => ({ name: one.id, ...filesOf(one) })),
+});
+
+function filesOf(backup: BarmanBackup): BaseFiles {
+  const manifest = join(backup.folder, 'data', 'backup_manifest');
+  return { pieces: findPieces(backup), manifest: isFile(manifest) ? manifest : null };
 }
 
 function findPieces(backup: BarmanBackup): DataPiece[] {

@@ -30,6 +30,7 @@ import {
   findChain,
   infoFilesOf,
   isCloudLayout,
+  listAncestors,
   listBackupIds,
   listBackups,
   listWal,
@@ -132,14 +133,13 @@ async function readServer(given: ReadTask): Promise<CheckVerdict | null> {
     backups: backups.length,
     ...timeFacts(backup.endedMs, context.clock.now()),
     wal_max: wal.newest,
-    ...(backup.parent === null ? {} : { is_increment: true }),
     ...(isCloudLayout(backup) ? { barman_cloud: true } : {}),
     ...(backup.major === null ? {} : { postgres: String(backup.major), dumped_from: `PostgreSQL ${backup.major}` }),
     ...(unfinished.length === 0 ? {} : { unfinished }),
   });
   reading.set('seen', levelVerified('backup.info', pluralize(backups.length, 'backup', 'backups')));
   const recoveryPath = await findRecoveryPath(reader, backup, target);
-  reading.note(factsOfPath(recoveryPath));
+  reading.note(factsOfPath(recoveryPath, backup.wal.first, wal.newest));
   const task = { ...given, backup, backups, wal, path: recoveryPath, isNewest: backup === backups[0] };
   await noteRecoverableTime(task, {
     endedMs: backup.endedMs,
@@ -159,6 +159,8 @@ async function readLevels(task: BarmanTask): Promise<Replay | null> {
     reading.fail('listed', 'backup.info', fault);
     return null;
   }
+  const earlier = listAncestors(backup, task.backups).map(({ folder }) => folder);
+  if (earlier.length > 0) reading.note({ is_increment: true, depends_on: earlier });
   reading.set('listed', levelVerified('backup.info', `backup ${backup.id}, WAL up to ${wal.newest ?? 'none'}`));
   const found = reading.wants('intact') ? await verifyFiles(task) : null;
   if (found === null || !reading.wants('restored')) return null;
@@ -173,10 +175,12 @@ async function readLevels(task: BarmanTask): Promise<Replay | null> {
   });
 }
 
-function findCatalogFault({ backup, wal, isNewest, path }: BarmanTask): FoundFault | null {
+function findCatalogFault({ backup, backups, wal, isNewest, path }: BarmanTask): FoundFault | null {
   if (backup.status === 'FAILED') return faultCorrupt('Barman marked the backup as failed. Check the Barman log');
   if (segmentOf(backup.wal.first) === null || segmentOf(backup.wal.last) === null)
     return faultCorrupt('backup.info is missing or corrupt');
+  const { parent } = listAncestors(backup, backups)[0] ?? backup;
+  if (parent !== null) return faultCorrupt(`the backup is incremental, and depends on ${parent}, which is missing`);
   const isToTheEnd = isNewest && path.target === undefined;
   const last = lastSegmentOf(path, wal.newest);
   const isEndLost = isToTheEnd && last !== null && !wal.files.has(last);

@@ -106,7 +106,7 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
   const detail = `${info.type} backup ${info.label} of PostgreSQL ${info.version}, WAL up to ${info.walMax ?? 'none'}`;
   reading.set('listed', levelVerified('pgbackrest info', detail));
   const recoveryPath = await findPath(repository, info, target);
-  reading.note(factsOfPath(recoveryPath));
+  reading.note(factsOfPath(recoveryPath, info.wal?.first, info.walMax));
   const isIntact = reading.wants('intact') && reading.set('intact', await verify(repository, info, recoveryPath));
   let replayed: Replay | null = null;
   if (isIntact && reading.wants('restored')) {

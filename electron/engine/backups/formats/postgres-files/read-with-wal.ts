@@ -56,7 +56,7 @@ async function readLevels(task: ReadTask, chain: BaseChain, paths: WalPaths): Pr
   const needed = neededWal(paths, first);
   const newest = wal.segments.at(-1) ?? null;
   if (reading.wants('intact') && !reading.wants('restored')) await verifyWal(needed, context);
-  reading.note({ data_files: true, dumped_from: `PostgreSQL ${major}`, wal_max: newest, ...factsOfPath(recoveryPath) });
+  reading.note({ data_files: true, dumped_from: `PostgreSQL ${major}`, wal_max: newest, ...factsOfPath(recoveryPath, first, newest) });
   reading.note({ ...timeFacts(endedMs, context.clock.now()), dated_by: 'its WAL' });
   reading.set('listed', levelVerified('reading the data files', `${found.detail}, WAL up to ${newest ?? 'none'}`));
   if (reading.wants('intact')) reading.set('intact', found.intact);
