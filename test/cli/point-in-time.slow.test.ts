@@ -137,6 +137,15 @@ describe.each(Object.entries(SOURCES))('%s', (name, source) => {
   );
 });
 
+it('fails the latest backup if production has left its timeline, and follows production from an earlier one', async () => {
+  const source = [at('base'), '--wal', at('wal')];
+  const { proof } = await proveIn(laptop(), ...source);
+  expect(proof).toMatchObject({ outcome: 'fail', summary: expect.stringContaining('continues on timeline 2') });
+  const { proof: earlier } = await proveIn(laptop(), ...source, '--restore-point', '20260101');
+  expect(earlier).toMatchObject({ outcome: 'warn', summary: expect.stringContaining('transactions on timeline 1') });
+  expect(rowsOf(earlier)).toEqual({ orders: 3 });
+});
+
 it('fails instead of passing off older data if the WAL before the time is corrupt', async () => {
   history.run('cp', '-r', 'wal', 'corrupt-wal');
   const segment = at(`corrupt-wal/${history.middleSegment}`);

@@ -205,6 +205,12 @@ describe('with a WAL archive', () => {
     });
   });
 
+  it('passes over a base backup on a timeline that production has left', () => {
+    const coverage = [{ ...range('02:05', '03:00'), copy: '02:00' }, { ...range('04:00', '05:35'), timeline: 2 }];
+    const db = track('db', { '08 01:00': 'verified', '02:00': 'verified' }, { wal: { coverage } });
+    expect(proposed(createTimeline([system('shop', [db])])).systems[0]?.params).toEqual({ db_copy: '08 01:00' });
+  });
+
   it('stops at the last clean time, even if the system has no backup from then', () => {
     const timeline = createTimeline([system('wiki', [whole], attacked)]);
     expect(proposed(timeline)).toMatchObject({ is_clean: true, systems: [{ params: { recovery_time: at('02:00') } }] });
@@ -259,12 +265,27 @@ describe('with an incident start', () => {
     expect(propose(false, failing, track('shop', { '01 02:00': 'verified', '02:00': 'verified' }))).toBe(at('02:00'));
   });
 
-  it('stops a WAL archive there only after an attack', () => {
+  it('stops a WAL archive there, and warns of what either choice costs', () => {
     const coverage = [
       { copy: '01:00', timeline: 1, from: at('01:05'), to: at('06:30'), end_lsn: null, ends_at_gap: false },
     ];
     const db = track('db', { '01:00': 'verified' }, { wal: { coverage } });
-    expect([propose(true, db), propose(false, db)]).toEqual([OUTAGE, at('06:30')]);
+    expect([propose(true, db), propose(false, db)]).toEqual([OUTAGE, OUTAGE]);
+    const timeline = createTimeline([system('shop', [db])]);
+    expect(selectRestorePoint(timeline, OUTAGE, OUTAGE)).toMatchObject({
+      systems: [{ params: { recovery_time: OUTAGE } }],
+      warnings: [{ code: 'later-wal' }],
+    });
+    expect(codesAt(timeline, '06:30')).toEqual(['late']);
+  });
+
+  it.each([
+    ['ends before it', '05:00', at('05:00')],
+    ['is seconds ahead of the clock', '07:00:20', OUTAGE],
+    ['shows that the clock is wrong', '09:00', at('09:00')],
+  ])('handles a WAL archive that %s', (_, end, expected) => {
+    const coverage = [{ copy: '01:00', timeline: 1, from: at('01:05'), to: at(end), end_lsn: null, ends_at_gap: false }];
+    expect(propose(false, track('db', { '01:00': 'verified' }, { wal: { coverage } }))).toBe(expected);
   });
 });
 

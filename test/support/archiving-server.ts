@@ -9,9 +9,11 @@ import { requirePostgres } from '../../electron/engine/backups/contents/postgres
 export class ArchivingServer {
   readonly home = mkdtempSync(join(tmpdir(), 'wal-'));
   readonly #account = serverAccount();
-  readonly #programs = requirePostgres({ PATH: process.env['PATH'] ?? '' }).folder;
+  readonly #programs: string;
 
-  constructor() {
+  /** @param programs The folder of PostgreSQL's programs. Defaults to the installed version. */
+  constructor(programs = requirePostgres({ PATH: process.env['PATH'] ?? '' }).folder) {
+    this.#programs = programs;
     chmodSync(this.home, 0o755);
     if (this.#account !== null) chownSync(this.home, this.#account.uid, this.#account.gid);
   }

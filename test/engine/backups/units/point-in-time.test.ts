@@ -4,6 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { type CoveredRange, parseRecoveryTime } from '../../../../electron/contract/point-in-time.ts';
 import { parseWalSegment } from '../../../../electron/engine/backups/contents/postgres-files/wal-records.ts';
+import { selectTimeline } from '../../../../electron/engine/backups/contents/postgres-files/select-timeline.ts';
 import { selectForTime } from '../../../../electron/engine/backups/recognise/select-for-time.ts';
 
 const at = (time: string): string => `2026-04-25T${time}:00.000Z`;
@@ -94,5 +95,27 @@ describe('the restore point for a time', () => {
 
   it('is the end of the archive for a later cutoff', () => {
     expect(select('16:00', true)).toMatchObject({ time: at('15:00') });
+  });
+});
+
+describe("production's timeline", () => {
+  const timeline = (number: number, from: string, to: string, isReachable = true) => ({
+    timeline: number,
+    startMs: Date.parse(at(from)),
+    endMs: Date.parse(at(to)),
+    isReachable,
+  });
+  // The base backup ended at 10:00, and its timeline at 13:00.
+  it.each([
+    ['a test restore', [timeline(2, '11:00', '11:10')], 1, null],
+    ['a failover', [timeline(2, '13:00', '15:00')], 2, null],
+    ['a failover that has only just happened', [timeline(2, '13:00', '13:00')], 2, null],
+    ['a failover and a test restore', [timeline(2, '13:00', '15:00'), timeline(3, '14:00', '14:10')], 2, null],
+    ['a clone from before the backup that still runs', [timeline(2, '09:00', '15:00', false)], 1, null],
+    ['a recovery to a time before the backup', [timeline(2, '14:00', '15:00', false)], 1, 2],
+    ['a test restore to a time before the backup', [timeline(2, '11:00', '11:10', false)], 1, null],
+  ])('is found after %s', (_, higher, expected, movedTo) => {
+    const selected = selectTimeline(timeline(1, '08:00', '13:00'), higher, Date.parse(at('10:00')));
+    expect(selected).toEqual({ timeline: expected, movedTo });
   });
 });

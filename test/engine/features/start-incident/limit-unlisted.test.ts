@@ -16,20 +16,21 @@ const BASE = {
   status: 'verified',
 } as const;
 
-function paramsOf(fields: Partial<TimelineTrack>, kind: 'before' | 'until', given = {}) {
+function paramsOf(fields: Partial<TimelineTrack>, kind: 'before' | 'until', given = {}, isOutage = false) {
   const track = { title: 'db', param: 'copy', runbook: 'shop', check: null, points: [], wal: null, problem: null };
   const tracks = [{ ...track, is_leading: true, ...fields }];
   const system = { system: 'shop', title: '', runbook: 'shop', rpo_s: null, tracks, snapshots: [], suspicions: [] };
-  return limitUnlisted(system, { selected: { snapshot: 'first' }, given }, { kind, at: Date.parse(START) }, NOW);
+  return limitUnlisted(system, { selected: { snapshot: 'first' }, given }, { kind, at: Date.parse(START), isOutage }, NOW);
 }
 
 it('leaves the snapshot of an unlisted backup to the run', () => {
   expect(paramsOf({}, 'before')).toEqual({ copy: `before ${START}` });
 });
 
-it('stops a WAL archive of unknown length at the start of an attack only', () => {
+it('stops a WAL archive of unknown length at the incident start, which it need not reach after an outage', () => {
   const archive = { points: [BASE], wal: { coverage: null } };
   expect(paramsOf(archive, 'until')).toEqual({ snapshot: 'first', recovery_time: START });
+  expect(paramsOf(archive, 'until', {}, true)).toEqual({ copy: `until ${START}` });
   expect(paramsOf(archive, 'before')).toEqual({ snapshot: 'first' });
 });
 
