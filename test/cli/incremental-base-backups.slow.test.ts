@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { PHYSICAL_BACKUP_SCRIPT } from '../../electron/engine/databases/postgres/physical-backup.ts';
 import { ArchivingServer } from '../support/archiving-server.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { DOWNLOAD_MS, installPrograms, programFolder } from '../support/conda-programs.ts';
@@ -58,6 +59,12 @@ it('restores the latest increment with its predecessors, also with the printed c
   expect(restore, restore.summary).toMatchObject({ outcome: 'pass', copy: { name: DAYS[2] } });
   rmSync(target, { recursive: true });
   expect(server.queryPrinted(restore.commands.join('\n'), 'postgres', 'SELECT count(*) FROM orders')).toBe('300');
+}, 300_000);
+
+it("is combined by the kit's recovery script", () => {
+  server.run('mkdir', '-p', 'by-script/data');
+  server.run('bash', '-c', PHYSICAL_BACKUP_SCRIPT.text, 'bash', 'unpack_base_backup', `plain/${DAYS[2]}`, 'by-script');
+  expect(server.queryPrinted('pg_ctl -D by-script/data start', 'postgres', 'SELECT count(*) FROM orders')).toBe('300');
 }, 300_000);
 
 it('combines archives with a tablespace, replays the WAL on them, and names the unlogged table', async () => {

@@ -13,6 +13,9 @@ import { openBackup, sourceOf, type SourceOptions, withSourceOptions, HOST_KEY_O
 import { withProgressLine } from '../prove/print-restore-test.ts';
 import { askSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
+import { Questions, requireAnswer } from '../run-in-terminal/questions.ts';
+import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
+import { isInteractiveSession } from '../terminal.ts';
 import { toPasteable } from '../own-command.ts';
 import { parseRecoveryTimeOption, TIME_OPTION } from '../option-values.ts';
 import { withHostKeys } from '../add-system/ask-host-keys.ts';
@@ -72,7 +75,13 @@ export function restoreCommand(): CliCommand {
 /** The restore connects to the server before it reads the backup, so a wrong password fails fast. */
 async function restoreWithPassword(session: Session, request: RestoreRequest, tries = 0): Promise<BackupRestore> {
   try {
-    return await withProgressLine(session, (onProgress) => restoreBackup(session.writer(), { ...request, onProgress }));
+    return await withProgressLine(session, (onProgress, pause) => {
+      const confirmBrokenKeys = (problems: readonly string[]): Promise<boolean> => {
+        pause();
+        return askAboutKeys(session, problems, request.signal);
+      };
+      return restoreBackup(session.writer(), { ...request, onProgress, confirmBrokenKeys });
+    });
   } catch (thrown) {
     const mayAsk = session.terminal.interactive && tries < PASSWORD_TRIES;
     if (!(thrown instanceof EngineError) || thrown.reason !== 'password-needed' || !mayAsk) throw thrown;
@@ -81,6 +90,14 @@ async function restoreWithPassword(session: Session, request: RestoreRequest, tr
     if (password === null) throw thrown;
     return await restoreWithPassword(session, { ...request, password }, tries + 1).finally(() => password.fill(0));
   }
+}
+
+/** A script goes on, because the restore only adds a table, and its result repeats the warning. */
+async function askAboutKeys(session: Session, problems: readonly string[], signal?: AbortSignal): Promise<boolean> {
+  session.terminal.progress(...problems);
+  if (!isInteractiveSession(session)) return true;
+  const prompt = { questions: new Questions(session.io), ...(signal && { signal }) };
+  return requireAnswer(askYesOrNo(prompt, 'Restore the table anyway?'));
 }
 
 function printRestore({ terminal }: Session, restore: BackupRestore): void {

@@ -7,6 +7,20 @@ import type { VeleroListing } from '../../../contract/velero.ts';
 import type { FileVersion } from '../../databases/core/measured-content.ts';
 import type { DumpNeeds } from './dump-summary.ts';
 
+export interface ForeignKeyEnd {
+  schema: string;
+  table: string;
+  columns: string[];
+}
+
+export interface ForeignKey {
+  name: string;
+  child: ForeignKeyEnd;
+  parent: ForeignKeyEnd;
+  /** As the server prints it, from FOREIGN KEY on. */
+  definition: string;
+}
+
 export interface ServerVersion {
   name: 'PostgreSQL' | 'MariaDB' | 'MySQL' | 'MongoDB';
   /** For example "16" or "10.11", or null if the backup does not state it. */
@@ -29,6 +43,8 @@ export interface DatabaseExport {
   isNamed: boolean;
   /** Describes what the temporary database lacks compared with the backup, or returns null if it is complete. */
   findMissing?(database: string): Promise<string | null>;
+  /** Returns the foreign keys from and to a table. */
+  listForeignKeys?(database: string, table: string): Promise<ForeignKey[]>;
   /**
    * Writes SQL that creates only this database's objects and never replaces a table. For SQLite, writes a database
    * file.

@@ -7,6 +7,7 @@ import type { BackupContext } from '../core/context.ts';
 import { databaseContentOf } from '../formats/database-contents.ts';
 import { loginsOf } from '../formats/postgres-dump/role-script.ts';
 import { type Plan, planServerLoad, printPlan } from '../plan/plan.ts';
+import { checkForeignKeys, type ForeignKeyReport } from './check-foreign-keys.ts';
 import { type Delivery, NOTHING_WRITTEN, nothingWritten, type RestoreResult } from './conclude-restore.ts';
 import { prepareDatabase } from './prepare-database.ts';
 import { PlanRunner } from './run-plan.ts';
@@ -63,6 +64,12 @@ export class ServerLoad {
     const left = failure === null ? ` ${fault ?? ''}` : '';
     const summary = written === 'nothing' ? ended.summary : ended.summary.replace(NOTHING_WRITTEN, () => left);
     return { ...ended, written, summary, notes: [...new Set([...ended.notes, ...notes])] };
+  }
+
+  /** @throws EngineError `refused` if the table already exists in the database. */
+  async checkForeignKeys(staged: Staged & StagedDatabase): Promise<ForeignKeyReport> {
+    if (staged.table !== null) await this.#requireFree(staged);
+    return checkForeignKeys(this.#target.server, staged);
   }
 
   /** @throws EngineError `refused` if one of the tables already exists in the database. */

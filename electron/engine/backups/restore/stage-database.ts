@@ -67,6 +67,7 @@ export async function stageDatabase(staging: DatabaseStaging, asked: string | nu
     file,
     database: exported.isNamed ? name : null,
     names: names.filter((one) => one !== '' && (table === null || isTable(one, table, name))),
+    foreignKeys: table === null ? undefined : await exported.listForeignKeys?.(name, table),
     newest: await askLatestRow(query, order.step?.newest),
   };
 }

@@ -6,6 +6,7 @@ import type { Content } from '../contents/content.ts';
 import type { DumpToLoad, OpenedContent } from '../core/context.ts';
 import type { DataReceiver } from '../core/data-receiver.ts';
 import type { CorruptFilesPolicy } from '../core/reading.ts';
+import type { ForeignKey } from '../core/restored.ts';
 import type { OwnedDump } from '../formats/dump-pass.ts';
 import { repositoryOf } from '../formats/formats.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
@@ -87,6 +88,8 @@ export interface StagedDatabase extends TakenDatabase {
   names: string[];
   /** Set if the dump was streamed, so `file` does not exist. `lateRoles` were created by the load itself. */
   sent?: { lateRoles: readonly string[] };
+  /** For a single table, the keys from and to it, which the file leaves out. */
+  foreignKeys?: ForeignKey[] | undefined;
   /** Result of the `newest` query. */
   newest?: LatestRow | undefined;
 }

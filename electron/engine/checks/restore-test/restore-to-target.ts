@@ -57,6 +57,8 @@ export interface RestoreRequest extends Pick<
   only?: string | undefined;
   /** Password for the user on the target server. The caller must wipe it. */
   password?: Uint8Array | undefined;
+  /** Called before a single table is written, if it breaks foreign keys. False cancels the restore. */
+  confirmBrokenKeys?: ((problems: readonly string[]) => Promise<boolean>) | undefined;
 }
 
 /** A target that passed `checkTarget`. */
@@ -181,8 +183,12 @@ async function readAndDeliver(
   });
   context.progress(`writing to ${target.at}`);
   if (database !== undefined && loading !== null) {
+    const { problems, notes } = await loading.checkForeignKeys(database);
+    if (problems.length > 0 && (await request.confirmBrokenKeys?.(problems)) === false)
+      return { ...nothingWritten('unknown', 'The restore was cancelled.', problems), commands: [] };
     const { delivery, commands } = await loading.finish(database, planFor(database.way, database));
-    return conclude(delivery, commands);
+    const result = conclude({ ...delivery, notes: [...delivery.notes, ...(delivery.written === 'all' ? [...problems, ...notes] : [])] }, commands);
+    return problems.length > 0 && result.outcome === 'pass' ? { ...result, outcome: 'warn' } : result;
   }
   const commands = [...new Set(staged.flatMap((one) => printPlan(planFor(one.way, one))))];
   if (target.kind === 'folder' || database === undefined) return conclude(putInFolder(staged, target.at), commands);

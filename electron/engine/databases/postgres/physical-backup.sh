@@ -26,15 +26,50 @@ extract() {
   done
 }
 
-# Takes BACKUP FOLDER. pg_basebackup writes plain files or tar archives.
-unpack_base_backup() {
+# Takes BACKUP DESTINATION. pg_basebackup writes plain files or tar archives.
+unpack_files() {
   if [ -e "$1"/PG_VERSION ]; then
-    cp -a "$1"/. "$2"/data
+    cp -a "$1"/. "$2"
     return
   fi
-  extract "$1"/base.tar "$2"/data
-  extract "$1"/pg_wal.tar "$2"/data/pg_wal
-  [ -e "$2"/data/PG_VERSION ] || fail 'The folder has neither base.tar nor a data directory.'
+  extract "$1"/base.tar "$2"
+  extract "$1"/pg_wal.tar "$2"/pg_wal
+  [ -e "$2"/PG_VERSION ] || fail 'The folder has neither base.tar nor a data directory.'
+}
+
+# Takes BACKUP POSITION, and prints the backup next to it that started there. The label comes first in base.tar.
+find_parent() {
+  for file in "$1"/../*/{backup_label,base.tar*}; do
+    [ -f "$file" ] || continue
+    grep -qaF "START WAL LOCATION: $2 " <(decompress "$file" 2> /dev/null | head -c 4096) || continue
+    dirname "$file"
+    return
+  done
+  fail "The backup is incremental. Put the backup that started at WAL position $2 next to it."
+}
+
+# Takes BACKUP FOLDER. An incremental backup is combined with the earlier ones.
+unpack_base_backup() {
+  local last=$2/data chain=()
+  unpack_files "$1" "$last"
+  while position=$(grep -s '^INCREMENTAL FROM LSN' "$last"/backup_label); do
+    parent=$(find_parent "$1" "${position##* }")
+    last=$2/base-${#chain[@]}
+    chain=("$last" "${chain[@]}")
+    mkdir "$last"
+    unpack_files "$parent" "$last"
+  done
+  [ ${#chain[@]} -gt 0 ] || return 0
+  mv "$2"/data "$2"/increment
+  add_server_programs "$2"/increment
+  pg_combinebackup --no-manifest -o "$2"/data "${chain[@]}" "$2"/increment
+  rm -rf "${chain[@]}" "$2"/increment
+}
+
+# Takes a data directory.
+add_server_programs() {
+  version=$(cat "$1"/PG_VERSION)
+  PATH=/usr/lib/postgresql/$version/bin:/usr/pgsql-$version/bin:$PATH
 }
 
 # Takes ARCHIVE FOLDER. The archive is copied, because recovery ends without an error at a file that it cannot read.
@@ -77,8 +112,7 @@ fail_to_start() {
 }
 
 start_server() {
-  version=$(cat data/PG_VERSION)
-  PATH=/usr/lib/postgresql/$version/bin:/usr/pgsql-$version/bin:$PATH
+  add_server_programs data
   pg_ctl=$(command -v pg_ctl) || fail "Install the server of PostgreSQL $version."
   trap 'control_server -m immediate stop 2> /dev/null || true' EXIT
   control_server -l log -o "-k $PWD -c config_file=$PWD/server.conf -c hba_file=$PWD/hba.conf" start || fail_to_start

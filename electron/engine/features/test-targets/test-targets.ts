@@ -1,5 +1,6 @@
 /** Tests whether the targets of a live run are reachable and what they currently contain. Does not modify them. */
 import { connect } from 'node:net';
+import { resolve as resolvePath } from 'node:path';
 import { describeUnacceptedKey, HostKey } from '../../../contract/host-key.ts';
 import { describeFinding, type RebuildCheck } from '../../../contract/rebuild.ts';
 import type { TargetFinding, TargetDiskSpace, TargetTest } from '../../../contract/place-tests.ts';
@@ -7,7 +8,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { isRebuild, stageRequestOf } from '../../../contract/step.ts';
 import { soleValueIn } from '../../recovery/point-selection/copy-values.ts';
-import { paramsOfScope, valuesOfTargetTests } from '../../recovery/run/manager/start.ts';
+import { paramsOfScope, runbookFolder, valuesOfTargetTests } from '../../recovery/run/manager/start.ts';
 import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { TARGET_CHECK_PREFIX, testedTarget } from '../../runbooks/system-file/derived-checks.ts';
 import { forReadiness, withExposedParams } from '../../runbooks/system-file/open-values.ts';
@@ -20,6 +21,7 @@ import { RefusedLogin } from '../../../contract/host-address.ts';
 import { setAnswerTimeout } from '../../base/platform/answer-timeout.ts';
 import { checkRebuildTarget } from './check-rebuild-target.ts';
 import { inspectTarget } from './look-at-target.ts';
+import { offerDroppedTable } from './offer-dropped-table.ts';
 import { withTargetAccess } from './place-access.ts';
 
 type Values = Readonly<Record<string, string>>;
@@ -87,6 +89,7 @@ export async function testTargets(folder: DataFolder, id: string, params: Values
     const through = testedTarget(place);
     return through === null ? !isOnNewCluster(place) : logins.get(through.name)?.outcome === 'pass';
   };
+  const laptop = { dataDir: folder.dataDir, fill, resolve: (path: string) => resolvePath(runbookFolder(runbook), path) };
   const tests = await withTargetAccess(folder, runbook, values, (ask) =>
     Promise.all(
       [...new Set([...logins.keys(), ...targets.keys()])].map(async (name): Promise<TargetTest> => {
@@ -96,6 +99,7 @@ export async function testTargets(folder: DataFolder, id: string, params: Values
         // Values that only exist during a run, such as the run folder, are still unresolved.
         const mayLook = isReached(place) && !title.includes('{{');
         const { findings = [], disk } = mayLook ? await inspectTarget(place, orders, ask) : {};
+        for (const order of mayLook ? orders : []) findings.push(...(await offerDroppedTable(place, order, ask, laptop)));
         const room = disk === undefined ? {} : { room: { ...disk, needs: orders.map(findNeed) } };
         return { title, findings: [...[logins.get(name) ?? []].flat(), ...findings], ...room };
       }),

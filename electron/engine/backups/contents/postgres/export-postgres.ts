@@ -5,6 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { removeAfter } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine, runProgram } from '../../core/run-program.ts';
+import { FOREIGN_KEYS, parseForeignKey } from './foreign-keys.ts';
 import { POSTGRES_CLIENT } from './postgres-client.ts';
 import type { ScratchPostgres } from './scratch-postgres.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
@@ -32,6 +33,10 @@ export function exportPostgres(
 ): DatabaseExport {
   return {
     ...about,
+    async listForeignKeys(database, table) {
+      const rows = await scratch.query(`${withPartitions(table)} ${FOREIGN_KEYS}`, database);
+      return rows === '' ? [] : rows.split('\n').map(parseForeignKey);
+    },
     async write(file, database, table) {
       const env = { PGHOST: scratch.host, PGPORT: String(scratch.port), PGUSER: scratch.user, PGDATABASE: database };
       const run: Runner = async (argv, into) => {

@@ -34,7 +34,7 @@ export function recordUnrestoredFiles(catalog: SnapshotCatalog, test: BackupTest
   const earlier = catalog.unrestored(system);
   if (folders.length === 0 && earlier.length === 0) return;
   const others = earlier.filter((one) => one.check !== check && checks.includes(one.check));
-  const found = { check, location: locate(probe, context), made_at: content.madeMs, folders };
+  const found = { check, location: locateBackup(probe, context), made_at: content.madeMs, folders };
   attempt(() => catalog.recordUnrestored(system, [...others, found]));
 }
 
@@ -47,7 +47,8 @@ function listSystemsOfServer(catalog: SnapshotCatalog, system: string, context: 
     .flatMap((other) => catalog.latest(other) ?? []);
 }
 
-function locate(probe: ProbeOf<'backup'>, context: ProbeContext): string[] {
+/** Returns the arguments of `blackstart restore` that locate the backup. */
+export function locateBackup(probe: Pick<ProbeOf<'backup'>, 'at' | 'stanza' | 'endpoint' | 'region' | 'ca'>, context: Pick<ProbeContext, 'resolve'>): string[] {
   const { at, stanza } = probe;
   const address = isRemoteLocation(at) ? at.replace(/(?<=:\/\/[^/:@]*):[^/]*(?=@)/u, '') : context.resolve(at);
   const options = Object.entries({ stanza, ...storeSettingsOf(probe) });
