@@ -5,12 +5,17 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { PHYSICAL_BACKUP_SCRIPT } from '../../electron/engine/databases/postgres/physical-backup.ts';
+import { listKitBackups } from '../../electron/engine/runbooks/kit/kit-contents.ts';
 import { ArchivingServer } from '../support/archiving-server.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { DOWNLOAD_MS, installPrograms, programFolder } from '../support/conda-programs.ts';
-import { proveOnce, rowsOf } from '../support/prove.ts';
+import { linkSystem, runWell } from '../support/planned-company.ts';
+import { proveIn, proveOnce, rowsOf } from '../support/prove.ts';
 import { restoreIn } from '../support/restore.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { freshLaptop, pack } from '../support/second-laptop.ts';
+import { SAMPLE_KEY } from '../support/snapshots.ts';
+import { runbookText, writeSystem } from '../support/system-folder.ts';
 
 useCheapScryptStandIn();
 
@@ -65,6 +70,23 @@ it("is combined by the kit's recovery script", () => {
   server.run('mkdir', '-p', 'by-script/data');
   server.run('bash', '-c', PHYSICAL_BACKUP_SCRIPT.text, 'bash', 'unpack_base_backup', `plain/${DAYS[2]}`, 'by-script');
   expect(server.queryPrinted('pg_ctl -D by-script/data start', 'postgres', 'SELECT count(*) FROM orders')).toBe('300');
+}, 300_000);
+
+it('is copied into a kit with its predecessors', async () => {
+  const first = freshLaptop(env);
+  const second = freshLaptop(env);
+  const kit = join(second.folder, 'kit');
+  const key = second.write('key', SAMPLE_KEY);
+  const steps = [{ id: 'test', kind: 'check', budget: '1m', check: 'backup-db' }];
+  writeSystem(join(first.folder, 'shop'), { backups: { db: { at: at('tar') } } }, { whole: runbookText('whole', steps) });
+  await linkSystem(first, 'shop');
+  await runWell(first, 'credentials', 'set', 'blackstart/snapshot-key', '--value-file', key);
+  const { gaps } = await pack(first, kit, '--with-backups');
+  expect(gaps.filter(({ kind }) => kind === 'backup')).toEqual([]);
+  await runWell(second, 'kit', 'setup', kit, '--trust', join(kit, 'signer.vkey'));
+  await runWell(second, 'kit', 'open', '--secret-file', key);
+  const { proof } = await proveIn(second, listKitBackups(kit)[0]?.location ?? '');
+  expect(rowsOf(proof), proof.summary).toMatchObject({ orders: 600 });
 }, 300_000);
 
 it('combines archives with a tablespace, replays the WAL on them, and names the unlogged table', async () => {
