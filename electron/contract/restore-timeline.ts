@@ -189,7 +189,10 @@ function listCandidates(systems: readonly TimelineSystem[], stop = Infinity): Ca
   }));
 }
 
-function withFewest(candidates: readonly Candidate[], isBad: (backup: PickedBackup, group: TimeGroup) => boolean): Candidate[] {
+function withFewest(
+  candidates: readonly Candidate[],
+  isBad: (backup: PickedBackup, group: TimeGroup) => boolean,
+): Candidate[] {
   const counts = candidates.map((one) => one.backups.filter((backup) => isBad(backup, one)).length);
   const fewest = Math.min(...counts);
   return candidates.filter((_, index) => counts[index] === fewest);

@@ -53,7 +53,11 @@ it('offers the table alone, names the broken foreign key, and keeps the newer ro
   expect(await findOffer()).toBeUndefined();
 
   const time = server.mark();
-  sql('INSERT INTO customers VALUES (3)', 'INSERT INTO orders VALUES (3, 3)', 'INSERT INTO "Line items" VALUES (1), (3)');
+  sql(
+    'INSERT INTO customers VALUES (3)',
+    'INSERT INTO orders VALUES (3, 3)',
+    'INSERT INTO "Line items" VALUES (1), (3)',
+  );
   sql('DROP TABLE orders CASCADE');
   const segment = sql('SELECT pg_walfile_name(pg_switch_wal())');
   server.run('sh', '-c', 'until [ -e "live/pg_wal/archive_status/$0.done" ]; do sleep 0.1; done', segment);

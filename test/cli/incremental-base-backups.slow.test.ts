@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { DAY_MS, iso } from '../../electron/contract/wording.ts';
 import { PHYSICAL_BACKUP_SCRIPT } from '../../electron/engine/databases/postgres/physical-backup.ts';
 import { listKitBackups } from '../../electron/engine/runbooks/kit/kit-contents.ts';
 import { ArchivingServer } from '../support/archiving-server.ts';
@@ -20,7 +21,8 @@ import { runbookText, writeSystem } from '../support/system-folder.ts';
 useCheapScryptStandIn();
 
 const POSTGRES = 'postgresql=18';
-const DAYS = ['2026-01-01', '2026-01-02', '2026-01-03'] as const;
+const daysAgo = (days: number): string => iso(Date.now() - days * DAY_MS).slice(0, 10);
+const DAYS = [daysAgo(2), daysAgo(1), daysAgo(0)] as const;
 const env = { PATH: '' };
 let server: ArchivingServer;
 const at = (name: string): string => server.at(name);
@@ -78,7 +80,11 @@ it('is copied into a kit with its predecessors', async () => {
   const kit = join(second.folder, 'kit');
   const key = second.write('key', SAMPLE_KEY);
   const steps = [{ id: 'test', kind: 'check', budget: '1m', check: 'backup-db' }];
-  writeSystem(join(first.folder, 'shop'), { backups: { db: { at: at('tar') } } }, { whole: runbookText('whole', steps) });
+  writeSystem(
+    join(first.folder, 'shop'),
+    { backups: { db: { at: at('tar') } } },
+    { whole: runbookText('whole', steps) },
+  );
   await linkSystem(first, 'shop');
   await runWell(first, 'credentials', 'set', 'blackstart/snapshot-key', '--value-file', key);
   const { gaps } = await pack(first, kit, '--with-backups');
@@ -99,7 +105,8 @@ it('combines archives with a tablespace, replays the WAL on them, and names the 
   expect(rowsOf(proof)).toEqual({ orders: 700, sessions: 0 });
 }, 300_000);
 
-it.each([DAYS[0], DAYS[1]])('fails without the backup of %s', async (day) => {
+it.each([0, 1] as const)('fails without backup %i of the chain', async (index) => {
+  const day = DAYS[index];
   const series = copySeries(`without-${day}`);
   rmSync(join(series, day), { recursive: true });
   const { proof } = await proveOnce(env, series);
@@ -116,7 +123,7 @@ it('fails if the full backup is corrupt, and names it', async () => {
 });
 
 it("combines the increments in a stand-in for Barman's catalogue", async () => {
-  const idOf = (day = ''): string => `${day.replaceAll('-', '')}T020000`;
+  const idOf = (day = ''): string => `${day.replaceAll('-', '')}T000000`;
   server.run('mkdir', '-p', ...DAYS.map((day) => `barman/base/${idOf(day)}`));
   server.run('cp', '-al', 'wal', 'barman/wals');
   let first = '';
@@ -125,7 +132,7 @@ it("combines the increments in a stand-in for Barman's catalogue", async () => {
     server.run('cp', '-al', `plain/${day}`, `${folder}/data`);
     first = /\(file (\w+)\)/u.exec(readFileSync(`${folder}/data/backup_label`, 'utf8'))?.[1] ?? '';
     const parent = index === 0 ? 'None' : idOf(DAYS[index - 1]);
-    const info = `status=DONE\nversion=180000\nbegin_wal=${first}\nend_wal=${first}\nparent_backup_id=${parent}\n`;
+    const info = `status=DONE\nend_time=${day} 00:00:00+00:00\nversion=180000\nbegin_wal=${first}\nend_wal=${first}\nparent_backup_id=${parent}\n`;
     writeFileSync(`${folder}/backup.info`, info);
   }
   // The later WAL creates the tablespace.

@@ -206,7 +206,10 @@ describe('with a WAL archive', () => {
   });
 
   it('passes over a base backup on a timeline that production has left', () => {
-    const coverage = [{ ...range('02:05', '03:00'), copy: '02:00' }, { ...range('04:00', '05:35'), timeline: 2 }];
+    const coverage = [
+      { ...range('02:05', '03:00'), copy: '02:00' },
+      { ...range('04:00', '05:35'), timeline: 2 },
+    ];
     const db = track('db', { '08 01:00': 'verified', '02:00': 'verified' }, { wal: { coverage } });
     expect(proposed(createTimeline([system('shop', [db])])).systems[0]?.params).toEqual({ db_copy: '08 01:00' });
   });
@@ -284,7 +287,9 @@ describe('with an incident start', () => {
     ['is seconds ahead of the clock', '07:00:20', OUTAGE],
     ['shows that the clock is wrong', '09:00', at('09:00')],
   ])('handles a WAL archive that %s', (_, end, expected) => {
-    const coverage = [{ copy: '01:00', timeline: 1, from: at('01:05'), to: at(end), end_lsn: null, ends_at_gap: false }];
+    const coverage = [
+      { copy: '01:00', timeline: 1, from: at('01:05'), to: at(end), end_lsn: null, ends_at_gap: false },
+    ];
     expect(propose(false, track('db', { '01:00': 'verified' }, { wal: { coverage } }))).toBe(expected);
   });
 });

@@ -92,7 +92,7 @@ async function restoreWithPassword(session: Session, request: RestoreRequest, tr
   }
 }
 
-/** A script goes on, because the restore only adds a table, and its result repeats the warning. */
+/** A script continues, because the restore only adds a table, and its result repeats the warning. */
 async function askAboutKeys(session: Session, problems: readonly string[], signal?: AbortSignal): Promise<boolean> {
   session.terminal.progress(...problems);
   if (!isInteractiveSession(session)) return true;

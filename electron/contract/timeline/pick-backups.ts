@@ -78,7 +78,8 @@ function pickOfTrack(
 ): PickedBackup | undefined {
   const { points, wal } = track;
   // The latest base backup may be on a timeline that production has left.
-  const early = (wal === null ? undefined : baseFor(track, walTarget ?? endOfArchive(track))) ?? latestUntil(points, limit);
+  const early =
+    (wal === null ? undefined : baseFor(track, walTarget ?? endOfArchive(track))) ?? latestUntil(points, limit);
   const point = early ?? points[0];
   if (point === undefined) return undefined;
   const dataAt = Math.max(madeAt(point), wal === null ? -Infinity : (walTarget ?? endOfArchive(track)));

@@ -47,7 +47,11 @@ export async function withChain(
     name: location.copy.at.slice(top.length + 1),
     isPart: location.isPart,
     async listEarlier() {
-      earlier = (await listEarlier(task, location, top)).map((copy) => copy.folder === undefined ? new EarlierFile(task, location, copy, top) : new EarlierFolder(context, location, copy, top));
+      earlier = (await listEarlier(task, location, top)).map((copy) =>
+        copy.folder === undefined
+          ? new EarlierFile(task, location, copy, top)
+          : new EarlierFolder(context, location, copy, top),
+      );
       return earlier;
     },
     createFolder() {

@@ -2,7 +2,13 @@
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
-import { describeUncovered, endOfRanges, rangesAt, type TimeLimit, timeWithin } from '../contents/postgres-files/covered-ranges.ts';
+import {
+  describeUncovered,
+  endOfRanges,
+  rangesAt,
+  type TimeLimit,
+  timeWithin,
+} from '../contents/postgres-files/covered-ranges.ts';
 import { withPlace } from '../restore-points/with-place.ts';
 import type { BackupContext } from '../core/context.ts';
 import { BACKUP_SECRET, type BackupSpec, specFor } from '../core/spec.ts';

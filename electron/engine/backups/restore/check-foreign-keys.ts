@@ -27,10 +27,14 @@ export async function checkForeignKeys(
   const counts = await tryLoad(server, join(folder, file), keys);
   const isValid = (index: number): boolean => typeof counts !== 'string' && counts[index] === 0;
   const notes = keys.map(
-    (key, index) => `The foreign key ${key.name} is not restored. To add it, run: ${addForeignKey(key, isValid(index))}`,
+    (key, index) =>
+      `The foreign key ${key.name} is not restored. To add it, run: ${addForeignKey(key, isValid(index))}`,
   );
   if (typeof counts === 'string') return { problems: [`The foreign keys could not be checked: ${counts}.`], notes };
-  return { problems: keys.flatMap((key, index) => (isValid(index) ? [] : describeBreak(key, counts[index] ?? 0))), notes };
+  return {
+    problems: keys.flatMap((key, index) => (isValid(index) ? [] : describeBreak(key, counts[index] ?? 0))),
+    notes,
+  };
 }
 
 /** Returns the number of violating rows for each key, or the server's error. */

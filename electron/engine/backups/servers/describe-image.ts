@@ -10,7 +10,10 @@ const DESCRIBE = scriptFile(new URL('./describe-image.sh', import.meta.url));
 const NOBODY = { uid: 65534, gid: 65534 };
 
 const PROGRAMS = {
-  postgres: { servers: ['postgres'], tools: ['initdb', 'pg_controldata', 'pg_waldump', 'pg_checksums', 'pg_combinebackup'] },
+  postgres: {
+    servers: ['postgres'],
+    tools: ['initdb', 'pg_controldata', 'pg_waldump', 'pg_checksums', 'pg_combinebackup'],
+  },
   mysql: {
     servers: ['mariadbd', 'mysqld'],
     tools: ['mariadb-install-db', 'mariadb', 'mysql', 'mariadb-backup', 'mariabackup'],

@@ -187,7 +187,10 @@ async function readAndDeliver(
     if (problems.length > 0 && (await request.confirmBrokenKeys?.(problems)) === false)
       return { ...nothingWritten('unknown', 'The restore was cancelled.', problems), commands: [] };
     const { delivery, commands } = await loading.finish(database, planFor(database.way, database));
-    const result = conclude({ ...delivery, notes: [...delivery.notes, ...(delivery.written === 'all' ? [...problems, ...notes] : [])] }, commands);
+    const result = conclude(
+      { ...delivery, notes: [...delivery.notes, ...(delivery.written === 'all' ? [...problems, ...notes] : [])] },
+      commands,
+    );
     return problems.length > 0 && result.outcome === 'pass' ? { ...result, outcome: 'warn' } : result;
   }
   const commands = [...new Set(staged.flatMap((one) => printPlan(planFor(one.way, one))))];

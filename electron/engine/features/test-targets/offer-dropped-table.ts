@@ -50,12 +50,16 @@ export async function offerDroppedTable(
     .toSorted((a, b) => b.kept - a.kept);
   const [first] = best?.missing ?? [];
   if (best === undefined || first === undefined || best.missing.length > best.kept) return [];
+  const source = [address, ...options.map((option) => laptop.fill(option))];
+  const selection = ['--only', first.name, '--time', 'TIME', '--to', `postgres://USER@HOST/${target}`];
   const command = shellCommand(
     [
-      ...['blackstart', 'restore', address, ...options.map((option) => laptop.fill(option))],
+      'blackstart',
+      'restore',
+      ...source,
       ...(backup.wal === undefined ? [] : ['--wal', locateBackup({ at: laptop.fill(backup.wal) }, laptop)[0] ?? '']),
       ...(backup.database === undefined ? [] : ['--database', laptop.fill(backup.database)]),
-      ...['--only', first.name, '--time', 'TIME', '--to', `postgres://USER@HOST/${target}`],
+      ...selection,
     ],
     shellWord,
   );

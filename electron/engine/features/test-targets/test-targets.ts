@@ -89,7 +89,11 @@ export async function testTargets(folder: DataFolder, id: string, params: Values
     const through = testedTarget(place);
     return through === null ? !isOnNewCluster(place) : logins.get(through.name)?.outcome === 'pass';
   };
-  const laptop = { dataDir: folder.dataDir, fill, resolve: (path: string) => resolvePath(runbookFolder(runbook), path) };
+  const laptop = {
+    dataDir: folder.dataDir,
+    fill,
+    resolve: (path: string) => resolvePath(runbookFolder(runbook), path),
+  };
   const tests = await withTargetAccess(folder, runbook, values, (ask) =>
     Promise.all(
       [...new Set([...logins.keys(), ...targets.keys()])].map(async (name): Promise<TargetTest> => {
@@ -99,7 +103,8 @@ export async function testTargets(folder: DataFolder, id: string, params: Values
         // Values that only exist during a run, such as the run folder, are still unresolved.
         const mayLook = isReached(place) && !title.includes('{{');
         const { findings = [], disk } = mayLook ? await inspectTarget(place, orders, ask) : {};
-        for (const order of mayLook ? orders : []) findings.push(...(await offerDroppedTable(place, order, ask, laptop)));
+        for (const order of mayLook ? orders : [])
+          findings.push(...(await offerDroppedTable(place, order, ask, laptop)));
         const room = disk === undefined ? {} : { room: { ...disk, needs: orders.map(findNeed) } };
         return { title, findings: [...[logins.get(name) ?? []].flat(), ...findings], ...room };
       }),

@@ -20,7 +20,12 @@ function paramsOf(fields: Partial<TimelineTrack>, kind: 'before' | 'until', give
   const track = { title: 'db', param: 'copy', runbook: 'shop', check: null, points: [], wal: null, problem: null };
   const tracks = [{ ...track, is_leading: true, ...fields }];
   const system = { system: 'shop', title: '', runbook: 'shop', rpo_s: null, tracks, snapshots: [], suspicions: [] };
-  return limitUnlisted(system, { selected: { snapshot: 'first' }, given }, { kind, at: Date.parse(START), isOutage }, NOW);
+  return limitUnlisted(
+    system,
+    { selected: { snapshot: 'first' }, given },
+    { kind, at: Date.parse(START), isOutage },
+    NOW,
+  );
 }
 
 it('leaves the snapshot of an unlisted backup to the run', () => {

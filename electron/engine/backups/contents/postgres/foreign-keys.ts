@@ -26,7 +26,9 @@ const quotedTable = ({ schema, table }: ForeignKeyEnd): string => `${sqlName(sch
 /** Returns an expression for the number of rows that refer to a missing row. */
 export function countOrphans({ child, parent }: ForeignKey): string {
   const isSet = child.columns.map((column) => `c.${sqlName(column)} IS NOT NULL`);
-  const matches = child.columns.map((column, index) => `c.${sqlName(column)} = p.${sqlName(parent.columns[index] ?? '')}`);
+  const matches = child.columns.map(
+    (column, index) => `c.${sqlName(column)} = p.${sqlName(parent.columns[index] ?? '')}`,
+  );
   const hasParent = `EXISTS (SELECT FROM ${quotedTable(parent)} p WHERE ${matches.join(' AND ')})`;
   return `(SELECT count(*) FROM ${quotedTable(child)} c WHERE ${isSet.join(' AND ')} AND NOT ${hasParent})`;
 }

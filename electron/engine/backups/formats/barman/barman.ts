@@ -9,7 +9,12 @@ import { timeFacts } from '../../core/age.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
-import { factsOfPath, findRecoveryPath, lastSegmentOf, type RecoveryPath } from '../../contents/postgres-files/recovery-path.ts';
+import {
+  factsOfPath,
+  findRecoveryPath,
+  lastSegmentOf,
+  type RecoveryPath,
+} from '../../contents/postgres-files/recovery-path.ts';
 import { withStopPosition } from '../../contents/postgres-files/stop-position.ts';
 import { requireTarget, timeLimitOf } from '../../contents/postgres-files/recovery-target.ts';
 import { RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
@@ -190,7 +195,13 @@ function findCatalogFault({ backup, backups, wal, isNewest, path }: BarmanTask):
   );
 }
 
-async function verifyFiles({ context, reading, backup, backups, wal }: BarmanTask): Promise<(InspectedDataFiles & { bases: BaseChain }) | null> {
+async function verifyFiles({
+  context,
+  reading,
+  backup,
+  backups,
+  wal,
+}: BarmanTask): Promise<(InspectedDataFiles & { bases: BaseChain }) | null> {
   reading.begin('intact');
   try {
     const bases = findChain(backup, backups);

@@ -16,7 +16,13 @@ import {
 import { startDataFiles } from '../../contents/postgres-files/start-data-files.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
 import type { TimeLimit } from '../../contents/postgres-files/covered-ranges.ts';
-import { factsOfPath, findRecoveryPath, lastSegmentOf, plainPath, type RecoveryPath } from '../../contents/postgres-files/recovery-path.ts';
+import {
+  factsOfPath,
+  findRecoveryPath,
+  lastSegmentOf,
+  plainPath,
+  type RecoveryPath,
+} from '../../contents/postgres-files/recovery-path.ts';
 import { withStopPosition } from '../../contents/postgres-files/stop-position.ts';
 import {
   cannotReach,
@@ -222,7 +228,11 @@ async function askInfo({ call, spec, account }: Repository): Promise<RepositoryI
 }
 
 /** `pgbackrest verify` reports problems as text and exits with 0 either way. It ignores gaps in the WAL archive. */
-async function verify(repository: Repository, info: RepositoryInfo, { segments, target }: RecoveryPath): Promise<LevelResult> {
+async function verify(
+  repository: Repository,
+  info: RepositoryInfo,
+  { segments, target }: RecoveryPath,
+): Promise<LevelResult> {
   const { call, context } = repository;
   context.tracker?.begin('intact');
   const isToTheEnd = info.isNewest && target === undefined;

@@ -1,6 +1,7 @@
 /** Reads backup_label, which pg_basebackup writes as the first member of base.tar. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { isFile } from '../../../base/files/file-access.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
 import { timelineOf } from '../../contents/postgres-files/wal-names.ts';
 import type { BackupContext } from '../../core/context.ts';
@@ -55,11 +56,18 @@ export async function readLabelText(path: string, context: BackupContext): Promi
   return text;
 }
 
+const labelFilesOf = (backup: string): string[] => [...LABEL_FILES.map((name) => `${backup}/${name}`), backup];
+
+export async function readLocalLabel(path: string, context: BackupContext): Promise<string> {
+  const file = labelFilesOf(path).find((one) => isFile(one));
+  return file === undefined ? '' : readLabelText(file, context);
+}
+
 /** Returns an empty string for a copied data directory, or if the label is unreadable. */
 export function readStoredLabel(at: string, place: BackupLocation, context: BackupContext): Promise<string> {
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
     const head = join(folder, 'head');
-    for (const file of [...LABEL_FILES.map((name) => `${at}/${name}`), at]) {
+    for (const file of labelFilesOf(at)) {
       // Only one of the files exists, so errors are expected.
       const text = await place.copyBeginning(file, HEAD_BYTES, head).then(
         () => readLabelText(head, context),

@@ -14,10 +14,21 @@ import { type DataPiece, findLinkedPieces, findTarPieces } from './data-files.ts
 const OTHER_PIECE = /^(?:pg_wal|\d+)\.tar/u;
 
 /** Throws FaultError if the main archive of a backup is missing. */
-export async function findChainFiles(path: string, bases: readonly EarlierBase[], context: BackupContext): Promise<BaseChain> {
-  const filesOf = async (at: string): Promise<BaseFiles> => ({ pieces: await findPieces(at, context), manifest: manifestIn(at) });
+export async function findChainFiles(
+  path: string,
+  bases: readonly EarlierBase[],
+  context: BackupContext,
+): Promise<BaseChain> {
+  const filesOf = async (at: string): Promise<BaseFiles> => ({
+    pieces: await findPieces(at, context),
+    manifest: manifestIn(at),
+  });
   const earlier: BaseChain['earlier'][number][] = [];
-  for (const { link: { name }, path: at } of bases) earlier.push({ name, ...(await inEarlierBackup(name, () => filesOf(at))) });
+  for (const {
+    link: { name },
+    path: at,
+  } of bases)
+    earlier.push({ name, ...(await inEarlierBackup(name, () => filesOf(at))) });
   return { ...(await filesOf(path)), earlier };
 }
 

@@ -2,9 +2,8 @@
 import { pathOfInput } from '../../core/backup-input.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { FoundFault } from '../../core/fault.ts';
-import { THIS_LAPTOP } from '../../restore-points/this-laptop.ts';
 import { brokenLink, type ChainSource, type EarlierBackup, isUnreadable, missingLink } from '../chain.ts';
-import { type BackupLabel, isParentOf, parseBackupLabel, readLabelText, readStoredLabel } from './backup-label.ts';
+import { type BackupLabel, isParentOf, parseBackupLabel, readLocalLabel, readStoredLabel } from './backup-label.ts';
 
 export interface EarlierBase {
   link: EarlierBackup;
@@ -18,7 +17,7 @@ export async function findEarlierBases(
   source: ChainSource,
   context: BackupContext,
 ): Promise<EarlierBase[] | FoundFault> {
-  let label = parseBackupLabel(await readStoredLabel(path, THIS_LAPTOP, context));
+  let label = parseBackupLabel(await readLocalLabel(path, context));
   if (label?.parent == null) return [];
   // Two servers can have a backup at the same position, so those with a similar name come first.
   const unused = new Set((await source.listEarlier()).toSorted((a, b) => Number(b.isRelated) - Number(a.isRelated)));
@@ -50,9 +49,10 @@ export async function findEarlierBases(
 
 /** A folder is not downloaded for its label. */
 async function readLabel(link: EarlierBackup, context: BackupContext): Promise<BackupLabel | null> {
-  if (link.folder !== undefined) return parseBackupLabel(await readStoredLabel(link.folder.at, link.folder.place, context));
+  if (link.folder !== undefined)
+    return parseBackupLabel(await readStoredLabel(link.folder.at, link.folder.place, context));
   const opened = await link.open();
-  const text = isUnreadable(opened) ? '' : await readLabelText(await pathOfInput(opened, context), context);
+  const text = isUnreadable(opened) ? '' : await readLocalLabel(await pathOfInput(opened, context), context);
   await link.close();
   return parseBackupLabel(text);
 }

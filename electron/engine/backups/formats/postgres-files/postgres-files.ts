@@ -41,42 +41,46 @@ export const postgresFiles: FileFormat = {
 
 function readerOf(earlier: readonly EarlierBase[]): BackupReader {
   return {
-  readWithWal: (task, path) => readWithWal(task, path, earlier),
+    readWithWal: (task, path) => readWithWal(task, path, earlier),
 
-  async inspect(path, context): Promise<BackupInspection> {
-    try {
-      const found = await inspectChain(await findChainFiles(path, earlier, context), context);
-      const { firstSegment, madeMs } = found;
-      if (firstSegment !== null && !found.ownSegments.includes(firstSegment))
-        return notListed(
-          faultCorrupt(
-            `PostgreSQL cannot start from the backup: WAL segment ${firstSegment} is missing. If pg_wal.tar is next to the backup, specify the folder that contains both. Otherwise, specify the WAL archive with --wal, or run pg_basebackup with -X stream`,
-          ),
-        );
-      return {
-        listed: levelVerified('reading the data files', found.detail),
-        intact: found.intact,
-        restoredSize: found.size,
-        facts: { data_files: true, ...(found.isUnannounced && { is_live_copy: true }) },
-        dumpedFrom: { name: 'PostgreSQL', series: String(found.major) },
-        ...(madeMs === null ? {} : { madeAt: { at: madeMs, by: 'pg_control' } }),
-      };
-    } catch (thrown) {
-      if (thrown instanceof FaultError) return notListed(thrown);
-      throw thrown;
-    }
-  },
+    async inspect(path, context): Promise<BackupInspection> {
+      try {
+        const found = await inspectChain(await findChainFiles(path, earlier, context), context);
+        const { firstSegment, madeMs } = found;
+        if (firstSegment !== null && !found.ownSegments.includes(firstSegment))
+          return notListed(
+            faultCorrupt(
+              `PostgreSQL cannot start from the backup: WAL segment ${firstSegment} is missing. If pg_wal.tar is next to the backup, specify the folder that contains both. Otherwise, specify the WAL archive with --wal, or run pg_basebackup with -X stream`,
+            ),
+          );
+        return {
+          listed: levelVerified('reading the data files', found.detail),
+          intact: found.intact,
+          restoredSize: found.size,
+          facts: { data_files: true, ...(found.isUnannounced && { is_live_copy: true }) },
+          dumpedFrom: { name: 'PostgreSQL', series: String(found.major) },
+          ...(madeMs === null ? {} : { madeAt: { at: madeMs, by: 'pg_control' } }),
+        };
+      } catch (thrown) {
+        if (thrown instanceof FaultError) return notListed(thrown);
+        throw thrown;
+      }
+    },
 
-  restore: (path, context, { database, dumpedFrom }) =>
-    startDataFiles(context, {
-      major: Number(dumpedFrom?.series),
-      database,
-      async write(cluster) {
-        const { isUnannounced, chain } = await unpackChain(await findChainFiles(path, earlier, context), cluster, context);
-        return { chain, warning: isUnannounced ? LIVE_POSTGRES_COPY : undefined };
-      },
-    }),
-};
+    restore: (path, context, { database, dumpedFrom }) =>
+      startDataFiles(context, {
+        major: Number(dumpedFrom?.series),
+        database,
+        async write(cluster) {
+          const { isUnannounced, chain } = await unpackChain(
+            await findChainFiles(path, earlier, context),
+            cluster,
+            context,
+          );
+          return { chain, warning: isUnannounced ? LIVE_POSTGRES_COPY : undefined };
+        },
+      }),
+  };
 }
 
 /** Builds the standard commands that restore a PostgreSQL data directory. */

@@ -19,11 +19,19 @@ import { describeBaseBackup, withSeparateArchive } from './separate-archive.ts';
 const WITHOUT_ARCHIVE = 'the WAL archive does not reach back to this backup, so only its own WAL was replayed';
 
 /** Returns a warning if the backup must be read without the archive. */
-export async function readWithWal(task: ReadTask, path: string, earlier: readonly EarlierBase[]): Promise<string | null> {
+export async function readWithWal(
+  task: ReadTask,
+  path: string,
+  earlier: readonly EarlierBase[],
+): Promise<string | null> {
   const { spec, reading } = task;
   try {
     const read = await withSeparateArchive(spec, task.context, async (paths, context) =>
-      readLevels({ ...task, context, use: (copy) => task.use({ ...copy, input: path }) }, await findChainFiles(path, earlier, context), paths),
+      readLevels(
+        { ...task, context, use: (copy) => task.use({ ...copy, input: path }) },
+        await findChainFiles(path, earlier, context),
+        paths,
+      ),
     );
     if (read === null || typeof read === 'string') return read;
     throw new FaultError(read.summary, read.evidence.fault);
@@ -56,7 +64,12 @@ async function readLevels(task: ReadTask, chain: BaseChain, paths: WalPaths): Pr
   const needed = neededWal(paths, first);
   const newest = wal.segments.at(-1) ?? null;
   if (reading.wants('intact') && !reading.wants('restored')) await verifyWal(needed, context);
-  reading.note({ data_files: true, dumped_from: `PostgreSQL ${major}`, wal_max: newest, ...factsOfPath(recoveryPath, first, newest) });
+  reading.note({
+    data_files: true,
+    dumped_from: `PostgreSQL ${major}`,
+    wal_max: newest,
+    ...factsOfPath(recoveryPath, first, newest),
+  });
   reading.note({ ...timeFacts(endedMs, context.clock.now()), dated_by: 'its WAL' });
   reading.set('listed', levelVerified('reading the data files', `${found.detail}, WAL up to ${newest ?? 'none'}`));
   if (reading.wants('intact')) reading.set('intact', found.intact);
@@ -64,7 +77,15 @@ async function readLevels(task: ReadTask, chain: BaseChain, paths: WalPaths): Pr
     endedMs,
     copies: [endedMs, ...(reading.timing?.copies.slice(1) ?? [])],
     replayed: reading.wants('restored')
-      ? await recoverWithWal(task, { ...found, bases: chain, wal: needed, newest, isNewest: true, endedMs, path: recoveryPath })
+      ? await recoverWithWal(task, {
+          ...found,
+          bases: chain,
+          wal: needed,
+          newest,
+          isNewest: true,
+          endedMs,
+          path: recoveryPath,
+        })
       : null,
     findEnd: () => wal.findEnd(recoveryPath.segments.filter((segment) => segment >= base.wal.last)),
   });

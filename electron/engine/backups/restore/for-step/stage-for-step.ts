@@ -211,7 +211,8 @@ async function stageSource(
   for (const copy of copies) {
     const order = demandsOn(copy === backup.copies[0] && (!isReplayed || isLatest === true), request);
     restore.onSelected(backup, copy);
-    const input = restore.refuseCopy(copy) ?? (await stageCopy({ order, restore, backup, copy, time, isCutoff }, context));
+    const input =
+      restore.refuseCopy(copy) ?? (await stageCopy({ order, restore, backup, copy, time, isCutoff }, context));
     if ('outcome' in input || time === undefined) return input;
     if (isReplayed) return lagMs === undefined ? input : withArchiveLag(input, lagMs);
     // A full read may reveal that the backup is more recent than its name suggests.

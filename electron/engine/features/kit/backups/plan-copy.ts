@@ -224,7 +224,8 @@ async function listRestorePoint(
   }
   const { depends_on: earlier = [] } = tested ?? (await readInFull(spec, store.context));
   const [found] = (await findRestorePoints(at, store.place, spec)).copies;
-  const content = found?.folder === undefined ? await listFiles(spec, earlier, store) : await listFolders(at, earlier, store);
+  const content =
+    found?.folder === undefined ? await listFiles(spec, earlier, store) : await listFolders(at, earlier, store);
   if (isDated(posix.basename(at))) return content;
   // The date may come from a folder around the backup, which the copy does not have.
   return { ...content, files: content.files.map((file) => ({ ...file, mtimeMs: Math.min(file.mtimeMs, madeMs) })) };
@@ -259,10 +260,17 @@ async function listFiles(spec: BackupSpec, earlier: readonly string[], { place }
 }
 
 async function listFolders(at: string, earlier: readonly string[], store: SourceStore): Promise<Content> {
-  const base = commonFolder(parentOf(at), earlier.map((link) => ({ at: link })));
+  const base = commonFolder(
+    parentOf(at),
+    earlier.map((link) => ({ at: link })),
+  );
   const all: Content[] = [];
   for (const link of [at, ...earlier]) all.push(await listFolder(link, store, base));
-  return { name: all[0]?.name ?? '', files: all.flatMap(({ files }) => files), folders: all.flatMap(({ folders }) => folders) };
+  return {
+    name: all[0]?.name ?? '',
+    files: all.flatMap(({ files }) => files),
+    folders: all.flatMap(({ folders }) => folders),
+  };
 }
 
 function commonFolder(folder: string, files: readonly Pick<ListedFile, 'at'>[]): string {

@@ -48,7 +48,10 @@ function listSystemsOfServer(catalog: SnapshotCatalog, system: string, context: 
 }
 
 /** Returns the arguments of `blackstart restore` that locate the backup. */
-export function locateBackup(probe: Pick<ProbeOf<'backup'>, 'at' | 'stanza' | 'endpoint' | 'region' | 'ca'>, context: Pick<ProbeContext, 'resolve'>): string[] {
+export function locateBackup(
+  probe: Pick<ProbeOf<'backup'>, 'at' | 'stanza' | 'endpoint' | 'region' | 'ca'>,
+  context: Pick<ProbeContext, 'resolve'>,
+): string[] {
   const { at, stanza } = probe;
   const address = isRemoteLocation(at) ? at.replace(/(?<=:\/\/[^/:@]*):[^/]*(?=@)/u, '') : context.resolve(at);
   const options = Object.entries({ stanza, ...storeSettingsOf(probe) });
