@@ -165,12 +165,12 @@ describe('PostgreSQL data files', () => {
     expect(found.summary).toContain(parcelsFile);
   });
 
-  it('without a manifest warn of an emptied table, and fail for a zeroed index page that checksums miss', async () => {
+  it('without a manifest fail for an emptied table, and for a zeroed index page that checksums miss', async () => {
     const copy = copyOf('plain');
     rmSync(join(copy, 'backup_manifest'));
     replace(join(copy, routesFile), () => Buffer.alloc(0));
     const emptied = await bench.probe({ ...probe, at: copy, level: 'restored' });
-    expect(emptied).toMatchObject({ outcome: 'warn', summary: expect.stringContaining('routes in depot') });
+    expect(emptied).toMatchObject({ outcome: 'fail', summary: expect.stringContaining('routes in depot') });
     replace(join(copy, indexFile), (bytes) => bytes.fill(0, 8192, 2 * 8192));
     const found = await bench.probe({ ...probe, at: copy, level: 'restored' });
     expect(found).toMatchObject({ outcome: 'fail', summary: expect.stringMatching(/parcels_pkey in depot.*REINDEX/u) });
