@@ -235,6 +235,8 @@ export const PausedJob = z.object({
   schedule: z.string().optional(),
   /** What its release does, if it is not a job. */
   effect: z.enum(['monitoring', 'object', 'certificate', 'dns', 'mail', 'accounts', 'login', 'tunnel']).optional(),
+  /** What to change before its release. It replaces the usual warning. */
+  caution: z.string().optional(),
   /** The units that its release starts, if it stands for several. */
   units: z.array(z.string()).optional(),
   /** Set if its code was read, and has no backup command. */

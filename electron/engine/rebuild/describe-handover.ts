@@ -34,7 +34,7 @@ export function describeHandover(handover: SiteHandover): string[] {
     ...describeLists(listOldAddressLists(handover)),
     ...section(
       'Paused until you release them:',
-      paused.map(({ name, release }) => `${name}: ${release}`),
+      paused.flatMap(({ name, release, caution }) => [`${name}: ${release}`, ...(caution ? [`  ${caution}`] : [])]),
     ),
     ...announceTunnels(paused),
     ...describeKeptItems(kept),

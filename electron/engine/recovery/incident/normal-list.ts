@@ -181,7 +181,7 @@ function listJobs(sites: readonly NewSite[], undecided: readonly Finding[]): Nor
       const namesakes = paused.slice(0, index).filter(({ name }) => name === job.name).length;
       const id = `${system}/${job.name}${namesakes === 0 ? '' : `#${namesakes + 1}`}`;
       const hold = describeHold(job, undecided);
-      const caution = `${describeCaution(job)} ${hold ?? ''}`.trim();
+      const caution = `${job.caution ?? describeCaution(job)} ${hold ?? ''}`.trim();
       const { state, text, is_manual } = results.get(id) ?? open(caution);
       return {
         id,

@@ -15,7 +15,7 @@ import { engineOfServer, needsDumps } from '../../../databases/registry.ts';
 import { withDeclaredDatabases } from '../../../snapshots/store/declared-databases.ts';
 import { endOfSecond, type StartTimes } from '../../../snapshots/store/upgrades.ts';
 import { withOutsideAddresses } from '../../links/outside-addresses.ts';
-import { baseNameOf } from '../../../applications/detect.ts';
+import { actsByItself } from '../../../snapshots/store/acting-controllers.ts';
 import { describeRefused, findMissingReferences } from './access-gaps.ts';
 import { withoutClusterParts } from './cluster-parts.ts';
 import { findLinks, surroundingsOf } from './other-namespaces.ts';
@@ -47,16 +47,10 @@ export type ResolveImages = (
 const byId = (objects: readonly LiveObject[]): LiveObject[] =>
   objects.toSorted((a, b) => compareCodeUnits(idOf(a), idOf(b)));
 
-/**
- * Most controllers only act outside the cluster for objects that a rebuild holds back. These do so as soon as they
- * start: on the DNS zone, the node groups and the Git repository of the old site.
- */
-const ACTS_BY_ITSELF = /external-dns|cluster-autoscaler|image-updater/u;
-
 /** Corrects the role of a controller, which looks like a worker because it has no port for users. */
 function withControllerRole(workload: LiveWorkload, found: ClusterWideReading | undefined): LiveWorkload {
   const { id, role, containers } = workload;
-  if (containers.some(({ image }) => ACTS_BY_ITSELF.test(baseNameOf(image)))) return { ...workload, role: 'job' };
+  if (containers.some(({ image }) => actsByItself(image))) return { ...workload, role: 'job' };
   if (found?.summary.controllers.includes(id) !== true || role === 'database') return workload;
   return { ...workload, role: role === 'proxy' || found.proxies.includes(id) ? 'proxy' : 'application' };
 }

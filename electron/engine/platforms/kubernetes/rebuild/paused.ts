@@ -14,6 +14,7 @@ import { type Fields, fieldsAt, idOf, listOf, recordsAt, removeFields, replicasO
 import { inPhase } from './planned-objects.ts';
 import { containersOf, podSpecOf } from '../pod-spec.ts';
 import { heldName } from './held-back.ts';
+import { guardKarpenter } from './karpenter.ts';
 import { isMonitoring, typeOfId } from '../../../../contract/cluster-needs.ts';
 import { groupOf, isBuiltInGroup } from '../../../snapshots/store/kubernetes-files.ts';
 import type { PlannedObject } from './phases.ts';
@@ -153,10 +154,11 @@ export async function listPaused(
     isShared
       ? `found=$(${kubectl('get', id, '--ignore-not-found', '--output=name')}) && { [ -n "$found" ] || ${applyHeld(cluster, id)}; }`
       : applyHeld(cluster, id);
+  const ofWorkloads = inPhase(planned, 'workload')
+    .filter(({ id }) => paused.includes(id))
+    .map((one) => guardKarpenter(context, one, { name: one.id, ...backupOf(one), release: release(one) }));
   return [
-    ...inPhase(planned, 'workload')
-      .filter(({ id }) => paused.includes(id))
-      .map((one) => ({ name: one.id, ...backupOf(one), release: release(one) })),
+    ...(await Promise.all(ofWorkloads)),
     ...inPhase(planned, 'held').map((one) => ({
       name: one.id,
       ...effectOf(one),

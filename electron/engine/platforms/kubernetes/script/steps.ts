@@ -1,6 +1,6 @@
 /** The printed steps that rebuild a namespace on a new cluster. */
 import { isDeepStrictEqual } from 'node:util';
-import type { KubernetesNamespace } from '../../../../contract/snapshot.ts';
+import { declaredImageOf, type KubernetesNamespace, type Workload } from '../../../../contract/snapshot.ts';
 import { PUSH } from '../steps/cluster-target.ts';
 import { restoredTargetOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { listOutsideDatabases } from '../steps/outside-databases.ts';
@@ -8,11 +8,13 @@ import { canStop, planQuietly } from '../rebuild/apply-tasks.ts';
 import { type ClusterContext, namespaceOf } from '../rebuild/cluster.ts';
 import { withoutDns } from '../rebuild/external-dns.ts';
 import { releaseSecrets } from '../rebuild/helm-records.ts';
+import { KARPENTER_CAUTION } from '../rebuild/karpenter.ts';
 import { type Fields, fieldsAt } from '../rebuild/objects.ts';
 import { asStopped, withoutAcme } from '../rebuild/paused.ts';
 import { inPhase, planObjects } from '../rebuild/planned-objects.ts';
 import { ownTag, repositoryOf } from '../rebuild/registry.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
+import { isKarpenter } from '../../../snapshots/store/acting-controllers.ts';
 import { parseImageName } from '../../../snapshots/store/image-name.ts';
 import { CREATE_BLOB_FOLDER, printBlob } from '../../../features/recovery-script/print-blob.ts';
 import { SKOPEO_FOLDER_VERSION, skopeoFiles } from '../../../snapshots/store/registry-form.ts';
@@ -44,6 +46,7 @@ type Select = (planned: PlannedObject[], context: ClusterContext) => Fields[] | 
 const APPLIED = ['config', 'workload', 'custom', 'expose'];
 
 const contentsOf = (objects: readonly PlannedObject[]): Fields[] => objects.map(({ content }) => content);
+const runsKarpenter = (workload: Workload): boolean => isKarpenter(declaredImageOf(workload));
 const listed = (what: string, names: readonly string[] = []): string[] =>
   names.length === 0 ? [] : [`${what}: ${names.join(', ')}.`];
 
@@ -226,6 +229,7 @@ export class ClusterSteps implements SiteSteps {
         is_running && !paused.includes(name) && /^(?:deployment|statefulset|daemonset)\//u.test(name),
     );
     list.say(...listed('These stay paused', paused));
+    if (snapshot.workloads.some(runsKarpenter)) list.say(KARPENTER_CAUTION);
     list.run(
       this.#apply('workloads', (planned) => [
         ...contentsOf(inPhase(planned, 'custom')),
@@ -257,10 +261,13 @@ export class ClusterSteps implements SiteSteps {
       ({ name, is_running }) => is_running && paused.includes(name) && !name.startsWith('job/'),
     );
     return [
-      ...resumable.map(({ name }) => ({
-        name,
-        line: original(releaseFile(name), ({ id }) => id === name),
-      })),
+      ...resumable.map((workload) => {
+        const { name } = workload;
+        // Applying Karpenter as it was would bring production's cluster name back.
+        if (runsKarpenter(workload))
+          return { name: `${name}, after you have changed its CLUSTER_NAME`, line: this.#kubectl('scale', name, '--replicas=1') };
+        return { name, line: original(releaseFile(name), ({ id }) => id === name) };
+      }),
       ...releaseSeparate(this.#rebuild),
       {
         name: 'the rest, such as WAL archiving, backup schedules, GitOps, certificate renewal and external-dns',
