@@ -77,7 +77,7 @@ export const Workload = z.object({
   image: ImageUse.nullable(),
   /** The name of its image, if that was not available to be stored. */
   missing_image: Text.optional(),
-  /** Those of a pod's init containers and sidecars, or of a service's hooks and image volumes. */
+  /** Those of its image volumes, and of a pod's init containers and sidecars or a service's hooks. */
   other_images: many(ImageUse.extend({ container: Text })).optional(),
   user: Text,
   /** `is_default_address` is set if the address comes from the container engine, and not from the config. */

@@ -29,6 +29,14 @@ export const containersOf = (object: unknown): Fields[] => [
 
 export const volumesOf = (object: unknown): Fields[] => listAt(podSpecOf(object), 'volumes').filter(isRecord);
 
+/** Returns the volumes that mount an image. `source` is the part that has its `reference`. */
+export function imageVolumesOf(object: unknown): { volume: string; reference: string; source: Fields }[] {
+  return volumesOf(object).flatMap(({ name, image: source }) => {
+    const reference = textAt(source, 'reference');
+    return reference === undefined || !isRecord(source) ? [] : { volume: String(name), reference, source };
+  });
+}
+
 /** Returns false for an operator's object whose containers only amend those that the operator creates. */
 export function definesPods(object: unknown): boolean {
   if (podTemplateOf(object) === object && textAt(object, 'kind') !== 'Pod') return false;

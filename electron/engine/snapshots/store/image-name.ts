@@ -28,6 +28,12 @@ export function parseImageName(name: string): ImageName | null {
   return { registry, path: registry === 'docker.io' && !path.includes('/') ? `library/${path}` : path, tag, digest };
 }
 
+/** Without a tag or a digest, any word is a valid image name. */
+export function hasVersion(name: string): boolean {
+  const parsed = parseImageName(name);
+  return parsed !== null && (parsed.tag !== null || parsed.digest !== null);
+}
+
 export const formatImageName = ({ registry, path, tag, digest }: ImageName): string =>
   `${registry}/${path}${tag === null ? '' : `:${tag}`}${digest === null ? '' : `@${digest}`}`;
 

@@ -24,6 +24,7 @@ import { readReleases } from './helm-releases.ts';
 import type { LiveObject } from './kubectl.ts';
 import type { NamespaceListing } from './list-namespace.ts';
 import { dataOf, idOf, isCustom, isKind, LiveObjects } from './live-objects.ts';
+import { findNamedImages } from './named-images.ts';
 import { listCertificates, listSecrets } from './namespace-secrets.ts';
 import { findOperatorClaims, findOperatorDatabases } from './operator-databases.ts';
 import { addressesOf, distinct, findGitOps, findHosts, findNeeds } from './references.ts';
@@ -96,7 +97,9 @@ export async function describeNamespace(
     ...helm.releases.flatMap((one) => one.images).filter((name) => !isExcluded(name)),
     ...(settings.images ?? []),
   ];
-  const running = findRunningImages(workloads, managing, idle, live);
+  const controllers = workloads.filter(({ id }) => wide?.summary.controllers.includes(id));
+  const named = findNamedImages(controllers, managing).filter((name) => !isExcluded(name));
+  const running = findRunningImages(workloads, managing, { idle, named }, live);
   const images = await resolveImages(running.wanted, { platform, pullSecrets: pullSecretsOf(live) });
 
   const clusterId = listing.outside.find((one) => idOf(one) === 'namespace/kube-system')?.metadata.uid ?? null;
@@ -148,9 +151,10 @@ export async function describeNamespace(
         ip_addresses: distinct(objects.flatMap(addressesOf)).filter((one) => isIP(one) !== 0),
       },
       workloads: workloads.map((workload) =>
-        describeWorkload(workload, stripObject(workload.object, live), (container) =>
-          images.idOf(container.image, running.ofContainer.get(container)?.imageId ?? null),
-        ),
+        describeWorkload(workload, stripObject(workload.object, live), (name, container) => {
+          const wanted = container === undefined ? running.byName(name) : running.ofContainer.get(container);
+          return images.idOf(name, wanted?.imageId ?? null);
+        }),
       ),
       images: images.images,
       certificates: tls.certificates,

@@ -14,7 +14,7 @@ import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { LiveObject } from './kubectl.ts';
 import { dataOf, isKind } from './live-objects.ts';
 import { isNestedTooDeeply } from '../../../base/files/nesting.ts';
-import { containersOf } from '../pod-spec.ts';
+import { containersOf, imageVolumesOf } from '../pod-spec.ts';
 
 export interface LiveRelease {
   summary: HelmRelease;
@@ -81,9 +81,10 @@ function describe(
       has_subcharts: hasSubcharts,
     },
     record,
-    images: [...ofHooks, ...rendered.filter((one) => textAt(one, 'kind') === 'Job')]
-      .flatMap(containersOf)
-      .flatMap((container) => textAt(container, 'image') ?? []),
+    images: [...ofHooks, ...rendered.filter((one) => textAt(one, 'kind') === 'Job')].flatMap((one) => [
+      ...containersOf(one).flatMap((container) => textAt(container, 'image') ?? []),
+      ...imageVolumesOf(one).map(({ reference }) => reference),
+    ]),
     gaps: isElsewhere ? [gap('config', 'warn', elsewhere, `release:${name}`)] : [],
   };
 }

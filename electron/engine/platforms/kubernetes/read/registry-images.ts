@@ -23,6 +23,8 @@ export interface WantedImage {
   name: string;
   /** The `imageID` in the status of a pod, or null if no pod runs it. */
   imageId: string | null;
+  /** Only a setting names it, so it may never be used, and its registry may be out of reach. */
+  isOptional?: boolean;
 }
 
 export interface ResolvedImages {
@@ -65,7 +67,7 @@ export async function resolveImages(
   };
   const found = new Map<string, { name: string; at: Located }>();
   const gaps: SnapshotGap[] = [];
-  for (const { name, imageId } of new Map(wanted.map((one) => [keyOf(one.name, one.imageId), one])).values()) {
+  for (const { name, imageId, isOptional = false } of new Map(wanted.map((one) => [keyOf(one.name, one.imageId), one])).values()) {
     const written = parseImageName(name);
     if (written === null) {
       gaps.push(
@@ -76,8 +78,11 @@ export async function resolveImages(
     // The runtime may report another repository that has the same image.
     const running = parseImageName(imageId?.replace(/^docker-pullable:\/\//u, '') ?? '')?.digest ?? null;
     const image = { ...written, digest: written.digest ?? running };
-    const at = await findDigest(name, image);
-    if (at === null) gaps.push(gap('images', 'fail', describeUnavailable(name, image)));
+    const asked = findDigest(name, image);
+    const at = await (isOptional ? asked.catch(nullIfUnreachable) : asked);
+    if (at === null && isOptional)
+      gaps.push(gap('images', 'warn', `An operator may start ${name}. ${describeUnavailable(name, image)}`, name));
+    else if (at === null) gaps.push(gap('images', 'fail', describeUnavailable(name, image)));
     else found.set(keyOf(name, imageId), { name, at: { ...image, digest: at } });
     if (at !== null && image.digest === null && imageId !== null)
       gaps.push(

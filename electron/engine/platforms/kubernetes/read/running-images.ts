@@ -1,18 +1,19 @@
 /** Finds out which build of each image a namespace runs. A tag may have moved since its pods started. */
 import type { SnapshotGap } from '../../../../contract/snapshot.ts';
 import { listAt, textAt } from '../../../base/files/foreign-yaml.ts';
-import { parseImageName } from '../../../snapshots/store/image-name.ts';
+import { parseImageName, qualifyImageName } from '../../../snapshots/store/image-name.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { LiveObject } from './kubectl.ts';
 import type { LiveObjects } from './live-objects.ts';
 import type { Container } from './pod-settings.ts';
 import type { WantedImage } from './registry-images.ts';
 import type { LiveWorkload } from './workloads.ts';
-import { containersOf } from '../pod-spec.ts';
+import { containersOf, imageVolumesOf } from '../pod-spec.ts';
 
 export interface RunningImages {
   wanted: WantedImage[];
   ofContainer: ReadonlyMap<Container, WantedImage>;
+  byName(name: string): WantedImage;
   gaps: SnapshotGap[];
 }
 
@@ -42,11 +43,12 @@ const tagOf = (name: string): string => parseImageName(name)?.tag ?? 'latest';
 /**
  * @param operated The objects from which operators make pods.
  * @param idle The names of other images. No pod has to run them.
+ * @param named The images that only a setting names.
  */
 export function findRunningImages(
   workloads: readonly LiveWorkload[],
   operated: readonly LiveObject[],
-  idle: readonly string[],
+  { idle, named }: Record<'idle' | 'named', readonly string[]>,
   live: LiveObjects,
 ): RunningImages {
   const runningUnder = (root: LiveObject): Running[] => live.podsAmong(live.partsOf(root)).flatMap(runningIn);
@@ -75,5 +77,12 @@ export function findRunningImages(
   const byName = (name: string): WantedImage => running.find((one) => one.name === name) ?? { name, imageId: null };
   const all = workloads.flatMap(({ containers }) => containers);
   const ofContainer = new Map(all.map((container) => [container, found.get(container) ?? byName(container.image)]));
-  return { wanted: [...ofContainer.values(), ...others, ...idle.map(byName)], ofContainer, gaps };
+  const pods = operated.flatMap((root) => live.podsAmong(live.partsOf(root)));
+  const mounted = [...workloads.map(({ object }) => object), ...pods].flatMap(imageVolumesOf);
+  const unstarted = [...idle, ...mounted.map(({ reference }) => reference)];
+  const needed = [...ofContainer.values(), ...others, ...unstarted.map(byName)];
+  const optional = named
+    .filter((name) => !needed.some((one) => qualifyImageName(one.name) === qualifyImageName(name)))
+    .map((name) => ({ name, imageId: null, isOptional: true }));
+  return { wanted: [...needed, ...optional], ofContainer, byName, gaps };
 }

@@ -8,7 +8,7 @@ import { idOf, isKind, type LiveObjects, selects, textsAt } from './live-objects
 import { type Container, readContainer } from './pod-settings.ts';
 import { isSchedule } from './select-objects.ts';
 import { isJob } from '../../../snapshots/inventory/jobs.ts';
-import { containersOf, definesPods, mainContainersOf, podTemplateOf } from '../pod-spec.ts';
+import { containersOf, definesPods, imageVolumesOf, mainContainersOf, podTemplateOf } from '../pod-spec.ts';
 import { isTunnelImage } from '../../../snapshots/inventory/tunnels.ts';
 
 export interface LiveWorkload {
@@ -102,22 +102,26 @@ function portsOf({ object, services }: LiveWorkload): Workload['ports'] {
 
 /**
  * @param stored The object as the snapshot has it, which an autoscaler does not change.
- * @param digestOf Returns null for an image that could not be found.
+ * @param digestOf Returns null for an image that could not be found. That of a volume has no container.
  */
 export function describeWorkload(
   workload: LiveWorkload,
   stored: unknown,
-  digestOf: (container: Container) => string | null,
+  digestOf: (image: string, container?: Container) => string | null,
 ): Workload {
   const { id, role, containers } = workload;
   const template = podTemplateOf(stored);
   const [main] = containers;
   const used = containers.flatMap((container) => {
-    const digest = digestOf(container);
+    const digest = digestOf(container.image, container);
     return digest === null ? [] : { container: container.name, id: digest, name: container.image };
   });
   const own = used.find(({ container }) => container === main?.name);
-  const others = used.filter((one) => one !== own);
+  const mounted = imageVolumesOf(template).flatMap(({ volume, reference }) => {
+    const digest = digestOf(reference);
+    return digest === null ? [] : { container: `volume ${volume}`, id: digest, name: reference };
+  });
+  const others = [...used.filter((one) => one !== own), ...mounted];
   const spec = containersOf(template).find((one) => textAt(one, 'name') === main?.name);
   const mounts = containers.flatMap((one) => one.mounts).filter(({ kind }) => kind !== 'tmpfs');
   return {

@@ -103,9 +103,11 @@ export const applyConfig: ClusterTask = async (context) => {
     context,
     config.filter(({ kind }) => kind !== 'Namespace'),
   );
-  const objects = [...contentsOf(others), ...(await releaseSecrets(context))];
-  await keepReplacedObjects(context, objects);
-  await applyAndList(context, [...(isMissing ? [namespace] : []), ...objects]);
+  const releases = await releaseSecrets(context);
+  await keepReplacedObjects(context, [...contentsOf(others), ...releases]);
+  // An immutable or cluster-wide object could not get the images' new names later.
+  const settled = contentsOf(others.filter(({ namesImages }) => namesImages !== true));
+  await applyAndList(context, [...(isMissing ? [namespace] : []), ...settled, ...releases]);
   return {};
 };
 
@@ -129,9 +131,12 @@ export const applyStopped: ClusterTask = async (context) => {
   const workloads = inPhase(planned, 'workload');
   const { secrets, instructions } = prepareOperatorDatabases(context, planned);
   const claims = await listNewClaims(context, inPhase(planned, 'claim'));
-  // Helm's records need the image names, which are only known after the pull test.
+  // These and Helm's records need the image names, which are only known after the pull test.
+  const naming = inPhase(planned, 'config').filter(({ namesImages }) => namesImages === true);
+  const config = contentsOf(await withoutExisting(context, naming));
   const history = [...(await releaseSecrets(context)), ...(await listMissingHistory(context))];
   await applyAndList(context, [
+    ...config,
     ...secrets,
     ...history,
     ...claims,

@@ -5,6 +5,7 @@ import { type HelmRecord, readNamespace } from '../../../snapshots/store/kuberne
 import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
 import { type Fields, mapTexts } from './objects.ts';
 import { classMapOf, localiser } from './planned-objects.ts';
+import { findImageId, renameInValue } from './image-references.ts';
 import { nameInCluster } from './images.ts';
 import { parseRegistry } from './registry.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
@@ -41,9 +42,11 @@ function adaptDocument(context: ClusterContext, document: string): string {
     text = replaceField(text, `${what}ClassName`, (old) => classMapOf(context, what).get(old));
   // This laptop only serves the images for a while.
   if (parseRegistry(readValue(context.values, 'registry')) === null) return text;
+  for (const field of ['imageName', 'reference', 'value'])
+    text = replaceField(text, field, (old) => renameInValue(context, old));
   return replaceField(text, 'image', (old) => {
-    const image = context.snapshot().images.find(({ names }) => names.includes(old));
-    return image && nameInCluster(context, old, image.id);
+    const id = findImageId(context.snapshot(), old);
+    return id && nameInCluster(context, old, id);
   });
 }
 

@@ -7,10 +7,10 @@ import { type TaskContext, waitUntil } from '../../../rebuild/task.ts';
 import { APPLY, TEMPORARY_LABEL } from '../steps/cluster-access.ts';
 import { PUSH } from '../steps/cluster-target.ts';
 import { controllersOf } from '../steps/controllers.ts';
-import { qualifyImageName } from '../../../snapshots/store/image-name.ts';
 import { askLocally } from '../../../snapshots/store/kubectl.ts';
 import { containersOf, podSpecOf } from '../pod-spec.ts';
 import { Cluster } from './cluster.ts';
+import { findImageId, renameImageReferences } from './image-references.ts';
 import { type ImageContext, nameInCluster, pushAll, registryOf, renamedRegistries } from './images.ts';
 import { describePod, type Fields, fieldsAt, hasEnded, idOf, listOf, recordsAt } from './objects.ts';
 import { LOGIN_SECRET, pullsWithLogin } from './planned-objects.ts';
@@ -54,12 +54,12 @@ function runnerOf({ laptop }: Cluster, argv: readonly string[]): TaskContext['ru
 function pointAtRegistry(context: Pick<MoveContext, 'values' | 'snapshot'>, object: Fields): boolean {
   const before = JSON.stringify(object);
   const spec = podSpecOf(object);
+  renameImageReferences(context, object);
   for (const container of containersOf(object)) {
     const name = textAt(container, 'image') ?? '';
-    const isNamed = (names: string[]): boolean => names.map(qualifyImageName).includes(qualifyImageName(name));
-    const image = context.snapshot().images.find(({ id, names }) => name.endsWith(`@${id}`) || isNamed(names));
-    if (image === undefined) continue;
-    container['image'] = nameInCluster(context, name, image.id);
+    const id = findImageId(context.snapshot(), name);
+    if (id === undefined) continue;
+    container['image'] = nameInCluster(context, name, id);
     const secrets = recordsAt(spec, 'imagePullSecrets');
     if (pullsWithLogin(context) && !secrets.some((one) => one['name'] === LOGIN_SECRET))
       spec['imagePullSecrets'] = [...secrets, { name: LOGIN_SECRET }];

@@ -156,4 +156,6 @@ export interface PlannedObject extends Entry {
   content: Fields;
   /** The id of the stored image, keyed by the name of the container. */
   images: Map<string, string | undefined>;
+  /** It names a stored image outside its containers. Only the pull test shows which name the cluster needs. */
+  namesImages?: boolean;
 }

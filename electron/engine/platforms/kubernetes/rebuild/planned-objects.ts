@@ -16,6 +16,7 @@ import { claimSpecsOf, INGRESS_CLASS, ingressClassOf } from './classes.ts';
 import { makeLocationReadOnly } from '../velero/locations.ts';
 import { Cluster, type ClusterContext, findResource, namespaceOf } from './cluster.ts';
 import { databasePodAddresses, withoutRequiredTls } from './database-pods.ts';
+import { renameImageReferences } from './image-references.ts';
 import { imageIdOf, nameInCluster } from './images.ts';
 import { fieldsAt, idOf, recordsAt, removeFields, withTexts } from './objects.ts';
 import { type Entry, isWorkloadKind, type Phase, phaseOf, type PlannedObject } from './phases.ts';
@@ -60,6 +61,7 @@ export async function planObjects(context: ClusterContext, hasCluster = true): P
     .map(({ content: stored, ...entry }) => {
       const content = withTexts(stored, localise);
       renamer.inObject(content);
+      const namesImages = renameImageReferences(context, content);
       const images = new Map(
         containersOf(content).map((one) => [textAt(one, 'name') ?? '', imageIdOf(snapshot, entry.id, one)]),
       );
@@ -67,6 +69,7 @@ export async function planObjects(context: ClusterContext, hasCluster = true): P
         ...entry,
         content,
         images,
+        namesImages,
         phase: phaseOf(entry, { snapshot, settings, isLive, values: context.values }),
       };
       for (const adapt of [adaptNamespace, adaptStorage, adaptNetwork, adaptImages]) adapt(planned, context);
@@ -200,13 +203,15 @@ function adaptNetwork({ content, kind }: PlannedObject, context: ClusterContext)
   for (const port of recordsAt(spec, 'ports')) removeFields(port, 'nodePort');
 }
 
-function adaptImages({ content, images }: PlannedObject, context: ClusterContext): void {
-  if (podTemplateOf(content) === null) return;
+function adaptImages({ id: object, content, images }: PlannedObject, context: ClusterContext): void {
+  // CloudNativePG passes the pull secrets in its object on to its pods.
+  const isOperated = object.startsWith('cluster.postgresql.cnpg.io/');
+  if (podTemplateOf(content) === null && !isOperated) return;
   for (const container of containersOf(content)) {
     const id = images.get(textAt(container, 'name') ?? '');
     if (id !== undefined) container['image'] = nameInCluster(context, textAt(container, 'image') ?? '', id);
   }
-  const spec = podSpecOf(content);
+  const spec = isOperated ? fieldsAt(content, 'spec') : podSpecOf(content);
   const others = recordsAt(spec, 'imagePullSecrets').filter(({ name }) => name !== LOGIN_SECRET);
   if (pullsWithLogin(context)) spec['imagePullSecrets'] = [...others, { name: LOGIN_SECRET }];
 }

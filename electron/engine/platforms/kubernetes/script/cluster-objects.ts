@@ -1,7 +1,8 @@
 /** Stores the objects for a cluster in the kit. The registry and the classes are filled in when they are applied. */
+import { entriesAt } from '../../../base/files/foreign-yaml.ts';
 import { type ClusterContext, namespaceOf } from '../rebuild/cluster.ts';
 import { samplesOf } from '../rebuild/images.ts';
-import { type Fields, listOf } from '../rebuild/objects.ts';
+import { type Fields, fieldsAt, listOf, removeFields } from '../rebuild/objects.ts';
 import { decrypt, type OpenSnapshot, type Procedure } from '../../../features/recovery-script/procedure.ts';
 import { offlineContext, type Rebuild } from '../../../features/recovery-script/recorder.ts';
 import { FILES, quoteAll, variable } from '../../../features/recovery-script/shell-syntax.ts';
@@ -35,13 +36,29 @@ const PRINT_OBJECTS = [
   String.raw`  -e "s|${classMark('ingress')}([^\"]*)|${'$'}{INGRESS_CLASS:-\\1}|g"`,
 ];
 
+/** sed cannot fill in the registry inside base64. */
+function withPlainMarks(object: Fields): Fields {
+  if (object['kind'] !== 'Secret') return object;
+  const copy = structuredClone(object);
+  for (const [key, encoded] of entriesAt(copy, 'data')) {
+    const text = Buffer.from(String(encoded), 'base64').toString();
+    if (!text.includes(REGISTRY_MARK)) continue;
+    removeFields(copy['data'], key);
+    fieldsAt(copy, 'stringData')[key] = text;
+  }
+  return copy;
+}
+
 /** Adds a file of objects to the kit, and returns the command that prints them. */
 export function storeObjects(
   procedure: Procedure,
   name: string,
   objects: (open: OpenSnapshot) => Promise<Fields[]>,
 ): string[] {
-  procedure.secretFile(`${name}.json`, async (open) => JSON.stringify(listOf(await objects(open)), null, 2));
+  procedure.secretFile(`${name}.json`, async (open) => {
+    const all = await objects(open);
+    return JSON.stringify(listOf(all.map(withPlainMarks)), null, 2);
+  });
   return [procedure.define('objects', () => PRINT_OBJECTS), name];
 }
 
