@@ -133,7 +133,7 @@ export const RebuildFinding = z.object({
       'content',
       'provision',
     ] as const),
-    ...(['permissions', 'admission', 'version', 'apis', 'classes', 'registry', 'database'] as const),
+    ...(['permissions', 'admission', 'version', 'apis', 'classes', 'registry', 'database', 'identity'] as const),
   ]),
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   text: z.string(),

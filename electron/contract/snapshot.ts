@@ -374,6 +374,14 @@ export const ClusterWide = z.object({
 });
 export type ClusterWide = z.infer<typeof ClusterWide>;
 
+/** A cloud role of a service account. That of EKS Pod Identity cannot be read in the cluster. */
+export const WorkloadIdentity = z.object({
+  account: Text,
+  kind: z.enum(['aws-role', 'aws-pod-identity', 'azure', 'google']),
+  role: Text.optional(),
+});
+export type WorkloadIdentity = z.infer<typeof WorkloadIdentity>;
+
 export const KubernetesNamespace = z.object({
   kind: z.literal('kubernetes'),
   context: Text,
@@ -407,6 +415,8 @@ export const KubernetesNamespace = z.object({
   operator_claims: many(z.object({ id: Text, claim: Text })).optional(),
   /** Controllers that would overwrite a rebuild. `id` is in `objects`, or null if the object is in another namespace. */
   gitops: many(z.object({ tool: z.enum(['flux', 'argocd']), name: Text, id: Text.nullable() })),
+  /** Missing if there are none, or an earlier release has read the namespace. */
+  workload_identities: many(WorkloadIdentity).optional(),
   /** The ids of the finished Jobs and the earlier Helm revisions that are stored. A change in them is no drift. */
   history: many(Text, SNAPSHOT_LIMITS.objects).optional(),
   /** The ids of the Secrets and ConfigMaps that are stored with the values of their running pods instead of their own. */

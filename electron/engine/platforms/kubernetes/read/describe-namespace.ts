@@ -34,6 +34,7 @@ import { isNeeded, selectClusterWide } from './select-objects.ts';
 import type { RegistryAccess } from './skopeo.ts';
 import { stripObject } from './strip-object.ts';
 import { describeClaims, findOutsideMounts } from './volumes.ts';
+import { findWorkloadIdentities } from './workload-identities.ts';
 import { describeWorkload, type LiveWorkload, readWorkload } from './workloads.ts';
 import { describeClusterWide, type ClusterWideReading } from './describe-cluster-wide.ts';
 import { readHistory } from './read-history.ts';
@@ -102,6 +103,7 @@ export async function describeNamespace(
   const running = findRunningImages(workloads, managing, { idle, named }, live);
   const images = await resolveImages(running.wanted, { platform, pullSecrets: pullSecretsOf(live) });
 
+  const identities = findWorkloadIdentities(objects, live);
   const clusterId = listing.outside.find((one) => idOf(one) === 'namespace/kube-system')?.metadata.uid ?? null;
   const scope = { namespace, services: listing.services, workloads };
   const databases = findDatabases({ ...scope, seed: clusterId ?? server, live, operated, isExcluded });
@@ -139,6 +141,7 @@ export async function describeNamespace(
         operator_databases: operated.map(({ id, operator }) => ({ id, operator })),
         ...(stores.length === 0 ? {} : { operator_claims: stores }),
         gitops: findGitOps(objects, namespace),
+        ...(identities.length === 0 ? {} : { workload_identities: identities }),
         ...(history.length === 0 ? {} : { history: history.map(idOf) }),
         ...(stale.replacements.size === 0 ? {} : { running_values: [...stale.replacements.keys()].sort() }),
       },

@@ -24,6 +24,7 @@ import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { runningExclusion, spareName } from '../read/stale-values.ts';
 import { describeFinishedJobs } from './history.ts';
+import { remindOfIdentities } from './workload-identities.ts';
 
 const typeOf = (address: string): SiteHandover['dns'][number]['type'] =>
   isIP(address) === 6 ? 'AAAA' : address === '' || isIP(address) === 4 ? 'A' : 'CNAME';
@@ -148,6 +149,7 @@ export async function handOverCluster(context: ClusterContext): Promise<SiteHand
   const action_items = [
     ...listForwardings(sites),
     ...listActionItems(context, planned),
+    ...(await remindOfIdentities(new Cluster(context), namespaceOf(context.snapshot()))),
     ...(await describeFinishedJobs(context)),
     ...(await describeUnenforced(context, planned)),
   ];

@@ -27,6 +27,7 @@ import { findPresence, idsIn } from './cluster-wide.ts';
 import { judgeApis, judgeHoldBack, judgeMissingObject, judgePresence, judgeUnread } from './judge-cluster-wide.ts';
 import { hasApi } from './held-back.ts';
 import { listActive } from './old-cluster.ts';
+import { checkIdentities } from './workload-identities.ts';
 
 /** Other kinds, such as the service account `default`, also exist in an empty namespace. */
 const SIGNS_OF_SYSTEM =
@@ -215,6 +216,7 @@ async function checkCluster(request: CheckRequest, files: SnapshotFiles) {
     ...(mayCreatePods ? await checkAdmission(cluster, request, objects) : []),
     judgeVersion(snapshot, textAt(parseJson(version.stdout), 'gitVersion') ?? ''),
     judgeNodes(snapshot, nodes),
+    ...(isLive ? await checkIdentities(cluster, runtime) : []),
     ...(await checkVelero(cluster, request)),
     ...judgeApis(entries, apis, providers),
     ...judgePresence(applicable, cluster.namespace),

@@ -39,6 +39,7 @@ import { clusterRequirements } from '../steps/requirements.ts';
 import { findProviders } from '../../../snapshots/links/cluster-providers.ts';
 import { baselineText } from '../../../features/recovery-script/baseline-text.ts';
 import type { PlannedObject } from '../rebuild/phases.ts';
+import { describeIdentity } from '../rebuild/workload-identities.ts';
 import { planHistory } from '../rebuild/history.ts';
 
 type Select = (planned: PlannedObject[], context: ClusterContext) => Fields[] | Promise<Fields[]>;
@@ -167,7 +168,9 @@ export class ClusterSteps implements SiteSteps {
 
   install(list: StepList): void {
     const { procedure } = this.#rebuild;
-    const { operator_databases: operated, releases } = this.#runtime;
+    const { operator_databases: operated, releases, workload_identities: identities = [] } = this.#runtime;
+    if (identities.length > 0)
+      list.say(`${identities.map(describeIdentity).join(' ')} First grant each role to the new cluster.`);
     prepareCluster(this.#rebuild, list);
     list.say(
       `objects decrypts a list of objects from the kit, and fills in the registry and the classes. The workloads are created without pods.${releases.length === 0 ? '' : ' The Helm releases are recorded without running Helm, so no hook runs.'}`,
