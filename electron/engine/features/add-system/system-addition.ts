@@ -41,6 +41,7 @@ import { report } from './report-progress.ts';
 import type { Scan } from './scan-production.ts';
 import { describeExports, offerWithImports } from '../system-plan/offer-imports.ts';
 import { listNotes } from './proposal-notes.ts';
+import { describeExternalSource } from '../../snapshots/checks/master-key/external-source.ts';
 import { isSameCheck, NO_CHECK } from '../../../contract/check-settings.ts';
 import { NOT_SURVEYED, surveyServer } from '../../snapshots/sources/survey-server.ts';
 import { checkSettingsOf } from '../system-plan/health-check/plan-health-check.ts';
@@ -154,7 +155,12 @@ export class SystemAddition {
   }
 
   notes(): string[] {
-    return listNotes(this.#scan.reading, this.#backups.verified(this.#row), this.chosenOffers());
+    const { reading } = this.#scan;
+    const key = this.settings.master_key;
+    return [
+      ...listNotes(reading, this.#backups.verified(this.#row), this.chosenOffers()),
+      ...(key !== null && 'secret' in key ? describeExternalSource(reading, key.secret) : []),
+    ];
   }
 
   openGaps(): SnapshotGap[] {
