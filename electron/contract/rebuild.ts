@@ -1,5 +1,6 @@
 /** A rebuild brings a system back on an empty host or cluster, from a snapshot and the backups. */
 import { z } from 'zod';
+import { GitRevision } from './gitops.ts';
 import { HostKey } from './host-key.ts';
 import { SnapshotChange, SnapshotId } from './snapshot.ts';
 import { ProductionComparison } from './production-comparison.ts';
@@ -235,6 +236,8 @@ export const PausedJob = z.object({
   schedule: z.string().optional(),
   /** What its release does, if it is not a job. */
   effect: z.enum(['monitoring', 'object', 'certificate', 'dns', 'mail', 'accounts', 'login', 'tunnel']).optional(),
+  /** What this object of Argo CD or Flux had deployed in production. */
+  git: z.array(GitRevision).optional(),
   /** What to change before its release. It replaces the usual warning. */
   caution: z.string().optional(),
   /** The units that its release starts, if it stands for several. */

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { PausedJob, SiteHandover } from './rebuild.ts';
 import { Finding } from './findings.ts';
+import { GitComparison } from './gitops.ts';
 import { SecretRotation } from './secret-rotation.ts';
 
 export const NormalState = z.enum(['open', 'failed', 'done']);
@@ -71,6 +72,11 @@ export const NORMAL_METHODS = {
   'normal.secrets': {
     params: z.strictObject({ incident: z.string(), systems: z.array(z.string()) }),
     result: SecretRotation,
+  },
+  /** Asks Git whether it has moved since the job's revisions were deployed. */
+  'normal.compare-git': {
+    params: z.strictObject({ incident: z.string(), item: z.string() }),
+    result: z.object({ comparisons: z.array(GitComparison) }),
   },
   /** Runs the job's release command on the new site. */
   'normal.release': { params: Request.extend({ item: z.string() }), result: Nothing },

@@ -3,6 +3,7 @@
  * stored in clear, so no field may contain a secret, a command line or the content of a configuration file.
  */
 import { z } from 'zod';
+import { GitBundle, GitRevision } from './gitops.ts';
 import { Links } from './links.ts';
 import { Prerequisite } from './prerequisites.ts';
 import { Id } from './scalars.ts';
@@ -415,6 +416,8 @@ export const KubernetesNamespace = z.object({
   operator_claims: many(z.object({ id: Text, claim: Text })).optional(),
   /** Controllers that would overwrite a rebuild. `id` is in `objects`, or null if the object is in another namespace. */
   gitops: many(z.object({ tool: z.enum(['flux', 'argocd']), name: Text, id: Text.nullable() })),
+  /** What the object `id` has deployed from Git. A change in it is no drift. */
+  git_revisions: many(GitRevision.extend({ id: Text }), SNAPSHOT_LIMITS.objects).optional(),
   /** Missing if there are none, or an earlier release has read the namespace. */
   workload_identities: many(WorkloadIdentity).optional(),
   /** The ids of the finished Jobs and the earlier Helm revisions that are stored. A change in them is no drift. */
@@ -493,6 +496,8 @@ export const SnapshotManifest = Deployment.extend({
   /** The public key that the encrypted files are for, and the digests of their ciphertext. */
   sealed: z.object({ recipient: Text, files: Digest, values: Digest }),
   stored_images: many(StoredImage, SNAPSHOT_LIMITS.images),
+  /** One for each repository with a commit in `runtime.git_revisions`. */
+  git_bundles: many(GitBundle, SNAPSHOT_LIMITS.objects).optional(),
   /** The ids of production's images that could not be copied. Each has a gap instead of an entry in `images`. */
   omitted_images: many(Digest, SNAPSHOT_LIMITS.images).optional(),
 });

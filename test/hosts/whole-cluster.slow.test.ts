@@ -1,10 +1,13 @@
 // @needs hosts, postgres
 /** A cluster is added, rehearsed, lost with its registry, and rebuilt. The tests run in order. */
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { z } from 'zod';
 import { SystemRow } from '../../electron/contract/home.ts';
 import { ATTRIBUTES_LOST } from '../../electron/contract/run/lost-attributes.ts';
 import { requireLiveServer } from '../../electron/engine/snapshots/image-server/live-server.ts';
+import { type GitServer, gitIn, startGitServer } from '../support/git-server.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import { type Cluster, enforceNetworkPolicy, startCluster } from '../support/hosts/kubernetes/cluster.ts';
 import { installNodeSetting, liveScriptOf } from '../support/hosts/kubernetes/image-server.ts';
@@ -13,6 +16,7 @@ import { ENROLL } from '../support/hosts/operator.ts';
 import {
   backUpForge,
   browseForge,
+  definitionOf,
   installForge,
   INVOICES,
   POSTGRES_PASSWORD,
@@ -25,6 +29,7 @@ import { ATTACHMENT } from '../support/hosts/projects/project.ts';
 import { recoverAll } from '../support/hosts/recover-all.ts';
 import { type Registry, startRegistry } from '../support/hosts/registry.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { pack } from '../support/second-laptop.ts';
 import { filesWith } from '../support/secret-traces.ts';
 
 useCheapScryptStandIn();
@@ -37,6 +42,12 @@ const Setting = z.object({ setting: z.object({ script: z.string() }) });
 
 const IMAGES = ['get', 'deploy,sts,cronjobs', '--all-namespaces', '--output=jsonpath={..image}'];
 
+const ROLE = 'arn:aws:iam::111122223333:role/attachments';
+const APPLICATION = 'application.argoproj.io/gitea';
+const APPLICATION_CRD = definitionOf('Application', 'argoproj.io', 'v1alpha1');
+
+let manifests: GitServer;
+let deployed: string;
 let lab: HostLab;
 let prod: Cluster;
 let target: Cluster;
@@ -71,6 +82,31 @@ async function prepareNodeLate(): Promise<void> {
   await installNodeSetting(target, liveScriptOf(laptop.data));
 }
 
+/** The objects stand in for Argo CD, External Secrets and EKS, none of which runs. */
+async function addCloudStandIns(): Promise<void> {
+  const secretKinds = ['ExternalSecret', 'SecretStore'].map((kind) => definitionOf(kind, 'external-secrets.io', 'v1'));
+  await prod.apply(APPLICATION_CRD, ...secretKinds);
+  await prod.kubectl(['wait', 'crds', '--all', '--for=condition=Established']);
+  const object = (apiVersion: string, kind: string, name: string, body: object, annotations = {}) => ({
+    apiVersion,
+    kind,
+    metadata: { name, namespace: 'git', annotations },
+    ...body,
+  });
+  const source = { repoURL: manifests.url, targetRevision: 'main' };
+  const sync = { status: 'Synced', revision: deployed, comparedTo: { source } };
+  const secretKey = 'GITEA__security__SECRET_KEY';
+  const data = [{ secretKey, remoteRef: { key: 'prod/gitea' } }];
+  const provider = { aws: { service: 'SecretsManager' } };
+  await prod.apply(
+    object('argoproj.io/v1alpha1', 'Application', 'gitea', { spec: { source }, status: { sync } }),
+    object('v1', 'ServiceAccount', 'attachments', {}, { 'eks.amazonaws.com/role-arn': ROLE }),
+    object('v1', 'Secret', 'key', { stringData: { [secretKey]: GITEA.secretKey } }),
+    object('external-secrets.io/v1', 'SecretStore', 'aws', { spec: { provider } }),
+    object('external-secrets.io/v1', 'ExternalSecret', 'key', { spec: { secretStoreRef: { name: 'aws' }, data } }),
+  );
+}
+
 beforeAll(async () => {
   lab = await startHostLab();
   prod = await startCluster(lab, { context: 'prod', storageClass: 'fast-ssd' });
@@ -79,6 +115,9 @@ beforeAll(async () => {
   productionImage = await imageOfPostgres(prod);
   const job = ['cronjob', 'vacuum', '-n', 'db', '--schedule=0 0 29 2 *', '--image', productionImage];
   await prod.kubectl(['create', ...job, '--', 'vacuumdb', '--all']);
+  manifests = await startGitServer();
+  deployed = manifests.commit('replicas: 1');
+  await addCloudStandIns();
   await backUpForge(prod, laptop.nas);
 }, FIRST_START_MS);
 
@@ -92,6 +131,7 @@ beforeEach(({ skip, onTestFailed }) => {
 afterAll(async () => {
   await lab.close();
   laptop.remove();
+  manifests.close();
 });
 
 it('adds every namespace with one command, and says what a new cluster must provide', SLOW, async () => {
@@ -102,6 +142,7 @@ it('adds every namespace with one command, and says what a new cluster must prov
   expect(output).toContain('Found 3 systems');
   expect(output).not.toContain('Needs a decision');
   expect(output).toContain('servicemonitors.monitoring.coreos.com');
+  expect(output).toContain('keys source --key KEY -- aws secretsmanager get-secret-value --secret-id=prod/gitea');
   const added = { verdict: 'not-rehearsed' };
   expect(await listSystems(), output).toMatchObject({
     db: added,
@@ -139,11 +180,12 @@ it('rebuilds them with one command and no registry, and a user logs in over TLS'
   const backups = laptop.backupDigests();
   target = await startCluster(lab, { context: 'dr', storageClass: 'local-disk' });
   await laptop.run(...ENROLL);
-  const [{ runs }] = await Promise.all([
+  const [{ runs, stderr }] = await Promise.all([
     recoverAll(laptop, '--to', 'kubernetes://dr', '--serve-images'),
     prepareNodeLate(),
   ]);
   expect(runs).toHaveLength(3);
+  expect(stderr).toMatch(new RegExp(`${ROLE}.*issuer https://${target.host.address}:6443 .*:git:attachments`, 'u'));
   expect(await imageOfPostgres(target)).toBe(productionImage);
   expect(await openGiteaAttachment(await browseForge(lab, target))).toBe(ATTACHMENT);
   expect(await queryForge(target, 'billing', 'SELECT count(*) FROM invoices')).toBe(`${INVOICES}\n`);
@@ -160,6 +202,29 @@ it('rebuilds them with one command and no registry, and a user logs in over TLS'
   expect(laptop.backupDigests()).toEqual(backups);
   for (const secret of [GITEA.secretKey, GITEA.databasePassword, POSTGRES_PASSWORD, REGISTRY_LOGIN.password])
     expect(filesWith(laptop.data, secret)).toEqual([]);
+});
+
+it('shows whether Git has moved before it releases Argo CD, and has the deployed commit in the kit', SLOW, async () => {
+  const askToRelease = () => outputOf('normal', 'release', `git/${APPLICATION}`);
+  expect(await askToRelease()).toContain('Git has not moved');
+  const later = manifests.commit('replicas: 2');
+  expect(await askToRelease()).toMatch(new RegExp(`Git has moved.*${deployed.slice(0, 12)}.*${later.slice(0, 12)}`, 'u'));
+  manifests.state.isDown = true;
+  expect(await askToRelease()).toContain('It is not known whether Git has moved');
+
+  const exported = await laptop.run('system', 'export-git', 'git', '--to', 'bundles', '--json');
+  const [{ path }] = z.object({ bundles: z.tuple([z.object({ path: z.string() })]) }).parse(exported.json()).bundles;
+  gitIn(manifests.folder, 'clone', path, 'clone');
+  expect(gitIn(join(manifests.folder, 'clone'), 'rev-parse', 'HEAD')).toBe(deployed);
+  const kit = join(laptop.folder, 'kit');
+  await pack(laptop, kit);
+  expect(globSync('**/git-*.bundle.age', { cwd: kit })).not.toEqual([]);
+  expect(filesWith(kit, deployed.concat(' HEAD'))).toEqual([]);
+
+  await target.apply(APPLICATION_CRD);
+  await target.kubectl(['wait', 'crds', '--all', '--for=condition=Established']);
+  await succeed('normal', 'release', `git/${APPLICATION}`);
+  expect(await target.kubectl(['get', APPLICATION, '-n', 'git', '--output=name'])).toContain(APPLICATION);
 });
 
 it('moves the images to a new registry, and stops serving them', SLOW, async () => {

@@ -4,6 +4,7 @@ import { describeError, EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { nameSystems } from '../../contract/outage-open-items.ts';
 import { describeReboot, isRoutineJob, type ReturnToNormal } from '../../contract/return-to-normal.ts';
+import { compareWithGit } from '../../engine/features/return-to-normal/compare-with-git.ts';
 import { confirmItem } from '../../engine/features/return-to-normal/confirm-item.ts';
 import {
   findItem,
@@ -34,6 +35,7 @@ import { DNS_ITEM, rebootItem } from '../../engine/recovery/incident/normal-list
 import { verifyDns } from '../../engine/features/return-to-normal/verify-dns.ts';
 
 const INCIDENT_OPTION = ['--incident <id>', 'incident ID (default: the latest one with open items)'] as const;
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const NO_LIST = 'No recovery has left anything to do.';
 
 interface Options {
@@ -121,8 +123,12 @@ async function release(session: Session, ids: string[], options: ReleaseOptions)
   if (routine && paused.length === 0)
     terminal.progress('Nothing was released, because no paused job is known to be routine. Release the jobs by name.');
   const agreed: string[] = [];
-  for (const { id, job } of paused) {
+  const comparisons = await interruptible(STOP_SIGNALS, (signal) =>
+    compareWithGit({ env: folder.options.env, signal }, paused.map(({ job }) => job)),
+  );
+  for (const [index, { id, job }] of paused.entries()) {
     terminal.progress(`${id} on ${job.site}. ${job.caution}`);
+    for (const { text } of comparisons[index] ?? []) terminal.progress(text);
     // The release of a held job fails with the reason, so nobody is asked.
     if (job.hold !== undefined || routine || (await agrees(session, options, 'Release it?'))) agreed.push(id);
   }
@@ -262,7 +268,7 @@ function confirmCommand(): CliCommand {
 }
 
 const untilInterrupted = (work: (signal: AbortSignal) => Promise<void>): Promise<void> =>
-  interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], work);
+  interruptible(STOP_SIGNALS, work);
 
 function requireList(journal: SiteJournal, { incident }: Options): ReturnToNormal {
   const list = findNormalList(journal, incident);

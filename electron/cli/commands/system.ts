@@ -9,6 +9,7 @@ import { refreshCommand, snapshotsCommand } from './system-refresh.ts';
 import { systemAddCommand } from './system-add.ts';
 import { toSystemJson } from '../system-json.ts';
 import { systemAcceptCommand, systemComparisonCommand } from './system-comparison.ts';
+import { exportGitCommand } from './system-export-git.ts';
 import { ignoreCommand, inventoryCommand } from './system-inventory.ts';
 import { systemRemoveCommand } from './system-remove.ts';
 import { systemSetCommand } from './system-set.ts';
@@ -26,7 +27,8 @@ export function systemCommand(): CliCommand {
     .addCommand(inventoryCommand())
     .addCommand(ignoreCommand())
     .addCommand(accessCommand())
-    .addCommand(snapshotsCommand());
+    .addCommand(snapshotsCommand())
+    .addCommand(exportGitCommand());
 }
 
 function listCommand(): CliCommand {

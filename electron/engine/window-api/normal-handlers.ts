@@ -4,7 +4,8 @@ import { systemName } from '../../contract/wording.ts';
 import { runBackupJobs } from '../features/return-to-normal/run-backup-jobs.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import { confirmItem } from '../features/return-to-normal/confirm-item.ts';
-import { viewNormalList } from '../features/return-to-normal/find-item.ts';
+import { compareWithGit } from '../features/return-to-normal/compare-with-git.ts';
+import { findJob, viewNormalList } from '../features/return-to-normal/find-item.ts';
 import { refreshNewSite, verifyNewBackups } from '../features/return-to-normal/protect-site.ts';
 import { releaseJob } from '../features/return-to-normal/release-job.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
@@ -31,6 +32,10 @@ export function normalHandlers(folder: DataFolder, publisher: EventPublisher, ta
   return {
     'normal.secrets': ({ incident, systems }) => listStolenSecrets(folder, incident, systems),
     'normal.view': ({ incident }) => ({ normal: viewNormalList(folder, incident) }),
+    'normal.compare-git': async ({ incident, item }) => {
+      const { job } = findJob(folder, incident, item);
+      return { comparisons: (await compareWithGit({ env: folder.options.env, signal }, [job])).flat() };
+    },
     'normal.release': (request) => changing(() => releaseJob(folder, { ...request, signal })),
     'normal.confirm': (request) => changing(() => confirmItem(folder, request)),
     'normal.move-images': (request) => changing(() => moveServedImages(folder, { ...request, signal })),

@@ -12,7 +12,7 @@ const RunLine = z.object({ run: RunDocument });
 export async function recoverAll(
   cli: CommandFolder,
   ...options: string[]
-): Promise<{ incident: string; runs: RunDocument[] }> {
+): Promise<{ incident: string; runs: RunDocument[]; stderr: string }> {
   const start = [
     '--incident-start',
     'now',
@@ -37,5 +37,5 @@ export async function recoverAll(
   expect(compared.filter(({ result }) => result === 'different')).toEqual([]);
   const matched = compared.filter(({ result }) => result === 'matches').map(({ part }) => part);
   expect(matched).toEqual(expect.arrayContaining(['services', 'databases', 'files', 'sites']));
-  return { incident: incident.id, runs };
+  return { incident: incident.id, runs, stderr };
 }

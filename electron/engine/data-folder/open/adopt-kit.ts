@@ -16,7 +16,8 @@ import type { Journal } from '../../audit-log/journal/journal.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { KIT_ADOPTED, type KitAdopted, readAdoption } from '../../runbooks/kit/kit-events.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
-import { incomingFolder, MANIFEST_FILE, SEALED_FILES, systemFolder } from '../../snapshots/store/paths.ts';
+import { listSnapshotFiles } from '../../snapshots/store/git-bundles.ts';
+import { incomingFolder, systemFolder } from '../../snapshots/store/paths.ts';
 import { writeImageIndex } from '../../snapshots/store/retention.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { ESCROW_EVENT_TYPES } from '../../keys/register/events.ts';
@@ -108,7 +109,7 @@ export function copySnapshots(from: SnapshotStore, to: SnapshotStore): void {
       const staged = join(staging, snapshot.id);
       const parent = systemFolder(to.dataDir, snapshot.system);
       createPrivateFolder(staged);
-      for (const file of [MANIFEST_FILE, ...Object.values(SEALED_FILES)]) {
+      for (const file of listSnapshotFiles(from, snapshot)) {
         copyFileSync(join(from.folderOf(snapshot), file), join(staged, file));
         syncFile(join(staged, file));
       }

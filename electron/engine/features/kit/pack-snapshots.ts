@@ -8,7 +8,8 @@ import { tryReadText } from '../../base/files/file-access.ts';
 import { kitSnapshotPath, kitSystemPath, plainLayerPath } from '../../runbooks/kit/kit-layout.ts';
 import { NOTE_FILES } from '../../snapshots/store/catalog.ts';
 import { allBlobsOf, kitPathOfBlob } from '../../snapshots/store/images.ts';
-import { hexOf, MANIFEST_FILE, SEALED_FILES, systemFolder } from '../../snapshots/store/paths.ts';
+import { listSnapshotFiles } from '../../snapshots/store/git-bundles.ts';
+import { hexOf, systemFolder } from '../../snapshots/store/paths.ts';
 import type { SnapshotStore } from '../../snapshots/store/store.ts';
 import type { KitDraft } from './kit-draft.ts';
 import {
@@ -67,7 +68,7 @@ function reportUnencrypted(system: string, found: UnencryptedData): KitGap {
 }
 
 function addSnapshot(draft: KitDraft, store: SnapshotStore, snapshot: Snapshot): void {
-  for (const name of [MANIFEST_FILE, ...Object.values(SEALED_FILES)]) {
+  for (const name of listSnapshotFiles(store, snapshot)) {
     const from = join(store.folderOf(snapshot), name);
     const bytes = readFileSync(from);
     const path = `${kitSnapshotPath(snapshot.system, snapshot.id)}/${name}`;

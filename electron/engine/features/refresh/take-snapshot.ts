@@ -8,6 +8,7 @@ import { createTemporaryFolder, removeAfter, removeLeftoverFolders } from '../..
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { compareSnapshots, supersedes } from '../../snapshots/store/changes.ts';
 import { describeReading, type ProductionState } from '../../snapshots/store/describe-reading.ts';
+import { countUnbundled, listIntactBundles } from '../../snapshots/store/git-bundles.ts';
 import { snapshotRecipient } from '../../snapshots/store/key.ts';
 import { incomingFolder } from '../../snapshots/store/paths.ts';
 import type { Reading, SnapshotSource } from '../../snapshots/store/source.ts';
@@ -116,7 +117,7 @@ export async function trySnapshot(
       latest !== null && changes.length === 0 && (options.checkOnly === true || isSufficient(latest)) ? latest : null;
     if (options.checkOnly === true && current === null) return record(resultOf('drifted', latest));
     const { snapshot, newBytes } =
-      current !== null && (options.checkOnly === true || current.omitted_images === undefined)
+      current !== null && (options.checkOnly === true || !lacksCopies(store, current))
         ? { snapshot: current, newBytes: 0 }
         : await storeReading(folder, store, { ...options, source, reading, state, now }, current);
     recordExclusions(store, options);
@@ -203,7 +204,20 @@ function isIntact(store: SnapshotStore, snapshot: Snapshot): boolean {
   );
 }
 
-/** @param current A snapshot that only lacks images. It is returned if none of them can be copied now either. */
+const countMissingCommits = (store: SnapshotStore, snapshot: Snapshot): number =>
+  countUnbundled(snapshot, listIntactBundles(store, snapshot));
+
+const lacksCopies = (store: SnapshotStore, snapshot: Snapshot): boolean =>
+  snapshot.omitted_images !== undefined || countMissingCommits(store, snapshot) > 0;
+
+function addsCopies(store: SnapshotStore, staged: Snapshot, current: Snapshot): boolean {
+  const bundled = (staged.git_bundles ?? []).filter(({ file }) => typeof file !== 'string');
+  return (
+    staged.images.length !== current.images.length || countUnbundled(staged, bundled) < countMissingCommits(store, current)
+  );
+}
+
+/** @param current A snapshot that only lacks images or Git bundles. It is returned if none of them can be copied now either. */
 async function storeReading(
   folder: SnapshotFolder,
   store: SnapshotStore,
@@ -220,7 +234,7 @@ async function storeReading(
   return removeAfter(createTemporaryFolder(incoming), async (staging) => {
     const staged = await stageSnapshot(store, { ...request, recipient, staging });
     request.signal.throwIfAborted();
-    if (current?.images.length === staged.snapshot.images.length) return { snapshot: current, newBytes: 0 };
+    if (current !== null && !addsCopies(store, staged.snapshot, current)) return { snapshot: current, newBytes: 0 };
     await folder.exclusively(() => {
       const data = { system: request.system, id: staged.snapshot.id, sha256: staged.manifestSha256 };
       folder.journal.append({ type: 'snapshot.storing', run: null, actor: actorOf(request.by), data });

@@ -27,6 +27,7 @@ import { judgeConfig } from './judge-config.ts';
 import { judgeContents, type Restore } from './judge-contents.ts';
 import { judgeUnread } from './judge-coverage.ts';
 import { judgeFreshness, judgeWithdrawnExclusions } from './judge-freshness.ts';
+import { judgeGitBundles } from './judge-git-bundles.ts';
 import { judgeImages, judgeToolImage } from './judge-images.ts';
 import {
   judgeAuthorities,
@@ -233,7 +234,7 @@ export class SnapshotChecks implements SnapshotProber {
       case 'images':
         return this.#judgeImages(probe, snapshot, host);
       case 'config':
-        return judgeConfig(this.#store, snapshot);
+        return [...judgeConfig(this.#store, snapshot), ...judgeGitBundles(this.#store, snapshot)];
     }
   }
 

@@ -56,7 +56,7 @@ const lackedFields = ({ runtime }: ProductionState): string[] =>
   LATER_FIELDS.filter((field) => !JSON.stringify(runtime).includes(`"${field}":`));
 
 const historyOf = ({ runtime }: ProductionState): string | undefined =>
-  runtime.kind === 'kubernetes' ? runtime.history?.join() : undefined;
+  runtime.kind === 'kubernetes' ? JSON.stringify([runtime.history, runtime.git_revisions]) : undefined;
 
 /** Without a change, a reading still replaces a snapshot if it adds settings, has other gaps, or cannot confirm an empty database. */
 export function supersedes(reading: ProductionState, snapshot: ProductionState): boolean {
@@ -319,7 +319,7 @@ function findUnnamed(
     return [{ ...unnamed, prerequisite: 'keys', name: 'A secret, an environment variable or a file' }];
   if (before.cluster_wide_digest !== after.cluster_wide_digest)
     return [{ ...unnamed, prerequisite: 'config', name: 'A cluster-wide object' }];
-  const ignored = ['history', ...[before, after].flatMap(lackedFields)];
+  const ignored = ['history', 'git_revisions', ...[before, after].flatMap(lackedFields)];
   const stateOf = ({ runtime, host, images, workloads }: typeof before): string =>
     JSON.stringify([
       JSON.stringify(runtime, (field, value: unknown) => (ignored.includes(field) ? undefined : value)),

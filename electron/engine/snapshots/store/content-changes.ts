@@ -39,7 +39,7 @@ function withOwnDigests({ snapshot, files, values }: SnapshotContent): Productio
 }
 
 /** The values that `compareSnapshots` does not name, keyed by their description. */
-function describeValues({ values }: SnapshotContent): Map<string, unknown> {
+function describeValues({ snapshot, values }: SnapshotContent): Map<string, unknown> {
   return new Map<string, unknown>([
     ...Object.entries(values.workloads).map(
       ([name, { environment }]) => [`The environment of ${name}`, environment] as const,
@@ -49,6 +49,7 @@ function describeValues({ values }: SnapshotContent): Map<string, unknown> {
     ),
     ['The package database, a host key or another part of the server’s setup', values.server],
     ['The history of Jobs and Helm releases', values.history],
+    ['A deployed Git commit', snapshot.runtime.kind === 'kubernetes' ? snapshot.runtime.git_revisions : undefined],
   ]);
 }
 

@@ -22,8 +22,9 @@ export const ProductionState = SnapshotManifest.omit({
   taken_at: true,
   sealed: true,
   stored_images: true,
+  git_bundles: true,
 });
-export type ProductionState = Omit<SnapshotManifest, 'format' | 'system' | 'taken_at' | 'sealed' | 'stored_images'>;
+export type ProductionState = Omit<SnapshotManifest, 'format' | 'system' | 'taken_at' | 'sealed' | 'stored_images' | 'git_bundles'>;
 
 /**
  * @param latest Its digests are reused if the encrypted content has not changed.

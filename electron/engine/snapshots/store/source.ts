@@ -1,5 +1,6 @@
 /** The interface that every source of snapshots implements. A source only reads. */
 import { z } from 'zod';
+import type { MissingBundle } from '../../../contract/gitops.ts';
 import type { Deployment, SnapshotFile, SnapshotImage } from '../../../contract/snapshot.ts';
 import type { StartTimes } from './upgrades.ts';
 import type { ArchivePiece } from '../../backups/formats/tar/tar-members.ts';
@@ -137,6 +138,16 @@ export interface OpenedSnapshot extends Pick<Reading, 'files' | 'values'> {
   decrypt?: (layer: Iterable<Uint8Array>) => Promise<AsyncIterable<Uint8Array>>;
 }
 
+export interface BundleRequest {
+  repository: string;
+  commits: readonly string[];
+  /** An empty folder, which the caller removes. */
+  folder: string;
+}
+
+/** `commits` are the requested ones that the repository has. */
+export type FetchedBundle = { path: string; commits: string[] } | MissingBundle;
+
 export interface SnapshotSource {
   /** @throws EngineError if production cannot be read. A part that cannot be read is a gap instead. */
   read(signal: AbortSignal): Promise<Reading>;
@@ -148,6 +159,8 @@ export interface SnapshotSource {
   fetchImages(images: readonly SnapshotImage[], signal: AbortSignal): AsyncIterable<Uint8Array>;
   /** Required if a reading has `layers`. */
   fetchFiles?: FetchFiles;
+  /** Required if a reading has Git revisions. */
+  fetchBundle?: (request: BundleRequest, signal: AbortSignal) => Promise<FetchedBundle>;
 }
 
 export function fileOfRoot(path: string, content: string | Buffer): ConfigFile {

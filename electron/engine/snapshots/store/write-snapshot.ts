@@ -20,6 +20,7 @@ import { snapshotIdOf, timeOfSnapshotId } from './catalog.ts';
 import type { ProductionState } from './describe-reading.ts';
 import { sortedByPath } from './digest-reading.ts';
 import { archiveOf } from './files-archive.ts';
+import { storeBundles } from './git-bundles.ts';
 import { allBlobsOf } from './images.ts';
 import { importImages, importProgram } from './import-images.ts';
 import { IncomingBlobs, requireFreeSpace, requireWithinImageLimit } from './incoming-blobs.ts';
@@ -46,7 +47,7 @@ export interface CopyProgress {
 
 export interface SnapshotRequest {
   system: string;
-  source: Pick<SnapshotSource, 'fetchImages' | 'fetchFiles'>;
+  source: Pick<SnapshotSource, 'fetchImages' | 'fetchFiles' | 'fetchBundle'>;
   earlyImages?: EarlyImages | undefined;
   reading: Reading;
   state: ProductionState;
@@ -79,6 +80,7 @@ export async function stageSnapshot(store: SnapshotStore, request: SnapshotReque
   // Ids must sort in the order of the snapshots, also within one second or after the clock was set back.
   const takenAt = iso(Math.max(request.now, latest === undefined ? 0 : timeOfSnapshotId(latest) + 1000));
   const sealed = await writeSealedFiles(folder, request);
+  const bundles = await storeBundles(store, folder, request);
   const manifest = SnapshotManifest.parse({
     format: 1,
     system,
@@ -87,6 +89,7 @@ export async function stageSnapshot(store: SnapshotStore, request: SnapshotReque
     images: state.images.map((image) => withStoredSize(image, stored)),
     sealed,
     stored_images: stored,
+    ...(bundles.length === 0 ? {} : { git_bundles: bundles }),
   });
   const text = `${JSON.stringify(manifest, null, 2)}\n`;
   writeFileSync(join(folder, MANIFEST_FILE), text, { mode: 0o600, flush: true });

@@ -16,7 +16,7 @@ import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { CONTROLS, FORM } from '../../components/texts.ts';
-import { useCall } from '../../engine-context.ts';
+import { useCall, useQuery } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { RunComparison } from '../comparison/RunComparison.tsx';
 import { DnsCommands, DnsRecords } from '../run/rebuild/Handover.tsx';
@@ -122,6 +122,9 @@ function OpenItemDialog(props: ItemProps) {
     confirm: useCall('normal.confirm', { ...request, item: id, reason }, onClose),
   };
   const submit = calls[action];
+  const followsGit = action === 'job' && item.job?.git !== undefined;
+  const git = useQuery('normal.compare-git', followsGit ? { incident: list.incident, item: id } : null);
+  const isAskingGit = followsGit && git.result === null && git.error === null;
   const manually = (
     <>
       <Button look="quiet" disabled={submit.busy} onPress={() => setAction('confirm')}>
@@ -143,6 +146,7 @@ function OpenItemDialog(props: ItemProps) {
       missing={firstMissing(
         [action !== 'confirm' || reason, FORM.needReason],
         [action !== 'job' || item.job?.hold === undefined, NORMAL.needDecision],
+        [!isAskingGit, NORMAL.needGit],
         [action !== 'images' || registry, NORMAL.needRegistry],
         [by, FORM.needName],
       )}
@@ -152,6 +156,17 @@ function OpenItemDialog(props: ItemProps) {
       onClose={onClose}
     >
       <Details {...props} />
+      {followsGit && (
+        <div className="stack tight anywhere" role="status">
+          {isAskingGit && <Notice tone="grey">{NORMAL.askingGit}</Notice>}
+          {git.error !== null && <Notice tone="amber">{NORMAL.gitFailed}</Notice>}
+          {git.result?.comparisons.map(({ state, text }) => (
+            <Notice key={text} tone={state === 'same' ? 'green' : 'amber'}>
+              {text}
+            </Notice>
+          ))}
+        </div>
+      )}
       {action === 'back-up' &&
         backupJobs.map(({ id: job, job: about }) => (
           <Notice key={job} tone="amber">

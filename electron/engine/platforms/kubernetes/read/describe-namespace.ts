@@ -20,6 +20,7 @@ import { describeRefused, findMissingReferences } from './access-gaps.ts';
 import { withoutClusterParts } from './cluster-parts.ts';
 import { findLinks, surroundingsOf } from './other-namespaces.ts';
 import { findDatabases } from './databases.ts';
+import { findGitRevisions } from './git-revisions.ts';
 import { readReleases } from './helm-releases.ts';
 import type { LiveObject } from './kubectl.ts';
 import type { NamespaceListing } from './list-namespace.ts';
@@ -103,6 +104,7 @@ export async function describeNamespace(
   const running = findRunningImages(workloads, managing, { idle, named }, live);
   const images = await resolveImages(running.wanted, { platform, pullSecrets: pullSecretsOf(live) });
 
+  const revisions = findGitRevisions(objects, live);
   const identities = findWorkloadIdentities(objects, live);
   const clusterId = listing.outside.find((one) => idOf(one) === 'namespace/kube-system')?.metadata.uid ?? null;
   const scope = { namespace, services: listing.services, workloads };
@@ -141,6 +143,7 @@ export async function describeNamespace(
         operator_databases: operated.map(({ id, operator }) => ({ id, operator })),
         ...(stores.length === 0 ? {} : { operator_claims: stores }),
         gitops: findGitOps(objects, namespace),
+        ...(revisions.length === 0 ? {} : { git_revisions: revisions }),
         ...(identities.length === 0 ? {} : { workload_identities: identities }),
         ...(history.length === 0 ? {} : { history: history.map(idOf) }),
         ...(stale.replacements.size === 0 ? {} : { running_values: [...stale.replacements.keys()].sort() }),

@@ -1,6 +1,7 @@
 /** The source for a namespace. Objects come from the API server, and images from their registries. */
 import type { KubernetesSettings } from '../../../../contract/system.ts';
 import type { SnapshotSource } from '../../../snapshots/store/source.ts';
+import { fetchBundle } from '../git/fetch-bundle.ts';
 import { describeNamespace, type ResolveImages } from './describe-namespace.ts';
 import { type ClusterAccess, ProductionCluster } from './kubectl.ts';
 import { listNamespace } from './list-namespace.ts';
@@ -42,6 +43,7 @@ export function kubernetesSource(
   };
   return {
     read,
+    fetchBundle: (request, signal) => fetchBundle({ env: access.env, signal }, request),
     async *fetchImages(images, signal) {
       // The pull secrets are in the namespace, which another instance may have read.
       if (registries === null) await read(signal);

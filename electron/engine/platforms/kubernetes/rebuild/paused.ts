@@ -8,7 +8,7 @@ import { archivingCapture } from '../../../runbooks/system-file/rebuild/database
 import { PAUSED_SIZE } from '../../../runbooks/system-file/rebuild/paused-services.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { QuietDatabase } from './archiving.ts';
-import { Cluster, type ClusterContext } from './cluster.ts';
+import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
 import { listUnheld, releaseDns } from './external-dns.ts';
 import { type Fields, fieldsAt, idOf, listOf, recordsAt, removeFields, replicasOf } from './objects.ts';
 import { inPhase } from './planned-objects.ts';
@@ -101,6 +101,12 @@ function effectOf({ id, api_version: version }: PlannedObject): Pick<PausedJob, 
   return { effect: isMonitoring(typeOfId(id)) ? 'monitoring' : 'object' };
 }
 
+function revisionsOf({ snapshot }: ClusterContext, object: PlannedObject): Pick<PausedJob, 'git'> {
+  const { git_revisions: all = [] } = namespaceOf(snapshot());
+  const git = all.flatMap(({ id, ...revision }) => (id === object.id ? revision : []));
+  return git.length === 0 ? {} : { git };
+}
+
 /** Earlier releases used this field manager. Only an apply in its name removes what it added, such as archive_mode=off. */
 const OLD_MANAGER = 'blackstart';
 
@@ -162,6 +168,7 @@ export async function listPaused(
     ...inPhase(planned, 'held').map((one) => ({
       name: one.id,
       ...effectOf(one),
+      ...revisionsOf(context, one),
       release: usingSecret(one.id, releaseHeld(one)),
     })),
     ...inPhase(planned, 'expose').flatMap((one) => {

@@ -136,6 +136,8 @@ it('keeps the running digest of a moved tag, and pushes it unchanged after the r
   await old.stop();
   expect(compareSnapshots(first, await describeReading(access.dataDir, await read([ofWeb])))).toEqual([]);
   await expect(read([{ name: job, imageId: null }])).rejects.toMatchObject({ reason: 'unreachable' });
+  const { gaps } = await resolveImages(access, [{ name: job, imageId: null, isOptional: true }], signal);
+  expect(gaps).toMatchObject([{ severity: 'warn', exclusion: job }]);
   removeSnapshots(store, 'shop', [first.id]);
   const folder = join(temporaryFolder(), 'image');
   writeSkopeoFolder(store.images, snapshot, running, folder);

@@ -27,11 +27,11 @@ const SIDECAR = sampleObject('v1', 'Secret', 'sidecar', { immutable: true, data:
 
 it("stores the image volumes of a workload and of an operator's pod, and the image of an idle object", async () => {
   const cluster = liveObject('Cluster postgresql.cnpg.io/v1', 'pg', { spec: { imageName: 'example.com/pg:18.1' } });
-  const pod = liveObject('Pod', 'pg-1', podTemplate('postgres', {}, volumesWith('example.com/vector:0.8')), {});
+  const { spec } = podTemplate('postgres', {}, volumesWith('example.com/vector:0.8'));
   const { images, workloads } = await readWith(
     liveDeployment('search', {}, volumesWith('example.com/model:3')),
     cluster,
-    { ...pod, metadata: { name: 'pg-1', ...ownedBy(cluster) } },
+    liveObject('Pod', 'pg-1', { spec }, ownedBy(cluster)),
   );
   expect(images.flatMap(({ names }) => names)).toEqual(
     expect.arrayContaining(['example.com/model:3', 'example.com/vector:0.8', 'example.com/pg:18.1']),

@@ -38,8 +38,8 @@ it.each([
   ['registry.k8s.io/ingress-nginx/controller:v1.13.0', false],
   ['registry.example.com/karpenter/shop:1', false],
 ])('decides whether %s stays paused', async (image, isPaused) => {
-  const read = await readWith(liveDeployment('acting', { image }));
-  expect(pausedServices(read, SETTINGS).includes('deployment/acting')).toBe(isPaused);
+  const { reading } = await readWith(liveDeployment('acting', { image }));
+  expect(pausedServices(reading.deployment, SETTINGS).includes('deployment/acting')).toBe(isPaused);
 });
 
 it("releases Karpenter only once its cluster name is no longer production's", async () => {
