@@ -5,6 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { PGBACKREST, pgbackrest, startDatabaseHost } from '../support/hosts/database-host.ts';
 import { FIRST_START_MS, startHostLab } from '../support/hosts/host-lab.ts';
 import { type Cluster, startCluster } from '../support/hosts/kubernetes/cluster.ts';
+import { addImageSetting, expectImageSettingAt } from '../support/hosts/kubernetes/image-setting.ts';
 import { startShopProduction } from '../support/hosts/kubernetes/shop-production.ts';
 import { troubleOf } from '../support/hosts/laptop.ts';
 import { NOTICE, REGISTRY_LOGIN } from '../support/hosts/projects/helm-shop.ts';
@@ -29,7 +30,10 @@ async function listRunningDigests(cluster: Cluster): Promise<string[]> {
 it('a lost cluster is rebuilt to a chosen minute from pgBackRest in S3', { timeout: FIRST_START_MS }, async () => {
   const lab = await startHostLab();
   onTestFinished(() => lab.close());
-  const { cluster, database, shop, laptop, output } = await startShopProduction(lab, addHistory);
+  const { cluster, database, shop, laptop, output } = await startShopProduction(lab, async (installed) => {
+    await addHistory(installed);
+    await addImageSetting(installed);
+  });
   onTestFinished(laptop.remove);
   expect(await laptop.status(), output).toMatchObject({ verdict: 'not-rehearsed' });
   const digests = await listRunningDigests(cluster);
@@ -65,6 +69,7 @@ it('a lost cluster is rebuilt to a chosen minute from pgBackRest in S3', { timeo
   expect(pages).toEqual([`${SHOP.order}\nOrder 2: Teapot\n`, `${SHOP.card}\n`, ATTACHMENT, NOTICE]);
   expect(await server.sql('SELECT extname FROM pg_extension ORDER BY 1', 'shop')).toBe('citext\nplpgsql\n');
   expect(await listRunningDigests(target)).toEqual(digests);
+  await expectImageSettingAt(registry, target);
   const releases: unknown = JSON.parse(await target.helm(['list', '-n', 'shop', '--output=json']));
   expect(releases).toMatchObject([{ name: 'shop', chart: 'shop-1.0.0', status: 'deployed' }]);
 

@@ -8,6 +8,7 @@ import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
 import { printedStep } from '../../electron/engine/features/recovery-script/printed-step.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
+import { addImageSetting, expectImageSettingAt } from '../support/hosts/kubernetes/image-setting.ts';
 import { startCluster } from '../support/hosts/kubernetes/cluster.ts';
 import { type Laptop, laptopFor } from '../support/hosts/laptop.ts';
 import { installBilling, takeBillingUid } from '../support/hosts/projects/billing.ts';
@@ -215,6 +216,7 @@ it.runIf(isLongRun)('rebuilds a Helm release on a cluster with other classes', O
   const prod = await startCluster(lab, { context: 'prod', storageClass: 'fast', ingressClass: 'nginx' });
   const laptop = await openLaptop(lab, 'shop', prod.env);
   const shop = await installHelmShop(lab, prod);
+  await addImageSetting(shop);
   await shop.backUp(laptop.nas);
   await laptop.add({ url: `kubernetes://prod/${NAMESPACE}` }, '--backup-for', `uploads=${laptop.nas}`, '--no-rehearse');
   await shop.destroy();
@@ -236,6 +238,7 @@ it.runIf(isLongRun)('rebuilds a Helm release on a cluster with other classes', O
   const pages = await Promise.all(['/', '/card', '/uploads/invoice.txt'].map((path) => browse(path)));
   expect(pages).toEqual([`${SHOP.order}\n`, `${SHOP.card}\n`, ATTACHMENT]);
   expect(JSON.parse(await target.helm(['list', '-n', NAMESPACE, '-o', 'json']))).toMatchObject([{ name: 'shop' }]);
+  await expectImageSettingAt(registry, target);
   const suspended = ['get', 'cronjob/reminders', '-n', NAMESPACE, '--output=jsonpath={.spec.suspend}'];
   expect(await target.kubectl(suspended)).toBe('true');
   await succeed(RELEASE);

@@ -1,7 +1,7 @@
 /** Follows a Git bundle through refreshes, and into a kit. The tests run in order. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, beforeEach, expect, it } from 'vitest';
 import { takeSnapshot } from '../../../../../electron/engine/features/refresh/take-snapshot.ts';
 import { fetchBundle } from '../../../../../electron/engine/platforms/kubernetes/git/fetch-bundle.ts';
 import { judgeGitBundles } from '../../../../../electron/engine/snapshots/checks/judge-git-bundles.ts';
@@ -10,6 +10,7 @@ import { saveSnapshotRecipient } from '../../../../../electron/engine/snapshots/
 import type { SnapshotSource } from '../../../../../electron/engine/snapshots/store/source.ts';
 import { SnapshotStore } from '../../../../../electron/engine/snapshots/store/store.ts';
 import { copySnapshots } from '../../../../../electron/engine/data-folder/open/adopt-kit.ts';
+import type { DataFolder } from '../../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { commandFolder } from '../../../../support/command-folder.ts';
 import { startGitServer } from '../../../../support/git-server.ts';
 import { sampleKubernetesReading } from '../../../../support/kubernetes-snapshots.ts';
@@ -25,7 +26,13 @@ const server = await startGitServer();
 const cli = commandFolder();
 const store = new SnapshotStore(cli.data);
 const signal = new AbortController().signal;
+let folder: DataFolder;
 let commit = server.commit('replicas: 1');
+
+beforeEach(() => {
+  folder = openFolder(cli, steppedClock());
+  saveSnapshotRecipient(cli.data, SAMPLE_RECIPIENT);
+});
 
 afterAll(() => {
   server.close();
@@ -42,8 +49,6 @@ async function refresh(masterKey = 'the first made-up master key') {
     ...standInSource(reading),
     fetchBundle: (request) => fetchBundle({ env: { PATH: process.env['PATH'], HOME: cli.folder }, signal }, request),
   };
-  const folder = openFolder(cli, steppedClock());
-  saveSnapshotRecipient(cli.data, SAMPLE_RECIPIENT);
   return takeSnapshot(folder, { system: 'shop', source, by: null, signal });
 }
 

@@ -21,7 +21,7 @@ const { runtime, reading } = await readWith(
   account('mail', { 'azure.workload.identity/client-id': 'made-up-client' }),
   account('plain', { owner: 'kim' }),
   account('search', { 'iam.gke.io/gcp-service-account': 'search@example.iam.gserviceaccount.com' }),
-  liveObject('Pod', 'uploads', podTemplate('uploads', {}, associated)),
+  liveObject('Pod', 'uploads', { spec: podTemplate('uploads', {}, associated).spec }),
 );
 
 it("names each role with its subject in the new namespace and the new cluster's issuer", async () => {
