@@ -1,5 +1,6 @@
 /** The printed steps that rebuild a namespace on a new cluster. */
 import { isDeepStrictEqual } from 'node:util';
+import { shortCommit } from '../../../../contract/gitops.ts';
 import { declaredImageOf, type KubernetesNamespace, type Workload } from '../../../../contract/snapshot.ts';
 import { PUSH } from '../steps/cluster-target.ts';
 import { restoredTargetOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
@@ -15,6 +16,7 @@ import { inPhase, planObjects } from '../rebuild/planned-objects.ts';
 import { ownTag, repositoryOf } from '../rebuild/registry.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import { isKarpenter } from '../../../snapshots/store/acting-controllers.ts';
+import { listDeployed } from '../../../snapshots/store/git-bundles.ts';
 import { parseImageName } from '../../../snapshots/store/image-name.ts';
 import { CREATE_BLOB_FOLDER, printBlob } from '../../../features/recovery-script/print-blob.ts';
 import { SKOPEO_FOLDER_VERSION, skopeoFiles } from '../../../snapshots/store/registry-form.ts';
@@ -233,6 +235,8 @@ export class ClusterSteps implements SiteSteps {
     );
     list.say(...listed('These stay paused', paused));
     if (snapshot.workloads.some(runsKarpenter)) list.say(KARPENTER_CAUTION);
+    const deployed = listDeployed(snapshot).map(({ repository, commits }) => `${commits.map(shortCommit).join(' and ')} of ${repository}`);
+    list.say(...listed('Before you release GitOps, check that Git is still at the deployed commits', deployed));
     list.run(
       this.#apply('workloads', (planned) => [
         ...contentsOf(inPhase(planned, 'custom')),
