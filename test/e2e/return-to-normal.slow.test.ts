@@ -75,7 +75,8 @@ it('shows whether Git has moved before a GitOps object is released', { timeout: 
   const dialog = page.getByRole('dialog');
   const list = page.getByRole('region', { name: NORMAL.title });
   await press(page, list.getByRole('button', { name: `Release ${APPLICATION}` }));
-  for (const text of [/^Git has moved/u, /^Git has not moved/u, /^It is not known/u]) await dialog.getByText(text).waitFor();
+  for (const text of [/^Git has moved/u, /^Git has not moved/u, /^It is not known/u])
+    await dialog.getByText(text).waitFor();
   await takePictures(opened, PICTURES, 'git-moved');
   await expectAccessible(page, 'git-moved');
   await press(page, dialog.getByRole('button', { name: NORMAL.job.label }));

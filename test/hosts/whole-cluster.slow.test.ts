@@ -208,7 +208,9 @@ it('shows whether Git has moved before it releases Argo CD, and has the deployed
   const askToRelease = () => outputOf('normal', 'release', `git/${APPLICATION}`);
   expect(await askToRelease()).toContain('Git has not moved');
   const later = manifests.commit('replicas: 2');
-  expect(await askToRelease()).toMatch(new RegExp(`Git has moved.*${deployed.slice(0, 12)}.*${later.slice(0, 12)}`, 'u'));
+  expect(await askToRelease()).toMatch(
+    new RegExp(`Git has moved.*${deployed.slice(0, 12)}.*${later.slice(0, 12)}`, 'u'),
+  );
   manifests.state.isDown = true;
   expect(await askToRelease()).toContain('It is not known whether Git has moved');
 

@@ -124,7 +124,10 @@ async function release(session: Session, ids: string[], options: ReleaseOptions)
     terminal.progress('Nothing was released, because no paused job is known to be routine. Release the jobs by name.');
   const agreed: string[] = [];
   const comparisons = await interruptible(STOP_SIGNALS, (signal) =>
-    compareWithGit({ env: folder.options.env, signal }, paused.map(({ job }) => job)),
+    compareWithGit(
+      { env: folder.options.env, signal },
+      paused.map(({ job }) => job),
+    ),
   );
   for (const [index, { id, job }] of paused.entries()) {
     terminal.progress(`${id} on ${job.site}. ${job.caution}`);

@@ -29,7 +29,9 @@ export function exportGitCommand(): CliCommand {
       for (const { repository, commits, path, problem } of bundles)
         terminal.line(problem ?? `${path}: ${commits.map(shortCommit).join(', ')} of ${repository}`);
       if (bundles.every(({ problem }) => problem === null)) return EXIT.good;
-      terminal.line(`An earlier snapshot may have it. To list them, run: ${session.command(['system', 'snapshots', system])}`);
+      terminal.line(
+        `An earlier snapshot may have it. To list them, run: ${session.command(['system', 'snapshots', system])}`,
+      );
       return EXIT.bad;
     });
 }

@@ -46,7 +46,10 @@ export async function exportGitBundles(
     const { repository, commits, file } = bundle;
     const ciphertext = readBundle(catalog, snapshot, bundle);
     if (ciphertext === null) {
-      const problem = typeof file === 'string' ? describeMissingBundle(repository, file) : `The Git bundle of ${repository} is missing or corrupt.`;
+      const problem =
+        typeof file === 'string'
+          ? describeMissingBundle(repository, file)
+          : `The Git bundle of ${repository} is missing or corrupt.`;
       exported.push({ repository, commits, path: null, problem });
       continue;
     }

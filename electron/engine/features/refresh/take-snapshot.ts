@@ -213,7 +213,8 @@ const lacksCopies = (store: SnapshotStore, snapshot: Snapshot): boolean =>
 function addsCopies(store: SnapshotStore, staged: Snapshot, current: Snapshot): boolean {
   const bundled = (staged.git_bundles ?? []).filter(({ file }) => typeof file !== 'string');
   return (
-    staged.images.length !== current.images.length || countUnbundled(staged, bundled) < countMissingCommits(store, current)
+    staged.images.length !== current.images.length ||
+    countUnbundled(staged, bundled) < countMissingCommits(store, current)
   );
 }
 

@@ -8,7 +8,10 @@ import { inChunks } from '../../base/platform/in-chunks.ts';
 const AT_ONCE = 8;
 
 /** Returns the comparisons of each job, in their order. Many Applications share a revision, which is compared once. */
-export async function compareWithGit(access: GitAccess, jobs: readonly Pick<PausedJob, 'git'>[]): Promise<GitComparison[][]> {
+export async function compareWithGit(
+  access: GitAccess,
+  jobs: readonly Pick<PausedJob, 'git'>[],
+): Promise<GitComparison[][]> {
   const revisions = new Map(jobs.flatMap(({ git = [] }) => git).map((one) => [JSON.stringify(one), one]));
   const results = new Map<string, GitComparison>();
   for (const some of inChunks([...revisions], AT_ONCE))

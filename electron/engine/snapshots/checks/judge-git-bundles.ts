@@ -11,8 +11,11 @@ export function judgeGitBundles(catalog: SnapshotCatalog, snapshot: Snapshot): S
   return (snapshot.git_bundles ?? []).map((bundle) => {
     const { repository, commits, file } = bundle;
     if (typeof file === 'string') return passed(describeMissingBundle(repository, file));
-    if (readBundle(catalog, snapshot, bundle) === null) return needsRefresh('warn', `The Git bundle of ${repository} is missing or corrupt.`);
-    const lacking = deployed.flatMap((one) => (one.repository === repository ? one.commits : [])).filter((commit) => !commits.includes(commit));
+    if (readBundle(catalog, snapshot, bundle) === null)
+      return needsRefresh('warn', `The Git bundle of ${repository} is missing or corrupt.`);
+    const lacking = deployed
+      .flatMap((one) => (one.repository === repository ? one.commits : []))
+      .filter((commit) => !commits.includes(commit));
     const without = lacking.length === 0 ? '' : `, but not ${listSome(lacking.map(shortCommit))}`;
     return passed(`A Git bundle has ${listSome(commits.map(shortCommit))} of ${repository}${without}.`);
   });

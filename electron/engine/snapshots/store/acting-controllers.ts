@@ -7,7 +7,8 @@ import { parseImageName } from './image-name.ts';
 const pathOf = (image: string): string => parseImageName(image)?.path ?? '';
 
 /** The image is named karpenter/controller, and some providers and mirrors name it karpenter-SOMETHING. */
-export const isKarpenter = (image: string): boolean => /(?:^|[/-])karpenter[\w.-]*(?:\/controller)?$/u.test(pathOf(image));
+export const isKarpenter = (image: string): boolean =>
+  /(?:^|[/-])karpenter[\w.-]*(?:\/controller)?$/u.test(pathOf(image));
 
 export const actsByItself = (image: string): boolean =>
   isKarpenter(image) || /(?:external-dns|cluster-autoscaler|image-updater)[^/]*$/u.test(pathOf(image));

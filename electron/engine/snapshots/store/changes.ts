@@ -51,7 +51,15 @@ function hasOtherLinks(
 }
 
 /** Earlier releases did not read these fields of a runtime. */
-const LATER_FIELDS = ['create_options', 'time_zone', 'cluster_wide', 'capabilities', 'own_units', 'modified_programs', 'workload_identities'];
+const LATER_FIELDS = [
+  'create_options',
+  'time_zone',
+  'cluster_wide',
+  'capabilities',
+  'own_units',
+  'modified_programs',
+  'workload_identities',
+];
 const lackedFields = ({ runtime }: ProductionState): string[] =>
   LATER_FIELDS.filter((field) => !JSON.stringify(runtime).includes(`"${field}":`));
 

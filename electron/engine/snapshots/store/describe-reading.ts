@@ -24,7 +24,10 @@ export const ProductionState = SnapshotManifest.omit({
   stored_images: true,
   git_bundles: true,
 });
-export type ProductionState = Omit<SnapshotManifest, 'format' | 'system' | 'taken_at' | 'sealed' | 'stored_images' | 'git_bundles'>;
+export type ProductionState = Omit<
+  SnapshotManifest,
+  'format' | 'system' | 'taken_at' | 'sealed' | 'stored_images' | 'git_bundles'
+>;
 
 /**
  * @param latest Its digests are reused if the encrypted content has not changed.

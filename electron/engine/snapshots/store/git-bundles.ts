@@ -33,7 +33,9 @@ export const bundleFileOf = (repository: string): string => `git-${hash('sha256'
 
 export function listDeployed({ runtime }: Pick<Deployment, 'runtime'>): Wanted[] {
   const revisions = runtime.kind === 'kubernetes' ? (runtime.git_revisions ?? []) : [];
-  const known = revisions.flatMap(({ repository, commit }) => (repository === null || commit === null ? [] : { repository, commit }));
+  const known = revisions.flatMap(({ repository, commit }) =>
+    repository === null || commit === null ? [] : { repository, commit },
+  );
   return [...Map.groupBy(known, ({ repository }) => repository)].map(([repository, own]) => ({
     repository,
     commits: [...new Set(own.map(({ commit }) => commit))],
@@ -41,7 +43,11 @@ export function listDeployed({ runtime }: Pick<Deployment, 'runtime'>): Wanted[]
 }
 
 /** Returns the ciphertext, or null if there is no bundle or it is corrupt. */
-export function readBundle(catalog: SnapshotCatalog, snapshot: Snapshot, { repository, file }: GitBundle): Buffer | null {
+export function readBundle(
+  catalog: SnapshotCatalog,
+  snapshot: Snapshot,
+  { repository, file }: GitBundle,
+): Buffer | null {
   if (typeof file === 'string') return null;
   const bytes = attempt(() => readFileSync(join(catalog.folderOf(snapshot), bundleFileOf(repository))));
   return bytes !== null && hash('sha256', bytes) === file.sha256 ? bytes : null;
@@ -75,7 +81,11 @@ export function describeMissingBundle(repository: string, cause: MissingBundle):
 }
 
 /** Writes the bundles into the folder of a new snapshot. An earlier bundle is kept while its commits are deployed. */
-export async function storeBundles(catalog: SnapshotCatalog, folder: string, request: StoreRequest): Promise<GitBundle[]> {
+export async function storeBundles(
+  catalog: SnapshotCatalog,
+  folder: string,
+  request: StoreRequest,
+): Promise<GitBundle[]> {
   const { system, state, source, recipient, staging, signal } = request;
   const { fetchBundle } = source;
   const deployed = listDeployed(state);
@@ -92,8 +102,11 @@ export async function storeBundles(catalog: SnapshotCatalog, folder: string, req
     if (ciphertext !== null && covered.length === commits.length) return write(repository, commits, ciphertext);
     return removeAfter(createTemporaryFolder(staging), async (work) => {
       const fetched = await fetchBundle({ repository, commits, folder: work }, signal);
-      if (typeof fetched !== 'string') return write(repository, fetched.commits, await encryptTo(recipient, readFileSync(fetched.path)));
-      return ciphertext !== null && covered.length > 0 ? write(repository, covered, ciphertext) : { repository, commits, file: fetched };
+      if (typeof fetched !== 'string')
+        return write(repository, fetched.commits, await encryptTo(recipient, readFileSync(fetched.path)));
+      return ciphertext !== null && covered.length > 0
+        ? write(repository, covered, ciphertext)
+        : { repository, commits, file: fetched };
     });
   };
   const bundles: GitBundle[] = [];

@@ -15,11 +15,16 @@ const FETCH = ['fetch', '--quiet', '--no-tags', '--no-recurse-submodules', '--']
 const branchOf = (commit: string): string => `refs/heads/deployed/${shortCommit(commit)}`;
 
 /** Returns null if the repository did not answer. */
-async function fetchCommits(access: GitAccess, folder: string, { repository, commits }: BundleRequest): Promise<string[] | null> {
+async function fetchCommits(
+  access: GitAccess,
+  folder: string,
+  { repository, commits }: BundleRequest,
+): Promise<string[] | null> {
   const fetch = async (...wanted: string[]): Promise<boolean> =>
     (await runGit(access, folder, [...FETCH, repository, ...wanted], TRANSFER_MS)).problem === null;
   // A server may only offer its branches and tags, and a forced push may have removed one of the commits.
-  if (!(await fetch(...commits)) && !(await fetch('+refs/heads/*:refs/all/heads/*', '+refs/tags/*:refs/all/tags/*'))) return null;
+  if (!(await fetch(...commits)) && !(await fetch('+refs/heads/*:refs/all/heads/*', '+refs/tags/*:refs/all/tags/*')))
+    return null;
   const found: string[] = [];
   for (const commit of commits) {
     const { problem } = await runGit(access, folder, ['update-ref', branchOf(commit), `${commit}^{commit}`]);
@@ -42,7 +47,11 @@ async function createBundle(access: GitAccess, folder: string, request: BundleRe
 }
 
 /** Git has no limit of its own for a fetch, so it is stopped when its folder has grown too large. */
-export async function fetchBundle(access: GitAccess, request: BundleRequest, maxBytes = MAX_BUNDLE_BYTES): Promise<FetchedBundle> {
+export async function fetchBundle(
+  access: GitAccess,
+  request: BundleRequest,
+  maxBytes = MAX_BUNDLE_BYTES,
+): Promise<FetchedBundle> {
   if (!hasGit(access)) return 'no-git';
   if ((await askRefs(access, request.repository, ['HEAD'])) === null) return 'unreachable';
   const folder = join(request.folder, 'repository.git');
@@ -53,7 +62,11 @@ export async function fetchBundle(access: GitAccess, request: BundleRequest, max
     if (bytes > 2 * maxBytes) limit.abort();
   }, WATCH_MS);
   try {
-    const bundle = await createBundle({ ...access, signal: AbortSignal.any([access.signal, limit.signal]) }, folder, request);
+    const bundle = await createBundle(
+      { ...access, signal: AbortSignal.any([access.signal, limit.signal]) },
+      folder,
+      request,
+    );
     return typeof bundle !== 'string' && statSync(bundle.path).size > maxBytes ? 'too-large' : bundle;
   } catch (thrown) {
     if (access.signal.aborted || !limit.signal.aborted) throw thrown;

@@ -36,7 +36,12 @@ const SETTINGS = [`core.hooksPath=${devNull}`, 'gc.auto=0', 'maintenance.auto=fa
 export const hasGit = ({ env }: GitAccess): boolean => findProgramPath('git', toolEnvironment(env, [])) !== null;
 
 /** @param folder A bare repository. */
-export function runGit({ env, signal }: GitAccess, folder: string, args: readonly string[], timeoutMs = ANSWER_MS): Promise<Answer> {
+export function runGit(
+  { env, signal }: GitAccess,
+  folder: string,
+  args: readonly string[],
+  timeoutMs = ANSWER_MS,
+): Promise<Answer> {
   return runQuietly(['git', `--git-dir=${folder}`, ...SETTINGS.flatMap((setting) => ['-c', setting]), ...args], {
     env: { ...toolEnvironment(env, VARIABLES), ...CONFINEMENT },
     cwd: tmpdir(),
@@ -50,7 +55,11 @@ export function runGit({ env, signal }: GitAccess, folder: string, args: readonl
  * Returns the commit of each of these refs that exists, or null without a complete answer. The address is checked
  * again, because a stored one may come from a nightly server.
  */
-export async function askRefs(access: GitAccess, repository: string, refs: readonly string[]): Promise<Map<string, string> | null> {
+export async function askRefs(
+  access: GitAccess,
+  repository: string,
+  refs: readonly string[],
+): Promise<Map<string, string> | null> {
   if (parseRepository(repository) !== repository) return null;
   const patterns = refs.flatMap((ref) => [ref, `${ref}^{}`]);
   const { stdout, problem, isTruncated } = await runGit(access, devNull, ['ls-remote', '--', repository, ...patterns]);

@@ -30,7 +30,7 @@ import { listCertificates, listSecrets } from './namespace-secrets.ts';
 import { findOperatorClaims, findOperatorDatabases } from './operator-databases.ts';
 import { addressesOf, distinct, findGitOps, findHosts, findNeeds } from './references.ts';
 import type { ResolvedImages, WantedImage } from './registry-images.ts';
-import { findRunningImages } from './running-images.ts';
+import { findRunningImages, type RunningImages } from './running-images.ts';
 import { isNeeded, selectClusterWide } from './select-objects.ts';
 import type { RegistryAccess } from './skopeo.ts';
 import { stripObject } from './strip-object.ts';
@@ -95,17 +95,13 @@ export async function describeNamespace(
   const history = readHistory(live, helm.releases).filter((one) => !isExcluded(idOf(one)));
   const platforms = platformsOf(listing, live);
   const [platform = listing.platform] = platforms;
-  const idle = [
-    ...helm.releases.flatMap((one) => one.images).filter((name) => !isExcluded(name)),
-    ...(settings.images ?? []),
-  ];
+  const ofHooks = helm.releases.flatMap((one) => one.images).filter((name) => !isExcluded(name));
+  const idle = [...ofHooks, ...(settings.images ?? [])];
   const controllers = workloads.filter(({ id }) => wide?.summary.controllers.includes(id));
   const named = findNamedImages(controllers, managing).filter((name) => !isExcluded(name));
   const running = findRunningImages(workloads, managing, { idle, named }, live);
   const images = await resolveImages(running.wanted, { platform, pullSecrets: pullSecretsOf(live) });
 
-  const revisions = findGitRevisions(objects, live);
-  const identities = findWorkloadIdentities(objects, live);
   const clusterId = listing.outside.find((one) => idOf(one) === 'namespace/kube-system')?.metadata.uid ?? null;
   const scope = { namespace, services: listing.services, workloads };
   const databases = findDatabases({ ...scope, seed: clusterId ?? server, live, operated, isExcluded });
@@ -142,9 +138,7 @@ export async function describeNamespace(
         hosts: findHosts(objects),
         operator_databases: operated.map(({ id, operator }) => ({ id, operator })),
         ...(stores.length === 0 ? {} : { operator_claims: stores }),
-        gitops: findGitOps(objects, namespace),
-        ...(revisions.length === 0 ? {} : { git_revisions: revisions }),
-        ...(identities.length === 0 ? {} : { workload_identities: identities }),
+        ...describeOutsideTies(objects, live, namespace),
         ...(history.length === 0 ? {} : { history: history.map(idOf) }),
         ...(stale.replacements.size === 0 ? {} : { running_values: [...stale.replacements.keys()].sort() }),
       },
@@ -156,12 +150,7 @@ export async function describeNamespace(
         host_keys: [],
         ip_addresses: distinct(objects.flatMap(addressesOf)).filter((one) => isIP(one) !== 0),
       },
-      workloads: workloads.map((workload) =>
-        describeWorkload(workload, stripObject(workload.object, live), (name, container) => {
-          const wanted = container === undefined ? running.byName(name) : running.ofContainer.get(container);
-          return images.idOf(name, wanted?.imageId ?? null);
-        }),
-      ),
+      workloads: workloads.map((one) => describeWorkload(one, stripObject(one.object, live), digestOf(running, images))),
       images: images.images,
       certificates: tls.certificates,
       data: [...databases.data, ...claims].sort((a, b) => compareCodeUnits(a.id, b.id)),
@@ -198,6 +187,24 @@ export async function describeNamespace(
   const surroundings = surroundingsOf({ ...scope, objects, excluded: Object.keys(exclude) });
   const complete = withOutsideAddresses(withNamedDatabaseFiles(withDataDirectories(reading)), surroundings);
   return { ...complete, deployment: withDeclaredDatabases(complete.deployment, settings.databases) };
+}
+
+function digestOf(running: RunningImages, images: ResolvedImages): Parameters<typeof describeWorkload>[2] {
+  return (name, container) => {
+    const wanted = container === undefined ? running.byName(name) : running.ofContainer.get(container);
+    return images.idOf(name, wanted?.imageId ?? null);
+  };
+}
+
+/** Returns what ties the namespace to Git and to a cloud. */
+function describeOutsideTies(objects: readonly LiveObject[], live: LiveObjects, namespace: string) {
+  const revisions = findGitRevisions(objects, live);
+  const identities = findWorkloadIdentities(objects, live);
+  return {
+    gitops: findGitOps(objects, namespace),
+    ...(revisions.length === 0 ? {} : { git_revisions: revisions }),
+    ...(identities.length === 0 ? {} : { workload_identities: identities }),
+  };
 }
 
 /** Gives the Secrets and ConfigMaps the values that the pods run with. */

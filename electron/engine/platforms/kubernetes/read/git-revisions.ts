@@ -52,19 +52,34 @@ const ofFluxRepository = (source: LiveObject, revision: string | undefined): Git
 });
 
 /** @param reference Its `sourceRef`. */
-function ofFluxUser(user: LiveObject, reference: unknown, revision: string | undefined, live: LiveObjects): GitRevision[] {
+function ofFluxUser(
+  user: LiveObject,
+  reference: unknown,
+  revision: string | undefined,
+  live: LiveObjects,
+): GitRevision[] {
   if (textAt(reference, 'kind') !== 'GitRepository') return [];
   const isBeside = (textAt(reference, 'namespace') ?? namespaceOf(user)) === namespaceOf(user);
   const source = isBeside ? live.get(`${FLUX_REPOSITORY}${textAt(reference, 'name')}`) : undefined;
-  return [source === undefined ? { repository: null, ref: null, commit: commitIn(revision) } : ofFluxRepository(source, revision)];
+  return [
+    source === undefined
+      ? { repository: null, ref: null, commit: commitIn(revision) }
+      : ofFluxRepository(source, revision),
+  ];
 }
 
 function revisionsOf(object: LiveObject, live: LiveObjects): GitRevision[] {
   const id = idOf(object);
   if (id.startsWith('application.argoproj.io/')) return ofApplication(object);
-  if (id.startsWith(FLUX_REPOSITORY)) return [ofFluxRepository(object, textAt(object, 'status', 'artifact', 'revision'))];
+  if (id.startsWith(FLUX_REPOSITORY))
+    return [ofFluxRepository(object, textAt(object, 'status', 'artifact', 'revision'))];
   if (id.startsWith('kustomization.kustomize.toolkit.fluxcd.io/'))
-    return ofFluxUser(object, valueAt(object, 'spec', 'sourceRef'), textAt(object, 'status', 'lastAppliedRevision'), live);
+    return ofFluxUser(
+      object,
+      valueAt(object, 'spec', 'sourceRef'),
+      textAt(object, 'status', 'lastAppliedRevision'),
+      live,
+    );
   // A HelmRelease reports the version of its chart instead of a commit.
   if (id.startsWith('helmrelease.helm.toolkit.fluxcd.io/'))
     return ofFluxUser(object, valueAt(object, 'spec', 'chart', 'spec', 'sourceRef'), undefined, live);
@@ -75,7 +90,10 @@ function revisionsOf(object: LiveObject, live: LiveObjects): GitRevision[] {
  * The revisions of a generated Application belong to its ApplicationSet, because a rebuild releases only that.
  * @param stored The objects that a rebuild creates.
  */
-export function findGitRevisions(stored: readonly LiveObject[], live: LiveObjects): NonNullable<KubernetesNamespace['git_revisions']> {
+export function findGitRevisions(
+  stored: readonly LiveObject[],
+  live: LiveObjects,
+): NonNullable<KubernetesNamespace['git_revisions']> {
   const all = stored.flatMap((root) =>
     live.partsOf(root).flatMap((part) => revisionsOf(part, live).map((revision) => ({ id: idOf(root), ...revision }))),
   );

@@ -67,7 +67,9 @@ export async function resolveImages(
   };
   const found = new Map<string, { name: string; at: Located }>();
   const gaps: SnapshotGap[] = [];
-  for (const { name, imageId, isOptional = false } of new Map(wanted.map((one) => [keyOf(one.name, one.imageId), one])).values()) {
+  for (const { name, imageId, isOptional = false } of new Map(
+    wanted.map((one) => [keyOf(one.name, one.imageId), one]),
+  ).values()) {
     const written = parseImageName(name);
     if (written === null) {
       gaps.push(

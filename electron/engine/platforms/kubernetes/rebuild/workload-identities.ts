@@ -23,7 +23,10 @@ export function describeIdentity({ account, kind, role = '' }: WorkloadIdentity)
 function describeFix({ account, kind }: WorkloadIdentity, cluster: Cluster, issuer: string | null): string {
   const { namespace, commandLine } = cluster;
   const trusted = `the new cluster's issuer${issuer === null ? '' : ` ${issuer}`} and the subject system:serviceaccount:${namespace}:${account}`;
-  const toRead = issuer === null ? ` The issuer could not be read. Ask your provider, or run: ${commandLine} ${DISCOVERY.join(' ')}` : '';
+  const toRead =
+    issuer === null
+      ? ` The issuer could not be read. Ask your provider, or run: ${commandLine} ${DISCOVERY.join(' ')}`
+      : '';
   switch (kind) {
     case 'aws-role':
       return `Before the restore, add an IAM OIDC provider, and make the role trust ${trusted}.${toRead}`;

@@ -235,7 +235,9 @@ export class ClusterSteps implements SiteSteps {
     );
     list.say(...listed('These stay paused', paused));
     if (snapshot.workloads.some(runsKarpenter)) list.say(KARPENTER_CAUTION);
-    const deployed = listDeployed(snapshot).map(({ repository, commits }) => `${commits.map(shortCommit).join(' and ')} of ${repository}`);
+    const deployed = listDeployed(snapshot).map(
+      ({ repository, commits }) => `${commits.map(shortCommit).join(' and ')} of ${repository}`,
+    );
     list.say(...listed('Before you release GitOps, check that Git is still at the deployed commits', deployed));
     list.run(
       this.#apply('workloads', (planned) => [
@@ -272,7 +274,10 @@ export class ClusterSteps implements SiteSteps {
         const { name } = workload;
         // Applying Karpenter as it was would bring production's cluster name back.
         if (runsKarpenter(workload))
-          return { name: `${name}, after you have changed its CLUSTER_NAME`, line: this.#kubectl('scale', name, '--replicas=1') };
+          return {
+            name: `${name}, after you have changed its CLUSTER_NAME`,
+            line: this.#kubectl('scale', name, '--replicas=1'),
+          };
         return { name, line: original(releaseFile(name), ({ id }) => id === name) };
       }),
       ...releaseSeparate(this.#rebuild),

@@ -29,7 +29,11 @@ function findRemote(spec: unknown, entry: string): Remote | null {
   const isDecoded = (textAt(reference, 'decodingStrategy') ?? 'None') !== 'None';
   const isNested = named === undefined && property !== undefined;
   if (key === undefined || isDecoded || isNested || textAt(reference, 'version')) return null;
-  return { key, property: named === undefined ? entry : property, store: valueAt(named ?? only, 'sourceRef', 'storeRef') };
+  return {
+    key,
+    property: named === undefined ? entry : property,
+    store: valueAt(named ?? only, 'sourceRef', 'storeRef'),
+  };
 }
 
 /** Vault's address is left to VAULT_ADDR, because an address from the cluster would receive the user's token. */
@@ -42,19 +46,30 @@ function commandOf(provider: string, settings: unknown, { key, property }: Remot
   const names = [key, property, region, project, mount, namespace, vault];
   if (names.some((name) => name !== undefined && !PLAIN_NAME.test(name))) return null;
   const field = property === undefined ? [] : [['jq', '-er', `.[${JSON.stringify(property)}]`]];
-  const aws = (...args: string[]): string[][] => [['aws', ...args, ...option('--region', region), '--output=text'], ...field];
+  const aws = (...args: string[]): string[][] => [
+    ['aws', ...args, ...option('--region', region), '--output=text'],
+    ...field,
+  ];
   if (provider === 'aws' && service === 'SecretsManager')
     return aws('secretsmanager', 'get-secret-value', `--secret-id=${key}`, '--query=SecretString');
   if (provider === 'aws' && service === 'ParameterStore')
     return aws('ssm', 'get-parameter', `--name=${key}`, '--with-decryption', '--query=Parameter.Value');
   if (provider === 'gcpsm')
-    return [['gcloud', 'secrets', 'versions', 'access', 'latest', `--secret=${key}`, ...option('--project', project)], ...field];
+    return [
+      ['gcloud', 'secrets', 'versions', 'access', 'latest', `--secret=${key}`, ...option('--project', project)],
+      ...field,
+    ];
   if (provider === 'azurekv' && vault !== undefined) {
     const name = `--name=${key.replace(/^secret\//u, '')}`;
-    return [['az', 'keyvault', 'secret', 'show', `--vault-name=${vault}`, name, '--query=value', '--output=tsv'], ...field];
+    return [
+      ['az', 'keyvault', 'secret', 'show', `--vault-name=${vault}`, name, '--query=value', '--output=tsv'],
+      ...field,
+    ];
   }
   if (provider !== 'vault' || property === undefined) return null;
-  return [['vault', 'kv', 'get', ...option('-namespace', namespace), ...option('-mount', mount), `-field=${property}`, key]];
+  return [
+    ['vault', 'kv', 'get', ...option('-namespace', namespace), ...option('-mount', mount), `-field=${property}`, key],
+  ];
 }
 
 function findCommand(objects: readonly StoredObject[], spec: unknown, entry: string): string | null {
@@ -80,7 +95,8 @@ export function describeExternalSource(reading: Reading, secret: string): string
   const { objects } = readNamespace(runtime, reading);
   const external = objects.find(
     (one) =>
-      one.id.startsWith(`externalsecret.${GROUP}/`) && (textAt(one.content, 'spec', 'target', 'name') ?? one.name) === name,
+      one.id.startsWith(`externalsecret.${GROUP}/`) &&
+      (textAt(one.content, 'spec', 'target', 'name') ?? one.name) === name,
   );
   if (external === undefined) return [];
   const command = findCommand(objects, external.content['spec'], secret.slice(name.length + 1));

@@ -40,7 +40,10 @@ afterAll(() => {
 });
 
 const latest = () => store.latest('shop') ?? expect.fail('no snapshot');
-const judge = (): string => judgeGitBundles(store, latest()).map(({ outcome, text }) => `${outcome}: ${text}`).join();
+const judge = (): string =>
+  judgeGitBundles(store, latest())
+    .map(({ outcome, text }) => `${outcome}: ${text}`)
+    .join();
 
 async function refresh(masterKey = 'the first made-up master key') {
   const revision = { id: 'application.argoproj.io/shop', repository: server.url, ref: 'main', commit };

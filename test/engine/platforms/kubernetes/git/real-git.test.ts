@@ -27,7 +27,13 @@ it('tells a branch that has moved from one that has not, and follows an annotate
 
 it('never takes a missing answer for a branch that has not moved', async () => {
   const onDisk = join(server.folder, 'manifests');
-  const states = [compare('gone'), compare(null), compare('main', null), compare('v1', first, null), compare('v1', first, onDisk)];
+  const states = [
+    compare('gone'),
+    compare(null),
+    compare('main', null),
+    compare('v1', first, null),
+    compare('v1', first, onDisk),
+  ];
   expect(new Set(await Promise.all(states))).toEqual(new Set(['unknown']));
   server.state.isDown = true;
   const results = await Promise.all([compare('v1'), bundleOf([first])]);

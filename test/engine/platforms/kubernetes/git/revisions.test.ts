@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { parseRepository } from '../../../../../electron/engine/platforms/kubernetes/git/repository-address.ts';
 import { liveObject, ownedBy, readWith } from '../read/captured-namespace.ts';
 
-const [OLD, NEW] = ['a'.repeat(40), 'b'.repeat(40)];
+const OLD = 'a'.repeat(40);
+const NEW = 'b'.repeat(40);
 const URL = 'https://git.example.com/shop/manifests.git';
 const source = { repoURL: URL, targetRevision: 'main' };
 const application = (name: string, body: object, metadata?: object) =>

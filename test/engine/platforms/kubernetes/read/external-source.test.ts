@@ -19,13 +19,21 @@ async function propose(provider: object, spec: object): Promise<string | undefin
 }
 
 it.each([
-  [AWS, PLAIN, 'aws secretsmanager get-secret-value --secret-id=prod/master --query=SecretString --region=eu-west-1 --output=text'],
+  [
+    AWS,
+    PLAIN,
+    'aws secretsmanager get-secret-value --secret-id=prod/master --query=SecretString --region=eu-west-1 --output=text',
+  ],
   [
     { aws: { service: 'ParameterStore' } },
     { dataFrom: [{ extract: { key: '/prod/shop' } }] },
     String.raw`sh -c 'aws ssm get-parameter --name=/prod/shop --with-decryption --query=Parameter.Value --output=text | jq -er '\''.["MASTER_KEY"]'\'''`,
   ],
-  [{ gcpsm: { projectID: 'shop' } }, from({ key: 'master' }), 'gcloud secrets versions access latest --secret=master --project=shop'],
+  [
+    { gcpsm: { projectID: 'shop' } },
+    from({ key: 'master' }),
+    'gcloud secrets versions access latest --secret=master --project=shop',
+  ],
   [
     { azurekv: { vaultUrl: 'https://shop.vault.azure.net' } },
     from({ key: 'secret/master' }),

@@ -54,7 +54,10 @@ it("releases Karpenter only once its cluster name is no longer production's", as
   const refused = { status: 1, stdout: '' };
   expect(release(`printf "kim's prod"`)).toMatchObject({ ...refused, stderr: expect.stringContaining('blackstart: ') });
   expect(release('exit 1')).toMatchObject(refused);
-  expect(release('printf dr')).toMatchObject({ status: 0, stdout: expect.stringContaining(`scale ${ID} --replicas=2`) });
+  expect(release('printf dr')).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining(`scale ${ID} --replicas=2`),
+  });
 });
 
 it("asks for no change on production's own cluster", async () => {
