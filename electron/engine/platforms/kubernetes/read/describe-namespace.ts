@@ -150,7 +150,9 @@ export async function describeNamespace(
         host_keys: [],
         ip_addresses: distinct(objects.flatMap(addressesOf)).filter((one) => isIP(one) !== 0),
       },
-      workloads: workloads.map((one) => describeWorkload(one, stripObject(one.object, live), digestOf(running, images))),
+      workloads: workloads.map((one) =>
+        describeWorkload(one, stripObject(one.object, live), digestOf(running, images)),
+      ),
       images: images.images,
       certificates: tls.certificates,
       data: [...databases.data, ...claims].sort((a, b) => compareCodeUnits(a.id, b.id)),
