@@ -92,17 +92,19 @@ function requireValidFlags(flags: readonly string[]): void {
       throw invalid(`The option ${flag} does not apply here.`, `Use it with ${needed.join(' or ')}.`);
 }
 
+export function readScriptOptions({ io }: Session, script: string, options: CheckListOptions) {
+  const encoder = new TextEncoder();
+  const files = options.scriptFile.map((file) => resolve(io.cwd, file));
+  const variables = options.scriptEnv.map((name) => ({ name, value: encoder.encode(readVariable(io, name)) }));
+  return { path: resolve(io.cwd, script), files, variables };
+}
+
 /** The schema of the edit validates the values. */
-function readNewCheck({ io }: Session, folder: DataFolder, system: string, options: CheckListOptions): unknown {
+function readNewCheck(session: Session, folder: DataFolder, system: string, options: CheckListOptions): unknown {
   const { checkScript: script, checkPage: page, checkProtocol: exchange, checkDns: dns } = options;
   const common = { name: options.checkName, safe: options.safe, within: options.checkWithin };
   const refused = options.expectRefusal;
-  if (script !== undefined) {
-    const encoder = new TextEncoder();
-    const files = options.scriptFile.map((file) => resolve(io.cwd, file));
-    const variables = options.scriptEnv.map((name) => ({ name, value: encoder.encode(readVariable(io, name)) }));
-    return { script: { ...common, path: resolve(io.cwd, script), files, variables } };
-  }
+  if (script !== undefined) return { script: { ...common, ...readScriptOptions(session, script, options) } };
   if (page !== undefined) {
     const status = options.expectStatus === undefined ? undefined : Number(options.expectStatus);
     return { client: { page, status, contains: options.expect, refused, ...common } };

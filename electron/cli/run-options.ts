@@ -17,14 +17,14 @@ export interface RunOptions extends RebuildOptions {
   incidentStart?: string;
   declaredAt?: string;
   description?: string;
-  operator?: string;
+  operator?: string | undefined;
   simulateDown?: string[];
   backups?: string[];
   answers?: string;
   jsonLines?: boolean;
   verbose?: boolean;
   fetchOnTarget?: boolean;
-  acknowledgeUnsigned?: string;
+  acknowledgeUnsigned?: string | undefined;
   proceedNotReady?: string;
   incident?: string;
   despiteDependencies?: string;

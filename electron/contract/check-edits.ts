@@ -4,6 +4,7 @@ import { CheckName } from './scalars.ts';
 import { CheckSettings } from './check-settings.ts';
 import { PageCheck, ProtocolCheck, ZoneCheck } from './health-checks.ts';
 import { CheckOrigin, HealthRow } from './health-results.ts';
+import { ScriptPurpose } from './rebuild.ts';
 import { Typed } from './method-shapes.ts';
 import { Duration } from './scalars.ts';
 
@@ -35,6 +36,17 @@ export const NewScript = z.strictObject({
   within: Duration.optional(),
 });
 export type NewScript = z.infer<typeof NewScript>;
+
+/** Changes a provisioning or DNS script. */
+export const ScriptEdit = z.strictObject({
+  systems: z.array(z.string()).min(1),
+  purpose: ScriptPurpose,
+  /** Null removes it. The rehearsal form gets the same files and variables. */
+  script: NewScript.pick({ path: true, files: true, variables: true })
+    .extend({ rehearsal: z.string().min(1).optional() })
+    .nullable(),
+});
+export type ScriptEdit = z.infer<typeof ScriptEdit>;
 
 export const NewCheck = z.union([
   z.strictObject({ direct: CheckSettings, name: CheckName }),

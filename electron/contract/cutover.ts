@@ -41,6 +41,7 @@ export function mergeHandovers(runs: readonly RunView[]): SiteHandover {
     dns: mergeRecords(all.flatMap(({ dns }) => dns)),
     served_dns: mergeRecords(all.flatMap(({ served_dns = [] }) => served_dns)),
     dns_commands: all.flatMap(({ dns_commands = [] }) => dns_commands),
+    dns_script: all.find(({ dns_script }) => dns_script !== undefined)?.dns_script,
     databases: all.flatMap(({ databases = [] }) => databases),
     old_addresses: Object.fromEntries(all.flatMap(({ old_addresses = {} }) => Object.entries(old_addresses))),
     unsearched: [...new Set(all.flatMap(({ unsearched = [] }) => unsearched))],
@@ -56,9 +57,10 @@ export const announceTunnels = (paused: SiteHandover['paused']): string[] =>
   );
 
 /** Says what the confirmation starts, and what it does not. */
-export function describeEffects({ paused }: SiteHandover): string[] {
+export function describeEffects({ paused, dns_script: script }: SiteHandover): string[] {
   const jobs = paused.flatMap(({ name, effect }) => (effect === 'tunnel' || effect === 'login' ? [] : name));
   return [
+    ...(script === undefined ? [] : [`The script ${script} switches the DNS records when you confirm the cutover.`]),
     ...announceTunnels(paused),
     ...(jobs.length === 0 ? [] : [`Paused until the return to normal: ${joinWithAnd([...new Set(jobs)])}.`]),
   ];
@@ -74,6 +76,8 @@ export const CUTOVER_TEXTS = {
   down: 'The new site does not work. Change the target before you switch users to it.',
   statement(runs: readonly RunView[]): string {
     const systems = runs.flatMap(({ system, coverage }) => (coverage?.lacks_server === true ? [] : system));
+    const { dns_script: script } = mergeHandovers(runs);
+    if (script !== undefined) return `Confirm to switch DNS with ${script}. The clock stops when it has finished.`;
     const effect = systems.length === 0 ? '' : ` That stops the clock for ${nameAll(systems)}.`;
     return `Confirm when users reach the new site.${effect}`;
   },

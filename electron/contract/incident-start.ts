@@ -97,6 +97,8 @@ export const SystemOutlook = z.object({
   after: z.array(z.string()),
   /** Its dependencies that are not selected. They are assumed to be up. */
   assumed_up: z.array(z.string()),
+  /** The name of the script that `incident.provision` runs for it. */
+  provision_script: z.string().optional(),
   /** What its run starts with. Pass them to `run.snapshots` and similar methods. */
   params: Values,
   /** Its open questions, restore points, signature and readiness. Null if the runbook cannot be started at all. */
@@ -160,6 +162,14 @@ export const IncidentOutlook = z.object({
 });
 export type IncidentOutlook = z.infer<typeof IncidentOutlook>;
 
+export const Provisioned = z.object({
+  /** The start of the incident, which the runs must be given to join it. */
+  outage_at: z.string(),
+  /** Keyed by site. */
+  targets: Values,
+});
+export type Provisioned = z.infer<typeof Provisioned>;
+
 export const IncidentResume = z.strictObject({
   id: z.string(),
   operator: z.string().optional(),
@@ -193,6 +203,8 @@ export const INCIDENT_START_METHODS = {
   'incident.check': { params: IncidentRequest, result: IncidentCheck },
   /** Asks the standbys of these systems that are not among them. It changes nothing on any server. */
   'incident.standbys': { params: z.strictObject({ systems: z.array(z.string()) }), result: z.array(SurvivingStandby) },
+  /** Opens the incident, and runs the provisioning scripts that have not succeeded in it. It starts no run. */
+  'incident.provision': { params: IncidentStart, result: Provisioned },
   /** Records nothing unless every system passes the checks of a start. Returns when the first runs have started. */
   'incident.start': { params: IncidentStart, result: IncidentView },
   /** Resumes all unfinished runs, and starts the other systems when they are due. */

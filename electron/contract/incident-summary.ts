@@ -17,6 +17,7 @@ import { SecretRotation } from './secret-rotation.ts';
 import { RunStatus } from './vocabulary.ts';
 import { FailedTests } from './failed-backup.ts';
 import { Finding } from './findings.ts';
+import { Provisioning } from './team-scripts.ts';
 
 const Seconds = z.number().nullable();
 
@@ -149,6 +150,7 @@ const IncidentFacts = z.object({
     .object({ first_sign_at: z.string(), signs: z.array(z.string()), last_clean: z.string().nullable() })
     .nullable(),
   failed_tests: FailedTests.optional(),
+  provisioning: z.array(Provisioning).optional(),
   /** In recovery order. `after` names systems. */
   members: z.array(z.object({ system: z.string(), after: z.array(z.string()), rto_s: z.number().nullable() })),
   critical: z.array(

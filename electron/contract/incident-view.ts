@@ -6,6 +6,7 @@ import { Id } from './scalars.ts';
 import { RunStatus, WaitingFor } from './vocabulary.ts';
 import { OutageCorrection } from './outage-correction.ts';
 import { FailedTests } from './failed-backup.ts';
+import { Provisioning } from './team-scripts.ts';
 
 /** Tabletop is not included, because it runs nothing and has no recovery time to measure. */
 export const IncidentMode = z.enum(['live', 'rehearsal']);
@@ -122,6 +123,7 @@ export const IncidentView = z.object({
   is_attack: z.boolean().optional(),
   tampering: Tampering.optional(),
   failed_tests: FailedTests.optional(),
+  provisioning: z.array(Provisioning).optional(),
   /** The time to which all systems are restored. Omitted if each run took its own default. */
   restore_point: z.string().optional(),
   /** Several systems were started together, so they are also resumed together. */

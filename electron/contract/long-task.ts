@@ -20,7 +20,7 @@ export type TaskStage = z.infer<typeof TaskStage>;
 export const LongTask = z.object({
   id: z.int(),
   /** `proposal` updates what a scan has proposed. */
-  kind: z.enum(['add', 'proposal', 'restore', 'checks', 'refresh', 'edit', 'kit', 'replicate', 'normal']),
+  kind: z.enum(['add', 'proposal', 'restore', 'checks', 'refresh', 'edit', 'kit', 'replicate', 'normal', 'provision']),
   /** The runbook of `checks`, the system of `refresh` and `edit`, or the incident of `normal`. */
   subject: z.string(),
   title: z.string(),

@@ -5,6 +5,7 @@ import { listOpenItems, nameSystems } from './outage-open-items.ts';
 import { timeInOutage } from './outage-times.ts';
 import type { KeyEvent } from './run/key-events.ts';
 import { joinWithAnd, pluralize, systemName } from './wording.ts';
+import { describeProvisioning } from './team-scripts.ts';
 
 export interface TimelineEntry {
   /** One time, or the first and the last if several systems share the entry. */
@@ -82,6 +83,10 @@ export function describeTimeline(outage: IncidentSummary): TimelineEntry[] {
   const moments: Moment[] = [
     { instants: [since], text: `${namesOf(systems) || 'The site'} went down.` },
     ...(incident?.share_uses ?? []).map((use) => ({ instants: [use.at], text: describeShareUse(use) })),
+    ...(incident?.provisioning ?? []).map((one) => ({
+      instants: [one.started_at, one.result?.at],
+      text: describeProvisioning(one),
+    })),
     ...listAttemptMoments(attempts),
     ...listKeyMoments(outage),
     {

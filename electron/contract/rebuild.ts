@@ -8,6 +8,7 @@ import { RefusedLogin } from './host-address.ts';
 
 /** The values of `do` in a `rebuild` step, in the order of a rebuild. */
 export const RebuildVerb = z.enum([
+  'provision',
   'check-target',
   'check-old-site',
   'restore-rds',
@@ -23,9 +24,14 @@ export const RebuildVerb = z.enum([
   'compare',
   'hand-over',
   'client-checks',
+  'switch-dns',
   'update-system-file',
 ]);
 export type RebuildVerb = z.infer<typeof RebuildVerb>;
+
+/** The steps that can be a script of the team. */
+export const ScriptPurpose = z.enum(['provision', 'dns']);
+export type ScriptPurpose = z.infer<typeof ScriptPurpose>;
 
 /** Only a system that runs in a cluster has these parameters. */
 export const CLUSTER_PARAMS = {
@@ -297,6 +303,8 @@ export const SiteHandover = z.object({
   dns_commands: z.array(z.object({ host: z.string(), commands: z.array(z.string()) })).optional(),
   /** The run can execute those commands. */
   can_correct_dns: z.literal(true).optional(),
+  /** The script that the confirmation of the cutover runs. */
+  dns_script: z.string().optional(),
   databases: z.array(AddressInDatabase).optional(),
   /** What the databases were searched for, with the successors. */
   old_addresses: z.record(z.string(), z.string()).optional(),

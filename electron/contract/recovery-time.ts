@@ -1,6 +1,6 @@
 /** A measured recovery time with what it covers. Every screen, command and report formats it here. */
 import { z } from 'zod';
-import { formatMeasured, pluralize } from './wording.ts';
+import { formatMeasured, joinWithAnd, pluralize } from './wording.ts';
 import { HealthRow, HealthSummary } from './health-results.ts';
 import { ComparisonSummary } from './production-comparison.ts';
 import {
@@ -20,6 +20,8 @@ export const RunCoverage = z.object({
   /** All but `live` describe a rehearsal. `data` means that it only restored backups. */
   scope: z.enum(['live', 'full', 'data', 'partial']),
   untested_steps: z.int(),
+  /** What a rehearsal has left out without becoming partial, such as provisioning. Its time lacks those steps. */
+  unrehearsed: z.array(z.string()).exactOptional(),
   /** The runbook installs the system from a snapshot. */
   is_rebuild: z.boolean(),
   /** Set for a rehearsal on a sandbox server or cluster. */
@@ -168,15 +170,16 @@ export function isWithinRto(time: RecoveryTime): boolean | null {
 }
 
 export function describeCoverage(coverage: RunCoverage): string {
-  const { scope, untested_steps: untested, is_rebuild, is_remote, is_demo } = coverage;
+  const { scope, untested_steps: untested, is_rebuild, is_remote, is_demo, unrehearsed } = coverage;
   if (is_demo === true) return 'demo on sample data';
   const skipped = untested === 0 ? '' : `; ${pluralize(untested, 'step', 'steps')} not run as written`;
   if (scope === 'live')
     return is_rebuild
       ? `live rebuild, from the incident start to the cutover${skipped}`
       : 'live recovery, from the incident start';
-  if (scope === 'full' && is_remote === true) return 'full rehearsal in a sandbox';
-  if (scope === 'full') return is_rebuild ? 'full rehearsal on this laptop' : 'full rehearsal';
+  const lacking = unrehearsed === undefined ? '' : `; ${joinWithAnd(unrehearsed)} not rehearsed`;
+  if (scope === 'full' && is_remote === true) return `full rehearsal in a sandbox${lacking}`;
+  if (scope === 'full') return is_rebuild ? `full rehearsal on this laptop${lacking}` : 'full rehearsal';
   const what = scope === 'data' ? 'data restore only' : 'partial rehearsal';
   return untested === 0 ? what : `${what}; ${pluralize(untested, 'step', 'steps')} not tested`;
 }

@@ -288,6 +288,7 @@ const InheritedSystem = z.object({
     link_speed: true,
     rehearsal: true,
     works: true,
+    scripts: true,
   }),
   /** In a live run, the target fields and restore points that are exposed as parameters in its commands. */
   opened: z.record(Name, ExposedParam).optional(),

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { Argv, Assertion, WaitUntil } from './assertion.ts';
 import { Probe } from './check.ts';
 import { shellCommand } from './quoting.ts';
-import { RebuildVerb, SnapshotTask } from './rebuild.ts';
+import { RebuildVerb, SnapshotTask, ScriptPurpose } from './rebuild.ts';
 import { Duration, Id, Name } from './scalars.ts';
 import { StageRequest } from './stage-request.ts';
 import { DatabaseId } from './databases.ts';
@@ -132,6 +132,8 @@ export const StepAction = z.strictObject({
   task: SnapshotTask.optional(),
   /** Used instead of a command. */
   rds: RdsRestore.optional(),
+  /** Used instead of a command. It names a script of the system file. */
+  team_script: ScriptPurpose.optional(),
   /** The health check that it belongs to, by its place among the direct ones. A failure leads on to the next check. */
   health_check: z.strictObject({ index: z.int(), title: z.string() }).optional(),
   /** Instructions for performing the action manually. */

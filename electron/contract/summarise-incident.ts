@@ -35,6 +35,7 @@ export function toIncidentFacts(incident: IncidentView, followUp = NO_FOLLOW_UP)
     restore_point: incident.restore_point ?? null,
     tampering: incident.tampering ?? null,
     ...(incident.failed_tests && { failed_tests: incident.failed_tests }),
+    ...(incident.provisioning && { provisioning: incident.provisioning }),
     members: members.map(({ system, after, target_s }) => ({
       system,
       after: members.filter(({ runbook }) => after.includes(runbook)).map((member) => member.system),

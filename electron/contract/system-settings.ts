@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { BackupChoice, ProposedData } from './add-system.ts';
 import { CheckKind, CheckSettings } from './check-settings.ts';
-import { CheckEdit, CheckListing, SavedChecks } from './check-edits.ts';
+import { CheckEdit, CheckListing, SavedChecks, ScriptEdit } from './check-edits.ts';
 import { UncoveredService } from './health-results.ts';
 import { OtherSource } from './check.ts';
 import { HostKey } from './host-key.ts';
@@ -13,6 +13,7 @@ import { SandboxChoice } from './sandbox-choice.ts';
 import { SystemPlace } from './system-view.ts';
 import { MasterKey } from './system.ts';
 import { joinWithAnd, pluralize, systemName } from './wording.ts';
+import { TeamScripts } from './team-scripts.ts';
 
 const Text = z.string().trim().max(200);
 const Names = z.array(z.string());
@@ -38,6 +39,7 @@ export const SystemSettings = z.object({
   /** Its `query_database` is the name of a target. */
   check: CheckSettings,
   /** The whole list. `check` is its first direct check. */
+  scripts: TeamScripts.optional(),
   checks: z.array(CheckListing),
   uncovered: z.array(UncoveredService),
   /** When the checks last ran on production. */
@@ -168,6 +170,7 @@ export const SETTINGS_METHODS = {
     result: SavedEdit.extend({ choices: z.array(BackupChoice).optional() }),
   },
   'system.edit-checks': { params: z.strictObject({ by: Text.min(1), edit: CheckEdit }), result: SavedChecks },
+  'system.edit-script': { params: z.strictObject({ by: Text.min(1), edit: ScriptEdit }), result: SavedEdit },
   /** Nothing is saved if the result has a `host_key`. Accept it with `run.accept-host-key`, and call again. */
   'system.choose-sandbox': {
     params: SandboxChoice,

@@ -12,6 +12,7 @@ import { DependsOn } from './recovery-order.ts';
 import { Id, Name } from './scalars.ts';
 import { DATABASE_TARGETS } from './databases.ts';
 import { parseLinkSpeed } from './link-speed.ts';
+import { TeamScripts } from './team-scripts.ts';
 
 const Text = z.string().max(1024);
 const Port = z.union([z.int().min(1).max(65_535), Text]);
@@ -270,6 +271,7 @@ export const SystemFile = z.strictObject({
   stored_data: StoredData.optional(),
   not_needed: z.partialRecord(Prerequisite, Reason).optional(),
   works: HealthChecks.optional(),
+  scripts: TeamScripts.optional(),
   application: Application.optional(),
   rehearsal: z
     .strictObject({

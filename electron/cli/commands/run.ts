@@ -29,6 +29,7 @@ export function recoverCommand(): CliCommand {
     .description('start a live recovery, which changes the real targets')
     .argument('[system...]', 'system names, runbook IDs or runbook paths')
     .option('--all', 'recover all your systems, in dependency order')
+    .option('--provision', 'first run the provisioning scripts of the systems, which give the targets')
     .option('--identity <file>', 'SSH key file, if the new server refuses your keys')
     .option('--ssh-password-env <name>', 'variable with its password, used once to install a key');
   return withRunOptions(command, 'live')

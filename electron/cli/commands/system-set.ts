@@ -27,11 +27,12 @@ import {
   setSandboxServer,
   withSandboxLoginOptions,
 } from '../sandbox-server.ts';
-import { type CheckListOptions, editCheckList, editsCheckList, withCheckListOptions } from '../edit-checks.ts';
+import { editCheckList, editsCheckList, withCheckListOptions } from '../edit-checks.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { listOwnSystemFiles } from '../../engine/data-folder/open/own-system-files.ts';
+import { editsScripts, type ScriptOptions, setScript, withScriptOptions } from '../edit-scripts.ts';
 
-interface Options extends CheckListOptions, SourceOptions, SandboxLoginOptions {
+interface Options extends ScriptOptions, SourceOptions, SandboxLoginOptions {
   all?: boolean;
   rto?: string;
   rpo?: string;
@@ -67,8 +68,8 @@ const pairsOf = (flag: string, all: string[]) =>
 export function systemSetCommand(): CliCommand {
   const command = new CliCommand('set')
     .description('change the settings or the health checks of a system')
-    .argument('[system...]', 'system name; several for a health check of their site')
-    .option('--all', 'change the health checks of all your systems with snapshots')
+    .argument('[system...]', 'system name; several for a script that they share')
+    .option('--all', 'change the health checks or a script of all your systems with snapshots')
     .option('--rto <duration>', 'recovery time objective')
     .option('--rpo <duration>', 'recovery point objective')
     .option('--link-speed <speed>', 'upload speed from this laptop to the target, such as 100Mbit/s')
@@ -90,7 +91,7 @@ export function systemSetCommand(): CliCommand {
     .repeatableOption('--contact <name=phone,email>', 'add or replace a person to call')
     .option('--sandbox <address>', 'ssh://USER@HOST or kubernetes://CONTEXT for rehearsals; never production')
     .option('--sandbox-registry <registry>', 'HOST[:PORT][/PREFIX] that the sandbox cluster pulls from');
-  return withSourceOptions(withCheckListOptions(withCheckOptions(withSandboxLoginOptions(command))))
+  return withSourceOptions(withScriptOptions(withCheckListOptions(withCheckOptions(withSandboxLoginOptions(command)))))
     .option(...BY_OPTION)
     .note('The value "none" removes a setting, as in --health-check none or --exclude cache=none.')
     .note(
@@ -104,13 +105,15 @@ export function systemSetCommand(): CliCommand {
       const folder = session.writer();
       const systems = selectSystems(folder, names, options);
       const flags = givenFlags(command);
+      if (editsScripts(flags))
+        return interruptible(STOP_SIGNALS, (signal) => setScript(session, folder, { systems, options, flags, signal }));
       if (editsCheckList(flags))
         return interruptible(STOP_SIGNALS, (signal) =>
           editCheckList(session, folder, { systems, options, flags, signal }),
         );
       const [system = ''] = systems;
       if (names.length !== 1)
-        throw invalid('Only health checks can be changed for several systems.', 'Name one system.');
+        throw invalid('Only health checks and scripts can be changed for several systems.', 'Name one system.');
       const settings: Settings = () => viewSettings(requireStored(folder, system));
       const server = readSandboxServer(options, flags, settings);
       if (server !== undefined) {

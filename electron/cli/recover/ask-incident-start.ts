@@ -23,7 +23,7 @@ export async function askIncidentStart(draft: StartDraft, { isScripted }: { isSc
 }
 
 /** There is no default, because defaulting to "now" would make the recovery look faster than it was. */
-async function askOutageTime(questions: Questions): Promise<string> {
+export async function askOutageTime(questions: Questions): Promise<string> {
   questions.say(`Recovery time is measured from the incident start. An estimate is fine. ${TIME_EXAMPLES}`);
   for (;;) {
     const typed = (await questions.line('Incident start (UTC): ')).trim();

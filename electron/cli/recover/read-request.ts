@@ -18,6 +18,7 @@ import { resolveServerPart } from '../../engine/data-folder/open/server-parts.ts
 
 export interface RecoverOptions extends RunOptions {
   all?: boolean;
+  provision?: boolean;
   identity?: string;
   sshPasswordEnv?: string;
 }
@@ -156,7 +157,11 @@ function findOwner(folder: DataFolder, selected: readonly Sited[], old: string |
 }
 
 /** In `OLD=NEW`, a system's name stands for its site. */
-function readTargets(folder: DataFolder, selected: readonly Sited[], addresses: readonly string[]): PlannedTargets {
+export function readTargets(
+  folder: DataFolder,
+  selected: readonly Sited[],
+  addresses: readonly string[],
+): PlannedTargets {
   const sites = [...new Set(selected.map(siteKeyOf))];
   const hint = `Use --to OLD=NEW once for each of: ${sites.join(', ')}.`;
   const targets = new Map<string, string>();

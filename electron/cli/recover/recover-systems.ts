@@ -40,27 +40,29 @@ import { findingsFor, nameOwners } from '../../contract/findings.ts';
 import { logInUnattended, readLoginOptions } from './ask-login.ts';
 import { LATEST } from '../../contract/incident-start.ts';
 import { askDnsCorrection, mentionDnsCorrection } from './ask-dns-correction.ts';
+import { provisionFirst } from './provision-first.ts';
 
 export async function recoverSystems(
   session: Session,
   named: readonly string[],
-  options: RecoverOptions,
+  given: RecoverOptions,
 ): Promise<ExitStatus> {
   const folder = await session.signing();
-  const isAttended = isInteractiveSession(session) && options.answers === undefined && options.jsonLines !== true;
+  const isAttended = isInteractiveSession(session) && given.answers === undefined && given.jsonLines !== true;
   // After an attack, its start must be known first.
-  if (options.attack !== true) await fetchPublishedKit(session, folder, { mayAsk: isAttended });
-  const locations = (options.backups ?? [])
+  if (given.attack !== true) await fetchPublishedKit(session, folder, { mayAsk: isAttended });
+  const locations = (given.backups ?? [])
     .map((named) => session.path(named))
     .flatMap((path) => {
       const search = locateBackups(folder, path);
       session.terminal.progress(describeSearch(search, path));
       return search.found;
     });
-  const names = await askFailovers(session, folder, named, { ...options, isAttended });
+  const names = await askFailovers(session, folder, named, { ...given, isAttended });
+  const { options, passphrase } = await provisionFirst(session, folder, names, given, { isAttended });
   const isSeveral = isForSeveral(names, options);
   const request = await readRequest(session, folder, names, options);
-  const draft = new StartDraft(session, folder, { ...request, locations }, isSeveral);
+  const draft = new StartDraft(session, folder, { ...request, locations, passphrase }, isSeveral);
   const systems = selectSystems(folder, draft.request).map(({ system }) => system);
   // Another attempt for one system also starts those that wait for it.
   const others = listJointSystems(folder, systems);
@@ -113,7 +115,8 @@ async function askBeforeRecovery(
 ): Promise<void> {
   const { questions, folder, request, isSeveral } = draft;
   // It comes first, because its passphrase may also unlock the backups.
-  Object.assign(request, await askLiveOperator(questions, folder, request.operator));
+  if (request.passphrase === undefined)
+    Object.assign(request, await askLiveOperator(questions, folder, request.operator));
   if (isAttended && isSeveral) await askTargets(draft);
   await askParams(session, draft);
   if (isAttended) await askImageSources(draft);

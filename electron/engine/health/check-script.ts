@@ -1,33 +1,16 @@
 /** Runs a user's script on the client. */
 import type { ScriptCheck } from '../../contract/health-checks.ts';
-import { shellCommand } from '../../contract/quoting.ts';
 import { durationSeconds } from '../../contract/scalars.ts';
 import { toSentence } from '../../contract/wording.ts';
-import { scriptFile } from '../base/shell/script-file.ts';
 import { lastWords } from '../base/tool/last-words.ts';
 import { type CheckedSite, missingProgram, type Outcome, unknown } from './checked-site.ts';
 import { readScriptResults } from './script-results.ts';
-import { FILE_NAME, interpreterOf, type StoredScript, unpackScript } from './stored-script.ts';
+import { SHORTEST_SECRET, writeScriptInput } from './script-input.ts';
+import { type StoredScript, unpackScript } from './stored-script.ts';
 
-const RUN_SCRIPT = scriptFile(new URL('./run-script.sh', import.meta.url));
 const DEFAULT_TIMEOUT = '10m';
 const STARTED = /^started\n/mu;
-/** Masking a shorter value would garble ordinary words. */
-const SHORTEST_SECRET = 6;
-
-function writeInput(check: ScriptCheck, { text, files, variables }: StoredScript): string {
-  const name = FILE_NAME.test(check.script) ? check.script : 'script';
-  const interpreter = interpreterOf(text);
-  const all = { ...files, [name]: Buffer.from(text).toString('base64') };
-  const calls = [
-    ['require', ...interpreter.slice(0, 1), ...(check.programs ?? [])],
-    ['enter_folder'],
-    ...Object.entries(all).map(([file, content]) => ['write', file, content]),
-    ...Object.entries(variables).map(([variable, value]) => ['export', `${variable}=${value}`]),
-    ['start', ...interpreter, `./${name}`],
-  ];
-  return [RUN_SCRIPT, ...calls.map((call) => shellCommand(call)), ''].join('\n');
-}
+const PREPARATION = [['enter_temporary_folder'], ['isolate']];
 
 function mask(output: string, { variables }: StoredScript): string {
   const secrets = Object.values(variables).filter(({ length }) => length >= SHORTEST_SECRET);
@@ -44,7 +27,7 @@ export async function checkScript(check: ScriptCheck, { client, readSecret }: Ch
   if (script === null) return [unknown('The stored script is not the one that the system file names. Add it again.')];
   const { how, stages, stdout, stderr, reason } = await client.run({
     argv: ['sh', '-s'],
-    stdin: Buffer.from(writeInput(check, script)),
+    stdin: writeScriptInput(check, script, PREPARATION),
     timeoutMs: durationSeconds(check.timeout ?? DEFAULT_TIMEOUT) * 1000,
     usesNames: true,
   });

@@ -85,7 +85,8 @@ export const handOver: Runner<'hand-over'> = async (context) => {
   const inDatabases = await findAddressesInDatabases(context);
   const unsearched = [ofSite, inDatabases].flatMap((part) => part.unsearched ?? []);
   const all = { ...ofSite, ...inDatabases, unsearched, paused, kept, action_items: [...new Set(action_items)] };
-  const handover = shorten(all);
+  const script = all.dns.length === 0 ? undefined : context.system.scripts?.dns?.script;
+  const handover = shorten({ ...all, dns_script: script });
   for (const line of describeHandover(all)) print(line);
   records?.openReturnToNormal(all);
   records?.raiseActionItems(handover.action_items);

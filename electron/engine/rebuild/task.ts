@@ -63,7 +63,7 @@ export interface TaskContext<Args = unknown> {
   /** The values that the parameters have in the system file. */
   defaults: Readonly<Record<string, string>>;
   isLive: boolean;
-  system: Pick<SystemFile, 'system' | 'works' | 'places' | 'backups'>;
+  system: Pick<SystemFile, 'system' | 'works' | 'places' | 'backups' | 'scripts'>;
   settings: SnapshotSettings;
   /** The SSH addresses in the system file and in this run. Null unless the run connects to a host. */
   hosts: { old: HostAddress; now: HostAddress } | null;

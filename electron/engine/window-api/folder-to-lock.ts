@@ -43,7 +43,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['tabletop.stock', 'tabletop.paper'] as const),
   ...(['system.view', 'system.paper-alone', 'run.test-places', 'run.prove-copy', 'run.copies'] as const),
   ...(['system.refresh', 'run.prove-copy.stop'] as const),
-  ...(['system.settings', 'system.removal', 'system.edit', 'system.edit-checks'] as const), // An edit locks to save.
+  ...(['system.settings', 'system.removal', 'system.edit', 'system.edit-checks', 'system.edit-script'] as const), // An edit locks to save.
   ...(['scenario.list', 'scenario.company', 'scenario.prepare', 'scenario.save', 'scenario.remove'] as const),
   ...(['scenario.import', 'scenario.export', 'scenario.paper'] as const),
   ...(['incident.list', 'incident.view', 'incident.runs', 'incident.summary', 'incident.resolve-record'] as const),

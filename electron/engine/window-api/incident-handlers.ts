@@ -12,9 +12,15 @@ import { closeOutage } from '../features/after-incident/close-incident.ts';
 import { mergeHandovers } from '../../contract/cutover.ts';
 import { resolveRecord } from '../rebuild/resolve-record.ts';
 import { correctDns } from '../recovery/run/manager/correct-dns.ts';
+import type { LongTasks } from './long-tasks.ts';
 
 /** @param changed Called after every incident update. */
-export function incidentHandlers(folder: DataFolder, conductor: IncidentConductor, changed: () => void) {
+export function incidentHandlers(
+  folder: DataFolder,
+  conductor: IncidentConductor,
+  tasks: LongTasks,
+  changed: () => void,
+) {
   const { incidents, imported } = folder;
   const said = <T>(view: T): T => {
     // A removed dependency may let a system start.
@@ -28,6 +34,18 @@ export function incidentHandlers(folder: DataFolder, conductor: IncidentConducto
     'incident.prepare': (request) => prepareIncident(folder, request),
     'incident.check': (request) => checkIncident(folder, request),
     'incident.standbys': ({ systems }) => offerFailovers(folder, systems),
+    'incident.provision': async (request) => {
+      const { provision } = await import('../features/start-incident/provision/provision.ts');
+      if (tasks.find('provision') !== undefined)
+        throw new EngineError('refused', 'A provisioning script is already running.', {
+          hint: 'Wait for it to finish.',
+        });
+      const stages = ['Run the script'];
+      return tasks.run({ kind: 'provision', title: 'Provisioning the new machines', stages }, (task) => {
+        const print = (text: string): void => task.report({ doing: text.trim().split('\n').at(-1) ?? '' });
+        return provision(folder, request, { pace: 'step', signal: task.signal, print }).finally(changed);
+      });
+    },
     'incident.start': (request) => {
       refuseExercise(request.systems);
       return conductor.start(request);

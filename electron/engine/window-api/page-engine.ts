@@ -248,7 +248,7 @@ export class ConsoleEngine implements PageEngine {
         runsOf: (run) => folders.ofRun(run).runs,
       }),
       ...credentialHandlers(real, changedHome),
-      ...incidentHandlers(real, this.#conductor, () =>
+      ...incidentHandlers(real, this.#conductor, this.#tasks, () =>
         this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' }),
       ),
       'system.view': async ({ system }) => {

@@ -59,6 +59,14 @@ export function settingsHandlers(folder: DataFolder, publisher: EventPublisher, 
         editChecks(folder, edit, { by, signal }).finally(changed),
       );
     },
+    'system.edit-script': async ({ edit, by }) => {
+      const { editScripts } = await import('../features/system-settings/edit-scripts.ts');
+      const [system = ''] = edit.systems;
+      const title = `Changing a script of ${joinWithAnd(edit.systems.map(systemName))}`;
+      return tasks.run({ kind: 'edit', subject: system, title, stages: [] }, ({ signal }) =>
+        editScripts(folder, edit, { by, signal }).finally(changed),
+      );
+    },
     'system.choose-sandbox': async (choice) => {
       const { chooseSandbox } = await import('../features/editing/choose-sandbox.ts');
       try {

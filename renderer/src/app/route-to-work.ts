@@ -49,6 +49,8 @@ export function routeToTask({ kind, subject }: LongTask, { systems }: HomeView):
     case 'refresh':
     case 'edit':
       return { screen: 'system', runbook: systems.find(({ system }) => system === subject)?.main_runbook ?? '' };
+    case 'provision':
+      return { screen: 'home' };
     case 'kit':
       return { screen: 'kit' };
     case 'normal':

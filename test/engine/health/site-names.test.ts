@@ -8,7 +8,7 @@ import { NO_LINKS } from '../../../electron/contract/links.ts';
 import type { Snapshot } from '../../../electron/contract/snapshot.ts';
 import { NOTHING_MEASURED } from '../../../electron/engine/baselines/measurement.ts';
 import { BaselineStore } from '../../../electron/engine/baselines/store.ts';
-import { SharedChecks } from '../../../electron/engine/features/start-incident/shared-checks.ts';
+import { SharedWork } from '../../../electron/engine/features/start-incident/shared-work.ts';
 import { chooseClientAddress } from '../../../electron/engine/health/client-address.ts';
 import { planSiteNames } from '../../../electron/engine/health/site-names.ts';
 import { SnapshotCatalog } from '../../../electron/engine/snapshots/store/catalog.ts';
@@ -95,7 +95,7 @@ it("gives a sandbox's client the laptop's address, or a free one beside the host
 });
 
 it("runs a site's script once for all its systems, and again for a retry", async () => {
-  const shared = new SharedChecks();
+  const shared = new SharedWork<HealthRow[]>();
   let runs = 0;
   const work = (): Promise<HealthRow[]> => {
     runs += 1;

@@ -16,6 +16,7 @@ const BY_TOPIC = {
   incident: [
     ...(['opened', 'added', 'removed', 'closed', 'marked-up', 'outage-corrected'] as const),
     ...(['started', 'planned', 'start-failed', 'fenced', 'old-site-accepted', 'resumed', 'handed-over'] as const),
+    ...(['provisioning', 'provisioned'] as const),
   ],
   outage: ['marked'],
   person: ['enrolled', 'revoked', 'endorsed'],

@@ -31,6 +31,7 @@ import { createIncidents } from '../../recovery/incident/create-incidents.ts';
 import { conductRehearsal } from '../rehearsal/conduct-rehearsal.ts';
 import { recordSandboxRestore } from '../../recovery/run/manager/record-sandbox-restore.ts';
 import { describeHealth } from '../../../contract/health-results.ts';
+import { purposeOfVerb } from '../../../contract/team-scripts.ts';
 
 export interface NightlyApplication {
   runbook: Runbook;
@@ -204,7 +205,8 @@ function withoutPeople(runbook: Runbook): Runbook {
     const block = { ...(step.hosted ?? step.rehearsed ?? step.block), ...UNASKED };
     const rehearsal = block.kind === 'decide' ? 'skip' : 'simulate';
     const leftOut = { ...step.block, ...UNASKED, modes: { rehearsal }, proven_by: block.proven_by } as const;
-    const isSafe = block.at?.verb !== undefined || block.at?.does === 'restore' || block.at?.confined === true;
+    const isStandard = block.at?.verb !== undefined && purposeOfVerb(block.at.verb) === undefined;
+    const isSafe = isStandard || block.at?.does === 'restore' || block.at?.confined === true;
     return {
       ...step,
       rehearsed: leftOut,

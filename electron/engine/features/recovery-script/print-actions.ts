@@ -113,8 +113,9 @@ export class ActionPrinter {
 
   #work(work: Omit<StepAction, 'title' | 'only_if' | 'on_failure'>): string[] {
     // by_hand only describes a stage or a task, which a substitute performs. The script sends every dump itself.
-    const { stage, task, rds, by_hand: _byHand, run_with_feeder: _withFeeder, ...others } = work;
+    const { stage, task, rds, team_script: script, by_hand: _byHand, run_with_feeder: _withFeeder, ...others } = work;
     if (rds !== undefined) throw unprintable('a restore on RDS');
+    if (script !== undefined) throw unprintable('a stored script');
     const { verify = [], capture = {}, wait_until: wait, hides_rows: hidesRows, ...program } = others;
     const { run, pipe, stdin, env, cwd, ok_exit_codes: statuses, health_check: _check, ...rest } = program;
     requireAllPrinted(rest);

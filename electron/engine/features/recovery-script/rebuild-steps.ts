@@ -66,6 +66,10 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
     case 'verify-data':
       // Only Blackstart can sample the restored data. The health check and the cutover ask a person to look instead.
       return [];
+    case 'provision':
+    case 'switch-dns':
+      // The script is given its target, and its cutover lists the records for a person.
+      return [];
     case 'restore-rds':
       list.say(...[...listRdsSources(procedure.system?.snapshot).values()].map(describeRdsRestore));
       return list.mark({ isManual: true }).steps;

@@ -37,7 +37,9 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { refuseForeignNamespace, withOwnNamespace } from './cluster-plans.ts';
 import { prepareHandover } from './hand-over-incident.ts';
 import { recordStart, type StartOptions } from './record-start.ts';
-import { SharedChecks } from './shared-checks.ts';
+import { SharedWork } from './shared-work.ts';
+import { listDnsSharers } from '../../recovery/incident/dns-sharers.ts';
+import type { HealthRow } from '../../../contract/health-results.ts';
 import { SharedInputs } from './shared-inputs.ts';
 import { findSiteAnswer, shareSiteAnswer } from './site-answers.ts';
 import { JointRehearsals } from './joint-rehearsals.ts';
@@ -69,7 +71,8 @@ export class IncidentConductor {
   /** Keyed by incident and runbook. */
   readonly #starting = new Map<string, Promise<StartFailure>>();
   readonly #resuming = new Set<string>();
-  readonly #sharedChecks = new SharedChecks();
+  readonly #sharedChecks = new SharedWork<HealthRow[]>();
+  readonly #sharedScripts = new SharedWork<string | null>();
   readonly #rehearsals: JointRehearsals;
   readonly #readIncidents: () => readonly IncidentRecord[];
   readonly #news: JournalEvent[] = [];
@@ -325,6 +328,9 @@ export class IncidentConductor {
       list: () =>
         this.#isClosed ? [] : listCompany(findIncident(journal, id), live.runState, runs.incidentStates(), isActive),
       share: (key, work) => this.#sharedChecks.run(`${id} ${key}`, live.id, work),
+      shareScript: (key, work) => this.#sharedScripts.run(`${id} ${key}`, live.id, work),
+      listDnsSharers: (sha256) =>
+        listDnsSharers(findIncident(journal, id), { run: live.runState, sha256 }, runs.incidentStates(), isActive),
     };
     this.#options.onRun?.(live);
   }

@@ -238,7 +238,7 @@ function tamperingOf({ signs, last_clean }: RestoreTimeline): Tampering | null {
  * restoring each system twice.
  * @param outage_at An RFC 3339 timestamp.
  */
-function findIncidentToJoin(
+export function findIncidentToJoin(
   { journal, runs }: DataFolder,
   { incident: named, mode }: IncidentRequest,
   selected: readonly SelectedSystem[],

@@ -76,6 +76,7 @@ async function preview(
       target,
       after,
       assumed_up,
+      provision_script: runbook.system?.definition.scripts?.provision?.script,
       params,
       ...preparation,
       rto_s,

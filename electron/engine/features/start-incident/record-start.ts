@@ -77,7 +77,7 @@ export async function recordStart(
   // Nothing is awaited from here on, so the incident cannot change before the commit.
   const joined = plan.joined && requireOpenIncident(journal, plan.joined.id);
   if (joined !== undefined) for (const one of systems) requireAdmission(folder, { request, options, by }, joined, one);
-  const opened = joined === undefined ? [open(folder, request, plan, { by, pace: options.pace })] : [];
+  const opened = joined === undefined ? [createOpening(folder, request, plan, { by, pace: options.pace })] : [];
   const incident = joined?.id ?? opened[0]?.data.incident ?? '';
   const of = { incident, by };
   const { is_attack, tampering, restore_point } = plan;
@@ -216,10 +216,10 @@ function requireAdmission(
   }
 }
 
-function open(
+export function createOpening(
   { options: { clock } }: DataFolder,
   request: IncidentStart,
-  { systems, is_attack }: IncidentPlan,
+  { systems, is_attack }: { systems: readonly { system: string }[]; is_attack: boolean },
   { by, pace }: { by: string; pace: RunPace },
 ): ReturnType<typeof createOpenedEvent> {
   const [only, ...others] = systems.map(({ system }) => systemName(system));

@@ -10,10 +10,7 @@ import {
   titleOfCheck,
 } from '../../../contract/health-checks.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
-import { findProgram } from '../../base/tool/find-program.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { listOwnSystemFiles } from '../../data-folder/open/own-system-files.ts';
-import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
 import { invalid, openEditor } from '../editing/edit-system.ts';
 import { proposeChecks } from '../health-checks/propose-checks.ts';
 import { tryOnProduction } from '../health-checks/try-on-production.ts';
@@ -22,12 +19,8 @@ import { requireStored } from './change-system.ts';
 import { toHealthCheck, writeChecks } from './health-check.ts';
 import { readScript, type ReadScript } from './read-script.ts';
 import { requireScan, type StoredSystem } from './stored-system.ts';
-import { credentialsOf, viewSettings } from './view-settings.ts';
-
-interface Work {
-  by: string;
-  signal: AbortSignal;
-}
+import { viewSettings } from './view-settings.ts';
+import { checkPrograms, describeMissingPrograms, withStoredScripts, type Work } from './script-credentials.ts';
 
 /** What is added to each system, apart from `edit.add`. */
 interface Additions {
@@ -96,49 +89,27 @@ async function proposeFor(folder: DataFolder, systems: readonly StoredSystem[], 
   return proposed;
 }
 
-const listCredentials = (folder: DataFolder): string[] =>
-  listOwnSystemFiles(folder.library).flatMap(({ runbooks }) => runbooks.flatMap(credentialsOf));
-
 /** Every system is validated before the first is saved. The caller holds the folder lock. */
-async function save(folder: DataFolder, edit: CheckEdit, additions: Additions, { by }: Work): Promise<boolean> {
+function save(folder: DataFolder, edit: CheckEdit, additions: Additions, work: Work): Promise<boolean> {
   const { script } = additions;
-  const lists = edit.systems.map((system) => ({
-    system,
-    checks: applyEdit(requireStored(folder, system), edit, additions),
-  }));
-  const before = listCredentials(folder).filter((name) => name.startsWith('health-check/script-'));
-  if (script !== undefined) await folder.credentials.set(script.entry, script.bytes, `person/${by}`);
-  let isSigned = true;
-  for (const { system, checks } of lists) {
+  const lists = new Map(
+    edit.systems.map((system) => [system, applyEdit(requireStored(folder, system), edit, additions)]),
+  );
+  const saveSystem = (system: string): Promise<boolean> => {
     const files = openEditor(folder, system, {});
-    writeChecks(files, checks, script === undefined ? {} : { [script.check.secret]: script.spec });
-    isSigned = (await files.save(by)) && isSigned;
-  }
-  const inUse = listCredentials(folder);
-  const stored = folder.credentials.list().map(({ name }) => name);
-  for (const name of new Set(before))
-    if (!inUse.includes(name) && stored.includes(name)) await folder.credentials.remove(name, `person/${by}`);
-  return isSigned;
+    writeChecks(files, lists.get(system) ?? [], script === undefined ? {} : { [script.check.secret]: script.spec });
+    return files.save(work.by);
+  };
+  return withStoredScripts(folder, script === undefined ? [] : [script], edit.systems, saveSystem, work);
 }
 
 function listWarnings(folder: DataFolder, edit: CheckEdit, { script, proposed }: Additions): string[] {
-  const { env } = folder.runs.sandboxAccess();
-  const missing = (script?.check.programs ?? []).filter((name) => 'problem' in findProgram(name, env, folder.dataDir));
   const hasNew = edit.add !== undefined || [...proposed.values()].flat().length > 0;
   return [
-    missing.length > 0 && `This laptop lacks programs that the script needs: ${missing.join(', ')}.`,
+    ...describeMissingPrograms(folder, script === undefined ? [] : [script]),
     edit.propose === true && !hasNew && 'No further check passes on production from this laptop.',
     hasNew && `Rehearse ${joinWithAnd(edit.systems.map(systemName))} again, because Ready needs every check to pass.`,
   ].filter((line) => line !== false);
-}
-
-/** A script's programs are prerequisites, which would otherwise stay "Not checked". */
-async function checkPrograms(folder: DataFolder, systems: readonly StoredSystem[], { signal }: Work): Promise<void> {
-  for (const runbook of systems.flatMap(({ runbooks }) => runbooks)) {
-    const { checks } = folder.readiness.view(runbook);
-    const only = checks.flatMap(({ id, kind, checked_at: at }) => (kind === 'tool' && at === null ? id : []));
-    if (only.length > 0) await runReadinessChecks(folder, runbook, { only, signal });
-  }
 }
 
 /** A check that is new on production runs there at once. The values of the edit's variables are wiped. */
@@ -154,7 +125,7 @@ export async function editChecks(folder: DataFolder, edit: CheckEdit, work: Work
     const additions = { script, proposed: await proposeFor(folder, edit.propose === true ? systems : [], work) };
     const signed = await folder.exclusively(() => save(folder, edit, additions, work));
     const saved = edit.systems.map((system) => requireStored(folder, system));
-    await checkPrograms(folder, saved, work);
+    await checkPrograms(folder, edit.systems, work);
     const production = await tryOnProduction(folder, saved, { signal: work.signal, isOnlyNew: true });
     return { signed, warnings: listWarnings(folder, edit, additions), production };
   } finally {

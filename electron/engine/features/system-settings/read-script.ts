@@ -1,4 +1,4 @@
-/** Turns a user's script, with its files and variables, into a health check and the secret that holds it. */
+/** Turns a user's script, with its files and variables, into its entry in the system file and the secret that holds it. */
 import { basename } from 'node:path';
 import { forEachChild, parse, type SyntaxNode } from 'unbash';
 import type { NewScript } from '../../../contract/check-edits.ts';
@@ -13,12 +13,35 @@ import { interpreterOf, packScript, VARIABLE_NAME } from '../../health/stored-sc
 import { isShell } from '../../runbooks/format/commands.ts';
 import { neededPrograms, SHELL_BUILTINS } from '../../runbooks/format/needed-programs.ts';
 import { invalid } from '../editing/edit-system.ts';
+import type { ScriptPurpose } from '../../../contract/rebuild.ts';
 
 export const SCRIPT_SECRET = 'check_script_';
 
 const BASH_BUILTINS = /^(?:builtin|caller|declare|disown|jobs|mapfile|popd|pushd|readarray|typeset)$/u;
 const PROGRAM = /^[a-z][\w.+-]*$/iu;
 const MAX_PROGRAMS = 100;
+
+type ScriptUse = 'check' | ScriptPurpose;
+
+/** How the secrets and the entries of the credential store begin. */
+const NAMES: Readonly<Record<ScriptUse, { secret: string; entry: string; prompt: string }>> = {
+  check: { secret: SCRIPT_SECRET, entry: 'health-check/script-', prompt: 'Script of a health check' },
+  provision: { secret: 'provision_script_', entry: 'provision/script-', prompt: 'Provisioning script' },
+  dns: { secret: 'dns_script_', entry: 'dns/script-', prompt: 'DNS script' },
+};
+
+export const isScriptEntry = (name: string): boolean =>
+  Object.values(NAMES).some(({ entry }) => name.startsWith(entry));
+
+export function describeScript(use: ScriptUse, sha256: string): { secret: string; entry: string; spec: SecretSpec } {
+  const id = sha256.slice(0, 12);
+  const entry = `${NAMES[use].entry}${id}`;
+  return {
+    secret: `${NAMES[use].secret}${id}`,
+    entry,
+    spec: { sources: [{ keychain: entry }], prompt: NAMES[use].prompt },
+  };
+}
 
 export interface ReadScript {
   check: ScriptCheck;
@@ -49,7 +72,10 @@ export function listPrograms(text: string): string[] {
 }
 
 /** @throws EngineError if a file cannot be read, or the whole is too large. */
-export function readScript({ path, files, variables, name, safe, within }: NewScript): ReadScript {
+export function readScript(
+  { path, files, variables, name, safe, within }: NewScript,
+  use: ScriptUse = 'check',
+): ReadScript {
   const script = basename(path);
   const { text } = readTextFile(path, { largest: MAX_CREDENTIAL_BYTES });
   if (text.trim() === '') throw invalid(`The script ${path} is empty.`, 'Check the path.');
@@ -73,12 +99,6 @@ export function readScript({ path, files, variables, name, safe, within }: NewSc
       `The script and its files take more than ${formatSizeLimit(MAX_CREDENTIAL_BYTES)}.`,
       'Split it into several scripts.',
     );
-  const id = sha256.slice(0, 12);
-  const entry = `health-check/script-${id}`;
-  return {
-    check: { name, script, secret: `${SCRIPT_SECRET}${id}`, sha256, programs: listPrograms(text), safe, within },
-    entry,
-    bytes,
-    spec: { sources: [{ keychain: entry }], prompt: 'Script of a health check' },
-  };
+  const { secret, entry, spec } = describeScript(use, sha256);
+  return { check: { name, script, secret, sha256, programs: listPrograms(text), safe, within }, entry, bytes, spec };
 }

@@ -33,6 +33,7 @@ export function viewSettings(stored: StoredSystem): SystemSettings {
     exclusions: viewExclusions(stored),
     master_key: definition.master_key ?? null,
     ...viewCheck(definition),
+    scripts: definition.scripts,
     checks: listChecks(definition, health),
     uncovered: scan === null ? [] : listUncovered(scan.snapshot, listHealthChecks(definition)),
     checked_at: health?.at ?? null,

@@ -78,6 +78,22 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     failed_tests: FailedTests.optional(),
     is_joint: z.boolean(),
   }),
+  /** A provisioning script starts. `sha256` is that of the system file. */
+  defineEvent('incident.provisioning', {
+    ...of,
+    script: z.string(),
+    sha256: Sha256,
+    systems: z.array(z.string()),
+    acknowledge_unsigned: z.string().optional(),
+  }),
+  /** `targets` are keyed by site. `output` is missing if the script could not be read. */
+  defineEvent('incident.provisioned', {
+    ...of,
+    sha256: Sha256,
+    problem: z.string().nullable(),
+    targets: z.record(z.string(), z.string()),
+    output: Blob.optional(),
+  }),
   /** Replaces any earlier plan for the runbook. */
   defineEvent('incident.planned', { ...of, ...SystemPlan.shape }),
   defineEvent('incident.start-failed', { ...of, runbook: Id, code: ErrorCode, text: z.string() }),

@@ -7,6 +7,7 @@ import type { OutageCorrection } from '../../../contract/outage-correction.ts';
 import type { Operator } from '../../../contract/run/operator.ts';
 import type { ClosingAnswers } from '../../../contract/closing.ts';
 import type { FailedTests } from '../../../contract/failed-backup.ts';
+import type { Provisioning } from '../../../contract/team-scripts.ts';
 
 type Added = Extract<IncidentEvent, { type: 'incident.added' }>['data'];
 /** `formerly` lists the runbooks previously tried for this system. */
@@ -35,6 +36,7 @@ export interface IncidentRecord {
   tampering?: Tampering | undefined;
   failed_tests?: FailedTests | undefined;
   operator?: Operator | undefined;
+  provisioning: Provisioning[];
   /** Keyed by runbook. */
   plans: Map<string, PlanRecord>;
   /** Both are keyed by site. */
@@ -83,6 +85,7 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
       opened: { by, at: stored.wall },
       run,
       unattended_systems,
+      provisioning: [],
       plans: new Map(),
       fenced: new Map(),
       acceptedOldSites: new Map(),
@@ -120,6 +123,16 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
         .filter(({ runbook }) => runbook.id !== data.runbook)
         .map((member) => ({ ...member, after: member.after.filter((id) => id !== data.runbook) }));
       return;
+    case 'incident.provisioning': {
+      const { script, sha256, systems } = data;
+      incident.provisioning.push({ script, sha256, systems, started_at: stored.wall });
+      return;
+    }
+    case 'incident.provisioned': {
+      const started = incident.provisioning.findLast(({ sha256 }) => sha256 === data.sha256);
+      if (started !== undefined) started.result = { at: stored.wall, problem: data.problem, targets: data.targets };
+      return;
+    }
     case 'incident.marked-up':
       incident.markedUp.push(data.system);
       return;

@@ -14,15 +14,24 @@ export function viewConduct(
   record: IncidentRecord,
 ): Pick<
   IncidentView,
-  'what' | 'is_attack' | 'tampering' | 'failed_tests' | 'restore_point' | 'is_joint' | 'is_joint_rehearsal' | 'operator'
+  | 'what'
+  | 'is_attack'
+  | 'tampering'
+  | 'failed_tests'
+  | 'provisioning'
+  | 'restore_point'
+  | 'is_joint'
+  | 'is_joint_rehearsal'
+  | 'operator'
 > {
-  const { what, is_attack, tampering, failed_tests, operator } = record;
+  const { what, is_attack, tampering, failed_tests, provisioning, operator } = record;
   const restore_point = commonRestorePoint(record);
   return {
     ...(what === undefined ? {} : { what }),
     ...(is_attack === undefined ? {} : { is_attack }),
     ...(tampering === undefined ? {} : { tampering }),
     ...(failed_tests === undefined ? {} : { failed_tests }),
+    ...(provisioning.length === 0 ? {} : { provisioning }),
     ...(restore_point === null ? {} : { restore_point }),
     ...(record.is_joint === true ? { is_joint: true } : {}),
     ...(isJointRehearsal(record) ? { is_joint_rehearsal: true } : {}),

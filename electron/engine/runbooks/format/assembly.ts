@@ -27,6 +27,7 @@ import { expandListed, listedIds } from '../system-file/rebuild/listed-steps.ts'
 import { findSystem, type SystemLookup } from '../system-file/read-system.ts';
 import { withSharedFront } from '../system-file/shared-values.ts';
 import { findImpliedStep, IMPLIED_VERBS, type ImpliedVerb } from '../system-file/rebuild/implied-steps.ts';
+import { moveEndOfRecovery } from '../system-file/rebuild/script-steps.ts';
 
 export interface Assembled {
   /** The blocks that could be parsed, or null if the front matter is invalid. */
@@ -118,6 +119,7 @@ export class Assembly {
     const steps = [...this.steps.keys()];
     fillNeeds(steps, this.statesNeeds);
     for (const verb of IMPLIED_VERBS) this.insertImplied(verb, steps);
+    moveEndOfRecovery(steps);
     const named = [
       ...this.parts.flatMap(({ value }) => value.checks ?? []),
       ...inject.flatMap(({ value }) => value.affects ?? []),
@@ -158,18 +160,19 @@ export class Assembly {
   private insertImplied(verb: ImpliedVerb, steps: Step[]): void {
     const implied = findImpliedStep(verb, steps, this.lookup.system?.definition);
     if (implied === null) return;
-    const { id, previous, next } = implied;
-    const { phase, line } = previous;
+    const { id, neighbour, needs, next } = implied;
+    const { phase, line } = neighbour;
+    const offset = implied.isFirst === true ? 0 : 1;
     const { title, ...written } = expandListed(verb);
     const locate: FieldLocator = () => ({ line, column: 1 });
     const block = this.joiner.step({ ...written, id }, locate);
     if (block === null) return;
     const sha256 = createHash('sha256').update(JSON.stringify(written)).digest('hex');
-    const step: Step = { id, title, prose: '', phase, line, sha256, needs: next?.needs ?? [previous.id], block };
+    const step: Step = { id, title, prose: '', phase, line, sha256, needs, block };
     if (next !== undefined) next.needs = [...next.needs, id];
-    steps.splice(steps.indexOf(previous) + 1, 0, step);
+    steps.splice(steps.indexOf(neighbour) + offset, 0, step);
     const ids = this.phases.find((stage) => stage.id === phase)?.steps;
-    ids?.splice(ids.indexOf(previous.id) + 1, 0, id);
+    ids?.splice(ids.indexOf(neighbour.id) + offset, 0, id);
     this.steps.set(step, locate);
   }
 

@@ -18,6 +18,7 @@ import { expectations, StepPlacer } from './step-placer.ts';
 import { compileStopOrStart } from './stop-and-start.ts';
 import { HEALTH_CHECK } from '../../../contract/application.ts';
 import { asWaitStep, checkActions, isHealthCheckStep, runsOnce, selectAskedChecks } from './health-check.ts';
+import { scriptModes } from './rebuild/script-steps.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -139,6 +140,7 @@ function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
         kind: 'run',
         do: undefined,
         url: undefined,
+        ...scriptModes(placer.resolver.system, step.do),
         ...withActions(step, compileRebuild(step.do, placer, step), placer),
       };
     case 'check': {

@@ -18,6 +18,7 @@ import type { ResolvedTarget } from './targets/target-behaviour.ts';
 import { describePlace, machineOf, wrapForTarget, ResolvedTargets } from './resolved-targets.ts';
 import { deriveSnapshotChecks } from './snapshot-checks.ts';
 import { variablesIn } from '../format/template.ts';
+import { listForms, purposeOfVerb } from '../../../contract/team-scripts.ts';
 
 /** A target's check id is this prefix followed by the target name. */
 export const TARGET_CHECK_PREFIX = 'place-';
@@ -191,12 +192,18 @@ function programsOfClientChecks({ block }: Step, system: SystemFile): string[] {
   return listClientChecks(system).flatMap((check) => (check.proposed === true ? [] : programsOfCheck(check)));
 }
 
+function programsOfTeamScripts({ block }: Step, { scripts }: SystemFile): string[] {
+  const purpose = purposeOfVerb(block.at?.verb);
+  return listForms(purpose && scripts?.[purpose]).flatMap(({ programs = [] }) => programs);
+}
+
 function toolChecks(steps: readonly Step[], { checks }: Unfinished, system: SystemFile): Derived[] {
   const users = new Map<string, Step[]>();
   for (const step of steps) {
     const lines = commandLinesOf(step.block).filter(({ use }) => use !== 'rehearsal' && use !== 'alternate');
     const named = lines.flatMap(({ argv }) => neededPrograms(argv));
-    for (const program of new Set([...named, ...programsOfScripts(step), ...programsOfClientChecks(step, system)]))
+    const stored = [...programsOfClientChecks(step, system), ...programsOfTeamScripts(step, system)];
+    for (const program of new Set([...named, ...programsOfScripts(step), ...stored]))
       if (/^[a-z][\w.+-]*$/iu.test(program)) users.set(program, [...(users.get(program) ?? []), step]);
   }
   return [...users]

@@ -6,6 +6,7 @@ import { isLeftOut, withoutOpenCondition } from './rehearsed-steps.ts';
 import { namesUsedIn } from './shared-values.ts';
 import { withParamsOfMode } from './open-values.ts';
 import type { RebuildVerb } from '../../../contract/rebuild.ts';
+import { withoutProvisioning } from './rebuild/script-steps.ts';
 
 /**
  * For a rehearsal, removes all commands for live targets. Unused parameters are dropped, so they do not appear in the
@@ -13,12 +14,16 @@ import type { RebuildVerb } from '../../../contract/rebuild.ts';
  * @param given Names of the parameters that the user provided.
  */
 export function runbookForMode(read: Runbook, mode: Mode, given: readonly string[]): Runbook {
-  const runbook = withParamsOfMode(read, mode);
+  const withParams = withParamsOfMode(read, mode);
+  const runbook = mode === 'live' ? withoutProvisioning(withParams) : withParams;
   const isRehearsal = mode === 'rehearsal';
   // Only a runbook that rebuilds the system can be rehearsed on an empty host.
   const isHosted = isRebuild(runbook);
   const lastOf = (verb: RebuildVerb) => runbook.steps.findLast(({ block }) => block.at?.verb === verb)?.id;
-  const lastCheck = lastOf('client-checks') ?? lastOf('health-check') ?? lastOf('compare');
+  const rehearsedSwitch = runbook.steps.find(
+    ({ block, rehearsed, hosted }) => block.at?.verb === 'switch-dns' && !isLeftOut(hosted ?? rehearsed ?? block),
+  );
+  const lastCheck = rehearsedSwitch?.id ?? lastOf('client-checks') ?? lastOf('health-check') ?? lastOf('compare');
   const chosen = runbook.steps.map(({ rehearsed, hosted, written: _, ...step }) => {
     const instead = (isHosted ? hosted : undefined) ?? rehearsed;
     return isRehearsal && instead !== undefined ? { ...step, block: { ...instead, ...ofPart(step, lastCheck) } } : step;
@@ -73,6 +78,6 @@ export function withoutThrowawayHost(runbook: Runbook, lacking: string): Runbook
 
 /** A partial runbook's changes to the live block also apply in a rehearsal. */
 function ofPart({ id, block: { needs, when, restores_service } }: Runbook['steps'][number], lastCheck?: string) {
-  // A rehearsal has no cutover, so its recovery time ends with the last health check, or else with the comparison.
+  // A rehearsal has no cutover, so its recovery time ends with its DNS script, its last health check or the comparison.
   return { needs, when, restores_service: id === lastCheck ? true : restores_service };
 }

@@ -114,6 +114,7 @@ export class SystemJoiner {
           master_key,
           not_needed,
           depends_on,
+          scripts: definition.scripts,
           stored_data: definition.stored_data,
           link_speed: definition.link_speed,
           rehearsal: definition.rehearsal,

@@ -28,7 +28,7 @@ const withoutWording = (check: ListedCheck | undefined) => ({
  * @param defaults The default values of the parameters.
  */
 function digest(
-  { works, application, backups = {}, places = {}, snapshot, imports = {} }: SystemFile,
+  { works, application, backups = {}, places = {}, snapshot, imports = {}, scripts }: SystemFile,
   steps: readonly WrittenStep[],
   defaults: Readonly<Record<string, string>>,
 ): string {
@@ -42,6 +42,7 @@ function digest(
     ...(snapshot?.not_paused ?? []),
     ...(usesRootlessDocker(snapshot) ? ['rootless'] : []),
     ...Object.entries(imports),
+    ...[scripts?.provision, scripts?.dns].flatMap((script) => script?.rehearsal?.sha256 ?? []),
     steps.filter(affectsResult).map((step) => ({ ...step, ...WITHOUT_EFFECT })),
   ]);
   const used = Object.entries(defaults).filter(([name]) => text.includes(`{{${name}}}`));

@@ -24,6 +24,7 @@ import { OperatorPicker } from './OperatorPicker.tsx';
 import { Parameters } from './parameters/Parameters.tsx';
 import type { Selection } from './plan-systems.ts';
 import { asksWhyNotReady, type DraftProps, filled, missingToStart, reasonsOf, type StartDraft } from './start-draft.ts';
+import { Provisioning } from './Provisioning.tsx';
 import { Standbys } from './Standbys.tsx';
 import { StartWarnings } from './StartWarnings.tsx';
 import { TargetCard } from './target/TargetCard.tsx';
@@ -144,6 +145,7 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
         onInvalid={setTimeInvalid}
       />
       {server !== undefined && <PublishedKit status={server} fetching={fetching} onAccepted={planAgain} />}
+      {mode === 'live' && <Provisioning {...form} />}
       {mode === 'live' && <TargetCard {...form} map={home.map} operator={operator} />}
       {outlook.systems.map(({ system, problem }) => (
         <ErrorMessage key={system} error={problem} />

@@ -390,6 +390,16 @@ export const STANDBY = {
   reason: 'Reason for starting a second primary',
 };
 
+export const PROVISION = {
+  offer: (scripts: readonly string[]) => `If the machines are lost, create new ones with ${joinWithAnd(scripts)}.`,
+  open: 'Provision…',
+  title: 'Provision new machines',
+  effect: (scripts: readonly string[]) =>
+    `This opens the incident, runs ${joinWithAnd(scripts)} on this laptop, and enters the new addresses. A script that has succeeded in this incident is not repeated.`,
+  unsigned: 'Reason for running the script of an unsigned runbook',
+  run: 'Provision',
+};
+
 export const LOCKED = {
   text: 'The credential file is locked, so Blackstart cannot log in to a backup store or read its repositories.',
   unlock: 'Unlock…',

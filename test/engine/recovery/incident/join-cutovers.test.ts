@@ -41,6 +41,7 @@ function listAsked(others: Record<string, Planned>, ...runs: RunView[]) {
     opened: { by: 'Kim', at: AT },
     closed: null,
     markedUp: [],
+    provisioning: [],
     fenced: new Map(),
     acceptedOldSites: new Map(),
     plans: new Map(systems.map(([runbook, own]) => [runbook, { ...plan, runbook, by: 'Kim', failure: null, ...own }])),

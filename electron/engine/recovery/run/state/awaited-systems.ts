@@ -12,8 +12,25 @@ export type FindAwaitedSystems = (verb: 'start' | 'compare' | 'health-check') =>
 
 export const NONE_AWAITED: AwaitedSystems = { starting: [], stopped: [] };
 
-/** The other systems of an incident, as its client checks see them. */
+/** The other systems of an incident that have the same DNS script. */
+export interface DnsCompany {
+  /** The runs whose cutover is confirmed, and whose records have yet to be switched. */
+  due: string[];
+  /** The runs whose records are switched. */
+  switched: string[];
+  /** The systems that have not reached their cutover. */
+  awaited: string[];
+  /** One of those is confirmed, and its target is being verified. */
+  isConfirming: boolean;
+  /** Some run of the incident can get further without a person. */
+  isAtWork: boolean;
+}
+
+/** The other systems of an incident, as its client checks and scripts see them. */
 export interface Company {
   list(): CompanySystem[];
   share(key: string, work: () => Promise<HealthRow[]>): Promise<HealthRow[]>;
+  /** `work` returns why the script has failed, or null. */
+  shareScript(key: string, work: () => Promise<string | null>): Promise<string | null>;
+  listDnsSharers(sha256: string): DnsCompany;
 }

@@ -10,12 +10,15 @@ import { actionsOf, isRebuild as rebuilds } from '../../../../contract/step.ts';
 import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 import { listHealthReports, listImpliedHealth, summariseHealthOf } from './health-results.ts';
 import { lacksServer, listUnrestored } from './unrestored.ts';
+import { purposeOfVerb, SCRIPT_NOUNS } from '../../../../contract/team-scripts.ts';
 
 /** A call is represented by its steps. The others take no machine time. */
 const NO_WORK: ReadonlySet<string> = new Set(['call', 'approve', 'decide', 'notify']);
 
 const hasRun = ({ state, simulated }: StepState): boolean => state === 'succeeded' && !simulated;
 const hasRunAsWritten = (step: StepState): boolean => hasRun(step) && step.byHand === null;
+
+const purposeOf = ({ plan }: StepState) => purposeOfVerb(plan.block.at?.verb);
 
 function isPartOfRecovery(run: RunState, step: StepState): boolean {
   return (
@@ -72,7 +75,11 @@ export function measureCoverage(run: RunState): RunCoverage {
   const ofNewSite = counted.filter(
     ({ plan, state }) => plan.block.at?.verb !== 'check-old-site' || state !== 'overridden',
   );
-  const untested = ofNewSite.filter((step) => !(isRebuild ? hasRunAsWritten : hasRun)(step)).length;
+  // Without a script, a rehearsal does not provision or switch DNS either, so leaving these out does not make it partial.
+  const scripts = ofNewSite.filter((step) => step.simulated && purposeOf(step) !== undefined);
+  const unrehearsed = scripts.flatMap((step) => purposeOf(step) ?? []).map((purpose) => SCRIPT_NOUNS[purpose]);
+  const tested = ofNewSite.filter((step) => !scripts.includes(step));
+  const untested = tested.filter((step) => !(isRebuild ? hasRunAsWritten : hasRun)(step)).length;
   const isHealthy = healthCheck !== undefined && hasRunAsWritten(healthCheck);
   const comparison = comparisonOf(run);
   const hasStarted = healthCheck === undefined ? comparison !== undefined : isHealthy;
@@ -85,6 +92,7 @@ export function measureCoverage(run: RunState): RunCoverage {
   return {
     scope: run.mode === 'live' ? 'live' : scopeOfRehearsal(run, counted, { untested, hasStarted, isRebuild }),
     untested_steps: untested,
+    ...(unrehearsed.length > 0 && { unrehearsed }),
     is_rebuild: isRebuild,
     ...(isRemote ? { is_remote: true } : {}),
     ...(isDemo ? { is_demo: true } : {}),

@@ -33,8 +33,8 @@ export function lacksServer(run: RunState): boolean {
 /** The data and services of a whole server need its accounts and software. */
 export function isWithheld(run: RunState, step: StepState): boolean {
   const { verb = '' } = step.plan.block.at ?? {};
-  // The next refresh would store the empty target as production.
-  const movesToEmptyHost = verb === 'update-system-file' && lacksServer(run);
+  // The next refresh would store the empty target as production, and DNS would lead users to it.
+  const movesToEmptyHost = (verb === 'update-system-file' || verb === 'switch-dns') && lacksServer(run);
   const needsServer = isRestoreStep(step) || NEEDS_SERVER.includes(verb) || movesToEmptyHost;
   return needsServer && findJobsOnlyCheck(run)?.plan.scope === step.plan.scope;
 }

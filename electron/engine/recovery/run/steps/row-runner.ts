@@ -182,6 +182,11 @@ export class RowRunner {
       const data = await executeRdsAction(context, execution, action.rds, { attempt: attempt.number, print });
       return { data, results: [] };
     }
+    if (action?.team_script !== undefined) {
+      const { executeTeamScript } = await import('./team-script-action.ts');
+      const data = await executeTeamScript(context, execution, action.team_script, { attempt: attempt.number, print });
+      return { data, results: [] };
+    }
     if (onlyVerifies(action)) return this.#verify(execution);
     if (action?.wait_until !== undefined && (action.run ?? action.pipe) === undefined)
       return this.#poll(execution, attempt, action.wait_until);

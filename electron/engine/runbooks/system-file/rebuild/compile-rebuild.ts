@@ -17,8 +17,10 @@ import { withOwnPage } from '../health-check.ts';
 import { task } from './declared-tasks.ts';
 import { taskCaptures } from './task-values.ts';
 import { serverTarget } from '../../../platforms/server/steps/server-target.ts';
+import { scriptActions } from './script-steps.ts';
 
 export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
+  provision: '15m',
   'check-target': '1m',
   'check-old-site': '30s',
   'restore-rds': '30m',
@@ -34,6 +36,7 @@ export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   compare: '1m',
   'hand-over': '30s',
   'client-checks': '2m',
+  'switch-dns': '2m',
   'update-system-file': '30s',
 };
 
@@ -77,6 +80,10 @@ export function compileRebuild(verb: CommandVerb, placer: StepPlacer, step?: Wri
 function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarget & SiteActions): StepAction[] {
   const databases = site.databases.map((place) => databaseActions(site, place));
   switch (verb) {
+    case 'provision':
+      return scriptActions(site.system, 'provision');
+    case 'switch-dns':
+      return scriptActions(site.system, 'dns');
     case 'check-target':
       return [SELECT_SNAPSHOT, ...target.describe(), ...target.inspect()];
     case 'check-old-site':

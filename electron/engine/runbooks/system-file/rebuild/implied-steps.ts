@@ -1,19 +1,22 @@
 /**
- * Every rebuild is compared with production and runs its system's client checks, also if its runbook was written and
- * signed without those steps.
+ * Every rebuild is compared with production and runs its system's client checks and scripts, also if its runbook was
+ * written and signed without those steps.
  */
+import { CUTOVER_STEP } from '../../../../contract/cutover.ts';
 import { listClientChecks } from '../../../../contract/health-checks.ts';
 import type { Step } from '../../../../contract/runbook.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 
 /** In the order in which they are inserted. */
-export const IMPLIED_VERBS = ['compare', 'client-checks'] as const;
+export const IMPLIED_VERBS = ['compare', 'client-checks', 'provision', 'switch-dns'] as const;
 export type ImpliedVerb = (typeof IMPLIED_VERBS)[number];
 
 interface ImpliedStep {
   id: string;
-  /** The step is listed after this one, in the same stage. */
-  previous: Step;
+  /** The step is listed next to this one, in the same stage. */
+  neighbour: Step;
+  isFirst?: true;
+  needs: string[];
   /** The step that must wait for it. */
   next: Step | undefined;
 }
@@ -27,7 +30,7 @@ interface Rule {
   otherId: string;
 }
 
-const RULES: Readonly<Record<ImpliedVerb, Rule>> = {
+const RULES: Readonly<Record<'compare' | 'client-checks', Rule>> = {
   compare: {
     isWanted: () => true,
     follows: ['start', 'health-check'],
@@ -43,21 +46,38 @@ const RULES: Readonly<Record<ImpliedVerb, Rule>> = {
   },
 };
 
+function findScriptStep(
+  verb: 'provision' | 'switch-dns',
+  main: readonly Step[],
+  { scripts }: SystemFile,
+): ImpliedStep | null {
+  const id = main.some((step) => step.id === verb) ? `${verb}-by-script` : verb;
+  const [first] = main;
+  if (verb === 'provision')
+    return scripts?.provision && first ? { id, neighbour: first, isFirst: true, needs: [], next: first } : null;
+  const cutover = main.find((step) => step.id === CUTOVER_STEP);
+  if (scripts?.dns === undefined || cutover === undefined) return null;
+  return { id, neighbour: cutover, needs: [cutover.id], next: main[main.indexOf(cutover) + 1] };
+}
+
 /** Returns null if the runbook lists the step, does not need it, or does not start a system. */
 export function findImpliedStep(
   verb: ImpliedVerb,
   steps: readonly Step[],
   system: SystemFile | undefined,
 ): ImpliedStep | null {
-  const rule = RULES[verb];
-  if (system?.snapshot === undefined || !rule.isWanted(system)) return null;
+  if (system?.snapshot === undefined) return null;
   const main = steps.filter(({ block }) => block.teardown !== true);
   const verbs = main.map(({ block }) => block.at?.verb);
   if (verbs.includes(verb) || !verbs.includes('check-target')) return null;
+  if (verb === 'provision' || verb === 'switch-dns') return findScriptStep(verb, main, system);
+  const rule = RULES[verb];
+  if (!rule.isWanted(system)) return null;
   const last = verbs.findLastIndex((one) => rule.follows.includes(one));
   if (last === -1) return null;
   const next = main.slice(last + 1).find(({ block }) => rule.isNext(block));
   const previous = next === undefined ? main.at(-1) : main[main.indexOf(next) - 1];
   if (previous === undefined) return null;
-  return { id: steps.some(({ id }) => id === verb) ? rule.otherId : verb, previous, next };
+  const id = steps.some((step) => step.id === verb) ? rule.otherId : verb;
+  return { id, neighbour: previous, needs: next?.needs ?? [previous.id], next };
 }

@@ -26,6 +26,7 @@ const manual = (id: string, title: string, confirm: string, when: string) =>
   ({ title, id, kind: 'manual', confirm, when, budget: '5m' }) as const;
 
 const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
+  provision: automated('provision', 'Provision the new machines'),
   'check-target': automated('check-target', 'Check the snapshot and the target'),
   review: manual('review', 'Review changes', 'I expect these changes: {{snapshot_changes}}', 'snapshot_changed'),
   fence: manual('fence', 'Stop or fence the old site', 'The old site is stopped or fenced.', LIVE),
@@ -64,6 +65,7 @@ const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
     budget: '15m',
     restores_service: true,
   },
+  'switch-dns': { ...automated('switch-dns', 'Switch DNS'), restores_service: true },
   'update-system-file': automated('update-system-file', 'Point the system file at the new site', { when: LIVE }),
 };
 

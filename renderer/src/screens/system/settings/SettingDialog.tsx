@@ -3,7 +3,7 @@ import { TaskCard, useTask } from '../../../components/LongTask.tsx';
 import { type ReactNode } from 'react';
 import type { BackupChoice } from '../../../../../electron/contract/add-system.ts';
 import type { SavedEdit, SystemEdit, SystemSettings } from '../../../../../electron/contract/system-settings.ts';
-import type { CheckEdit } from '../../../../../electron/contract/check-edits.ts';
+import type { CheckEdit, ScriptEdit } from '../../../../../electron/contract/check-edits.ts';
 import { hasOpenChecks, summariseHealth } from '../../../../../electron/contract/health-results.ts';
 import { firstMissing, FormDialog } from '../../../components/FormDialog.tsx';
 import { NameField, usePeopleNames, useYourName } from '../../../components/NameField.tsx';
@@ -24,7 +24,7 @@ export type SettingProps = EditProps & { settings: SystemSettings };
 
 interface Props extends EditProps {
   /** Called once for each attempt, so it can take a secret from its field. */
-  toEdit(): SystemEdit | CheckEdit;
+  toEdit(): SystemEdit | CheckEdit | ScriptEdit;
   /** Replaces "Save changes". */
   label?: string;
   isChanged?: boolean;
@@ -57,9 +57,17 @@ export function SettingDialog(props: Props) {
       for (const { value } of variables) value.fill(0);
     }
   };
+  const saveScript = async (edit: ScriptEdit): Promise<SavedEdit> => {
+    try {
+      return await client.call('system.edit-script', { by: author.value, edit });
+    } finally {
+      for (const { value } of edit.script?.variables ?? []) value.fill(0);
+    }
+  };
   const save = useAction(async () => {
     if (needsStore && !(await store.open())) return;
     const edit = toEdit();
+    if ('purpose' in edit) return onSaved(await saveScript(edit));
     if ('systems' in edit) return onSaved(await saveChecks(edit));
     const results: SavedEdit[] = [];
     try {

@@ -8,6 +8,7 @@ import { Notice } from '../../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../../engine-context.ts';
 import { ChecksRow } from './checks/ChecksRow.tsx';
 import { RemoveDialog } from './RemoveDialog.tsx';
+import { ScriptRows } from './ScriptRows.tsx';
 import { EditContext, type Form, SettingRow } from './SettingRow.tsx';
 import {
   BackupsRow,
@@ -75,6 +76,7 @@ export function SettingsTab({ view, systems, fix, onChanged }: Props) {
             <DependenciesRow row={view.row} systems={systems} />
             {source !== null && <MasterKeyRow settings={settings} />}
             <ChecksRow row={view.row} systems={systems} settings={settings} />
+            {source !== null && <ScriptRows row={view.row} systems={systems} settings={settings} />}
             {source !== null && <PausedRow settings={settings} />}
             <ReasonRows view={view} settings={settings} />
             {source !== null && <SandboxRow view={view} settings={settings} />}

@@ -20,6 +20,8 @@ export const ROWS = {
   serverFolders: 'Data folders',
   masterKey: 'Master key',
   checks: 'Health checks',
+  provision: 'Provisioning',
+  dns: 'DNS switch',
   paused: 'Paused after a rebuild',
   exclude: 'Exclusions',
   not_needed: 'Prerequisites not needed',
@@ -112,6 +114,25 @@ export const CHECKS = {
     help: 'It then only runs in rehearsals and recoveries.',
   },
   alsoFor: (systems: readonly string[]) => `This also applies to ${joinWithAnd(systems.map(systemName))}.`,
+};
+
+export const SCRIPTS = {
+  none: { provision: 'Manual. A recovery asks for the new address.', dns: 'Manual. The cutover lists the records.' },
+  hints: {
+    provision: 'It creates the machines, and writes one SYSTEM=ADDRESS line for each to $TARGETS_FILE.',
+    dns: 'It runs when you confirm the cutover, and finds the changed records as JSON in $RECORDS_FILE.',
+  },
+  rehearsal: {
+    label: 'Rehearsal script (optional)',
+    hint: 'A rehearsal runs it instead, with the same files and variables, and with network access.',
+  },
+  rehearsed: (script: string | undefined) => (script === undefined ? 'Not rehearsed.' : `Rehearsals run ${script}.`),
+  others: 'Also use it for',
+  add: 'Add…',
+  replace: 'Replace…',
+  remove: 'Remove…',
+  removeTitle: 'Remove script',
+  removeHelp: 'This step of the recovery becomes manual. Other systems keep the script.',
 };
 
 export const NEW_CHECK = {

@@ -1,5 +1,5 @@
 /** The fields of a script: its path, files, variables and the other systems that it uses. */
-import { createRef, type RefObject, useState } from 'react';
+import { createRef, type ReactNode, type RefObject, useState } from 'react';
 import type { NewScript } from '../../../../../../electron/contract/check-edits.ts';
 import { Button } from '../../../../components/Buttons.tsx';
 import { CheckField, memberOf, PassphraseField, takeBytes, TextField } from '../../../../components/Fields.tsx';
@@ -41,9 +41,15 @@ interface Props {
   script: ReturnType<typeof useScript>;
   /** The systems that can share it. */
   others: readonly string[];
+  hint?: string;
+  othersLabel?: string;
+  /** Shown below the script's path. */
+  children?: ReactNode;
 }
 
-export function ScriptFields({ script: { form, put, field, variables, setVariables }, others }: Props) {
+export function ScriptFields(props: Props) {
+  const { others, hint = NEW_CHECK.results, othersLabel = NEW_CHECK.systems, children } = props;
+  const { form, put, field, variables, setVariables } = props.script;
   const { files, systems } = form;
   const change = (id: string, changed: Partial<Variable>): void =>
     setVariables((old) => old.map((one) => (one.id === id ? { ...one, ...changed } : one)));
@@ -53,8 +59,9 @@ export function ScriptFields({ script: { form, put, field, variables, setVariabl
     <>
       <div className="field">
         <PathField label={NEW_CHECK.script} {...field('path')} />
-        <span className="s12 t3">{NEW_CHECK.results}</span>
+        <span className="s12 t3">{hint}</span>
       </div>
+      {children}
       {files.map((file, index) => (
         <PathField
           key={index}
@@ -93,8 +100,8 @@ export function ScriptFields({ script: { form, put, field, variables, setVariabl
         <span className="s12 t3 grow">{NEW_CHECK.stored}</span>
       </div>
       {others.length > 0 && (
-        <div className="field" role="group" aria-label={NEW_CHECK.systems}>
-          <span className="label">{NEW_CHECK.systems}</span>
+        <div className="field" role="group" aria-label={othersLabel}>
+          <span className="label">{othersLabel}</span>
           <div className="row wrap">
             {others.map((id) => (
               <CheckField key={id} label={systemName(id)} {...memberOf(systems, id, (all) => put({ systems: all }))} />

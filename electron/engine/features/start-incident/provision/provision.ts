@@ -1,0 +1,170 @@
+/**
+ * Runs the team's provisioning scripts. Every run is planned with all new addresses, so this comes before the runs. It
+ * opens their incident, so that it counts towards the recovery time and is not repeated by another attempt.
+ */
+import { join } from 'node:path';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { IncidentStart, Provisioned } from '../../../../contract/incident-start.ts';
+import type { RunPace } from '../../../../contract/run/events.ts';
+import { describeOperator, Operator } from '../../../../contract/run/operator.ts';
+import type { Provisioning, TeamScript } from '../../../../contract/team-scripts.ts';
+import { systemName } from '../../../../contract/wording.ts';
+import { acceptHostKey } from '../../../audit-log/journal/host-keys.ts';
+import { createPrivateFolder } from '../../../base/files/durable-file.ts';
+import { toolEnvironment } from '../../../base/tool/environment.ts';
+import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
+import { withRunbookSecrets } from '../../../data-folder/open/run-readiness-checks.ts';
+import { runTeamScript } from '../../../health/run-team-script.ts';
+import type { IncidentEvent } from '../../../recovery/incident/incident-schema.ts';
+import { parseIncidentTime } from '../../../recovery/incident/incident-times.ts';
+import { findIncident, toEntry } from '../../../recovery/incident/incidents.ts';
+import { isRecovered } from '../../../recovery/incident/next-starts.ts';
+import { type IncidentRecord, readIncidents } from '../../../recovery/incident/read-incidents.ts';
+import { authenticateOperator } from '../../../recovery/run/manager/start.ts';
+import { START_UNSIGNED } from '../../../recovery/run/manager/validate-start.ts';
+import { findIncidentToJoin } from '../plan-incident.ts';
+import { createOpening } from '../record-start.ts';
+import { listChoices, type SelectedSystem, selectSystems } from '../select-systems.ts';
+import { OUTPUT_FILES, readProvisioned } from './read-output.ts';
+
+const PROBLEM_CHARACTERS = 2000;
+
+/** A script with the selected systems that share it. */
+export interface DueScript {
+  script: TeamScript;
+  systems: SelectedSystem[];
+}
+
+interface Work {
+  pace: RunPace;
+  signal: AbortSignal;
+  print(text: string): void;
+}
+
+/** Lists the scripts in the recovery order of their systems. */
+export function listDueScripts(selected: readonly SelectedSystem[]): DueScript[] {
+  const scriptOf = ({ runbook }: SelectedSystem) => runbook.system?.definition.scripts?.provision;
+  return [...Map.groupBy(selected, (one) => scriptOf(one)?.sha256).values()].flatMap((systems) => {
+    const script = systems[0] && scriptOf(systems[0]);
+    return script === undefined ? [] : { script, systems };
+  });
+}
+
+/** Returns the open incident that has begun to provision one of the systems, and has not recovered it. */
+export function findProvisioningIncident(
+  { journal, runs }: DataFolder,
+  selected: readonly SelectedSystem[],
+): IncidentRecord | undefined {
+  const states = runs.incidentStates();
+  return readIncidents(journal).findLast((incident) => {
+    const back = incident.members.filter(({ runbook }) => isRecovered(incident, runbook.id, states));
+    const isDown = (system: string): boolean => !back.some((member) => member.system === system);
+    const provisioned = incident.provisioning.flatMap(({ systems }) => systems).filter(isDown);
+    return incident.closed === null && selected.some(({ system }) => provisioned.includes(system));
+  });
+}
+
+/** Returns undefined if provisioning would open an incident. */
+export function findIncidentFor(folder: DataFolder, request: IncidentStart): IncidentRecord | undefined {
+  const selected = selectSystems(folder, request);
+  const typed = parseIncidentTime('--incident-start', request.outage_at, folder.options.clock.now()) ?? undefined;
+  const earlier = request.incident === undefined ? findProvisioningIncident(folder, selected) : undefined;
+  return earlier ?? findIncidentToJoin(folder, request, selected, typed);
+}
+
+/** The signature of a runbook covers its system file, and so the digest of the script. */
+function requireSigned(
+  { library }: DataFolder,
+  due: readonly DueScript[],
+  { acknowledge_unsigned: reason = '' }: IncidentStart,
+): void {
+  const systems = due.flatMap((one) => one.systems);
+  const unsigned = systems.find(({ locator }) => library.find(locator).signature.state !== 'signed');
+  if (unsigned !== undefined && reason.trim() === '')
+    throw new EngineError(
+      'waiting',
+      `Nothing was provisioned, because the runbook of ${systemName(unsigned.system)} is not signed.`,
+      {
+        hint: START_UNSIGNED,
+      },
+    );
+}
+
+async function runScript(
+  folder: DataFolder,
+  { script, systems }: DueScript,
+  of: { incident: string; by: string; acknowledge_unsigned: string | undefined },
+  work: Work,
+): Promise<Provisioning['result']> {
+  const { journal, dataDir, options } = folder;
+  const { incident, by } = of;
+  const { sha256 } = script;
+  const runbook = systems[0]?.runbook;
+  // A corrected script finds the state that its failed version has left.
+  const directory = join(dataDir, 'provisioning', incident, script.script.replace(/[^\w-]/gu, '_'));
+  createPrivateFolder(directory);
+  const append = (event: IncidentEvent): void => void journal.append(toEntry(event));
+  const names = systems.map(({ system }) => system);
+  append({ type: 'incident.provisioning', data: { ...of, script: script.script, sha256, systems: names } });
+  work.print(`Running ${script.script} in ${directory}, which is kept.\n`);
+  const laptop = folder.runs.sandboxAccess();
+  const { problem: failure, output } = await withRunbookSecrets(folder, runbook, (secrets) =>
+    runTeamScript({
+      reference: script,
+      stored: secrets.get(script.secret)?.bytes() ?? null,
+      folder: directory,
+      exchange: OUTPUT_FILES,
+      secrets: [],
+      runTool: laptop.runTool,
+      cwd: directory,
+      env: { ...toolEnvironment(options.env, runbook?.front.env_pass ?? []), ...laptop.env },
+      marker: `${incident}/provision/${crypto.randomUUID()}`,
+      output: journal.blobs.sink(),
+      signal: work.signal,
+      print: (text) => work.print(text),
+    }),
+  );
+  const given = failure ?? readProvisioned(directory, listChoices(folder));
+  const { targets = {}, hostKeys = [] } = typeof given === 'string' ? {} : given;
+  for (const key of hostKeys) acceptHostKey(journal, key, { by, unattended: true });
+  const problem = typeof given === 'string' ? given.slice(0, PROBLEM_CHARACTERS).toWellFormed() : null;
+  append({ type: 'incident.provisioned', data: { incident, by, sha256, problem, targets, output } });
+  return findIncident(journal, incident).provisioning.at(-1)?.result;
+}
+
+/**
+ * A script that has succeeded in the incident is not run again. The caller holds the folder lock.
+ * @throws EngineError `bad` if a script fails, or `usage`, `refused` or `waiting` before anything has run
+ */
+export async function provision(folder: DataFolder, request: IncidentStart, work: Work): Promise<Provisioned> {
+  const selected = selectSystems(folder, request);
+  const due = listDueScripts(selected);
+  if (due.length === 0)
+    throw new EngineError('usage', 'None of the selected systems has a provisioning script.', {
+      hint: 'To set one, run: blackstart system set NAME --provision-script FILE',
+    });
+  requireSigned(folder, due, request);
+  const person = await authenticateOperator(folder.people, 'live', request);
+  if (person === null)
+    throw new EngineError('usage', 'Provisioning requires an enrolled operator.', { hint: 'Add --operator NAME.' });
+  const by = describeOperator(Operator.parse(person));
+  const joined = findIncidentFor(folder, request);
+  const plan = { systems: selected, is_attack: request.is_attack === true };
+  const opened = joined === undefined ? createOpening(folder, request, plan, { by, pace: work.pace }) : undefined;
+  if (opened !== undefined) folder.journal.append(toEntry(opened));
+  const { id, outage_at, provisioning } = joined ?? findIncident(folder.journal, opened?.data.incident ?? '');
+  const targets: Record<string, string> = {};
+  for (const one of due) {
+    const { script, sha256 } = one.script;
+    const earlier = provisioning.findLast((run) => run.sha256 === sha256 && run.result?.problem === null)?.result;
+    if (earlier !== undefined) work.print(`${script} has already run in incident ${id}, so it is not repeated.\n`);
+    const of = { incident: id, by, acknowledge_unsigned: request.acknowledge_unsigned };
+    const result = earlier ?? (await runScript(folder, one, of, work));
+    if (result?.problem !== null)
+      throw new EngineError('bad', `Provisioning failed. ${result?.problem ?? ''}`, {
+        hint: `Fix the cause, and start the recovery again. It continues incident ${id}.`,
+      });
+    Object.assign(targets, result.targets);
+  }
+  return { outage_at, targets };
+}
