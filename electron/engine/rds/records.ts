@@ -11,7 +11,6 @@ import { parseJson } from '../base/platform/attempt.ts';
 import { readKitContents } from '../runbooks/kit/kit-contents.ts';
 
 const VALID_MS = 90 * 86_400_000;
-const MOST_SEEN = 10;
 
 const Records = z.object({
   /** Written before the copy is created. `pid` is null once the test has ended. */
@@ -76,7 +75,7 @@ export class RdsRecords {
 
   recordSeen(database: SeenDatabases[number]): void {
     const others = this.listSeen().filter(({ resource_id }) => resource_id !== database.resource_id);
-    this.update({ seen: [database, ...others].slice(0, MOST_SEEN) });
+    this.update({ seen: [database, ...others] });
   }
 
   update(changed: Records): void {
