@@ -41,6 +41,7 @@ import { openParts, type PartOpener } from './open-parts.ts';
 import { tryKeyOn } from './try-key.ts';
 import { type Enclosure, originOf } from './origin-of.ts';
 import { countUnloaded, unloadedContent } from './unloaded-content.ts';
+import { withoutKeptCopies } from '../../databases/core/kept-copies.ts';
 
 const BLOCK_BYTES = 4096;
 const MANY_FILES = 100_000;
@@ -124,7 +125,10 @@ export async function openBackup(
     context,
     isPart: nesting.depth > 1,
     wantedFiles: new Set([...assertions, spec.key ?? []].flat().map(({ query }) => fileReadBy(query))),
-    async use({ input, restored, dump, deferred }, reading) {
+    async use({ input, restored: whole, dump, deferred }, reading) {
+      const restored = whole?.databases
+        ? { ...whole, databases: withoutKeptCopies(whole.databases, spec.database) }
+        : whole;
       const read = restored ?? dump;
       if (read === undefined) return;
       const madeMs = nesting.madeMs ?? dataTimeOf(reading.timing) ?? context.clock.now();

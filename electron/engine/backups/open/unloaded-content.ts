@@ -3,6 +3,7 @@ import { type Content, summarizeTables } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { type DumpSummary, isCountedExactly, UNNAMED } from '../core/dump-summary.ts';
 import type { ContentCounts, NodeContent } from '../tree/node.ts';
+import { withoutKeptCopies } from '../../databases/core/kept-copies.ts';
 
 const QUERIES_NOT_RUN = {
   reason: 'no-space',
@@ -17,10 +18,11 @@ export function unloadedContent(name: string, counts: ContentCounts, hasQueries:
 
 /** @param wanted The database that comes first. It defaults to the one with the largest table. */
 export function countUnloaded(dump: DumpSummary, { units }: Content, wanted: string | undefined): ContentCounts {
-  const databases = [...dump.databases]
+  const all = [...dump.databases]
     .map(([name, counted]) => ({ name, own: counted.totals() }))
     .filter(({ own }) => own.length > 0)
     .toSorted((a, b) => (b.own[0]?.rows ?? 0) - (a.own[0]?.rows ?? 0));
+  const databases = withoutKeptCopies(all, wanted);
   const named = databases.filter(({ name }) => name !== UNNAMED);
   const first = wanted === undefined || named.length === 0 ? databases[0] : named.find(({ name }) => name === wanted);
   const others = databases.filter((one) => one !== first);

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { type DatabaseReading, databaseItem } from '../core/database-reading.ts';
+import { isKeptCopy } from '../core/kept-copies.ts';
 
 const Documents = z.array(z.looseObject({ _id: z.string() }));
 const Output = z.object({
@@ -20,7 +21,9 @@ export function parseMongoDb(id: string, output: string): DatabaseReading | null
   const read = Output.safeParse(attempt((): unknown => JSON.parse(output))).data;
   if (read === undefined) return null;
   const { version, port, member, users, roles } = read;
-  const databases = read.databases.toSorted((a, b) => compareCodeUnits(a.name, b.name));
+  const databases = read.databases
+    .filter(({ name }) => !isKeptCopy(name))
+    .toSorted((a, b) => compareCodeUnits(a.name, b.name));
   return {
     server: {
       id,

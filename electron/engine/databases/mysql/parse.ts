@@ -3,6 +3,7 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { mysqlName } from '../../../contract/quoting.ts';
 import { databaseItem, type DatabaseReading } from '../core/database-reading.ts';
 import { StoredSetting } from './configure.ts';
+import { isKeptCopy } from '../core/kept-copies.ts';
 
 const SYSTEM_DATABASES = ['information_schema', 'mysql', 'performance_schema', 'sys'];
 /** A new server creates these accounts itself, with passwords that its own scripts depend on. */
@@ -33,7 +34,7 @@ export function parseMysql(id: string, output: string): DatabaseReading | null {
   const hasSettings = rows.some(([type]) => type === 'settings');
   const used = new Set(rows.filter(([type]) => type === 'used').map(([, name]) => name));
   const databases = [...visible, ...hidden.map((name) => [name])]
-    .filter(([name = '']) => !SYSTEM_DATABASES.includes(name))
+    .filter(([name = '']) => !SYSTEM_DATABASES.includes(name) && !isKeptCopy(name))
     .map(([name = '', encoding = '', collation = '']) => ({ name, owner: '', encoding, collation, extensions: [] }))
     .map((database) => (hasSettings ? { ...database, is_empty: !used.has(database.name) } : database))
     .sort((a, b) => compareCodeUnits(a.name, b.name));

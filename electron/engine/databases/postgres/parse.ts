@@ -9,6 +9,7 @@ import type { DatabaseServer } from '../../../contract/snapshot.ts';
 import { databaseExists, literal } from './sql.ts';
 import { describeStandby, StandbySettings } from './standby.ts';
 import { ServerFiles, type StoredSettings } from './stored-settings.ts';
+import { isKeptCopy } from '../core/kept-copies.ts';
 
 /** An aggregate over no rows is null, and its order is not defined. */
 const rows = <T extends z.ZodType>(item: T) =>
@@ -76,8 +77,13 @@ export function parsePostgres(id: string, output: string): DatabaseReading | nul
   const lines = attempt(() => nonEmptyLines(output).map((line): unknown => JSON.parse(line)));
   const parsed = z.tuple([Server], z.union([Database, Jobs])).safeParse(lines).data;
   if (parsed === undefined) return null;
-  const [server, ...others] = parsed;
-  const contents = others.filter((line) => 'database' in line);
+  const [listed, ...others] = parsed;
+  const server = {
+    ...listed,
+    databases: listed.databases.filter(({ name }) => !isKeptCopy(name)),
+    settings: listed.settings.filter(({ database }) => !isKeptCopy(database ?? '')),
+  };
+  const contents = others.filter((line) => 'database' in line).filter(({ database }) => !isKeptCopy(database));
   const cron = others.find((line) => 'jobs' in line);
   const contentOf = (name: string) => contents.find(({ database }) => database === name);
   // Every server has a database named postgres. It holds data only if the application uses it.

@@ -35,6 +35,22 @@ async function stateWith(timezone?: string): Promise<ProductionState> {
   return ProductionState.parse({ ...reading.deployment, database_servers: [server], ...digests });
 }
 
+it('leaves out the database that a restore has kept, but not one with a similar name', () => {
+  const names = ['shop', 'shop_before_20261201_140500_9f3a', 'shop_undone_20261201_140500_9f3a', 'sales_before_2020'];
+  const databases = names.map((name) => ({
+    name,
+    owner: 'app',
+    encoding: 'UTF8',
+    collation: 'C',
+    size: 1,
+    grants: [],
+  }));
+  const lists = { available: null, roles: null, members: null, settings: null, databases };
+  const read = parsePostgres('db', JSON.stringify({ version: '16.2', user: 'postgres', port: 5432, ...lists }));
+  expect(read?.data.map(({ name }) => name)).toEqual(['sales_before_2020', 'shop']);
+  expect(read?.server.databases.map(({ name }) => name)).toEqual(['sales_before_2020', 'shop']);
+});
+
 it('takes a changed setting for drift, but not one that an earlier release could not read', async () => {
   const released = await stateWith();
   const lima = await stateWith('America/Lima');

@@ -21,6 +21,7 @@ import { type PathFilter, pathsRestoredBy } from '../../../backups/core/restore-
 import type { RestoredFiles } from '../../../backups/core/restored-files.ts';
 import { BACKUP_WORD } from '../../../backups/names/part-names.ts';
 import { filterOfServer } from './server-files.ts';
+import { isKeptCopy } from '../../../databases/core/kept-copies.ts';
 
 export interface KnownData {
   deployment: Deployment;
@@ -52,6 +53,7 @@ export class OtherDumps {
     if (origin.depth === 0 && restored?.files !== undefined)
       this.paths = await withoutPackaged(this.paths, restored.files);
     if (!isCurrentDump(content) || TEST_DATA.test(origin.path) || this.#isOfOthers(origin.path)) return;
+    if (posix.basename(origin.path).split(/[.-]/u).some(isKeptCopy)) return;
     if (!(await isDumpOfOtherData(content, this.#own))) return;
     this.#neighbours ??= this.#readNeighbours();
     for (const known of this.#neighbours) if (!(await isDumpOfOtherData(content, known))) return;
