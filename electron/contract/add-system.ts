@@ -72,6 +72,8 @@ export const AddSettings = z.strictObject({
   /** The context that rehearses the rebuild of a namespace, and the registry that it pulls from. Both can be empty. */
   sandbox: Text,
   sandbox_registry: Text,
+  /** The images that a namespace stores besides its own, such as that of its database for a rehearsal. */
+  images: z.array(Text).max(100).optional(),
   /** The parameters of the template that the user has entered. */
   template_values: TemplateAnswers.optional(),
   ...OutsideSettings.shape,
@@ -343,6 +345,11 @@ export function registryProblem(registry: string): string | null {
     : 'Enter the registry that the sandbox pulls from, as HOST[:PORT][/PREFIX]. Start with http:// if it has no TLS.';
 }
 
+function imagesProblem({ source }: SystemProposal, { images = [] }: AddSettings): string | null {
+  if (images.length > 0 && source !== 'kubernetes') return 'Only a Kubernetes namespace stores them. Remove them.';
+  return images.every((name) => /^\w[\w.:/@-]*$/u.test(name)) ? null : 'Enter names such as postgres:17.';
+}
+
 function sandboxProblem({ source, host }: SystemProposal, settings: AddSettings): string | null {
   const { sandbox, sandbox_registry: registry } = settings;
   if (sandbox === '' && registry === '') return null;
@@ -380,6 +387,7 @@ export function settingsProblem(proposal: SystemProposal, settings: AddSettings)
       labelled('RTO', answerProblem('rto', rto)),
       labelled('RPO', answerProblem('rpo', rpo)),
       labelled('Sandbox', sandboxProblem(proposal, settings)),
+      labelled('Additional images', imagesProblem(proposal, settings)),
     ].find((problem) => problem !== null) ?? null
   );
 }

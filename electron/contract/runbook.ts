@@ -262,6 +262,8 @@ const ExposedParam = z.union([
   z.object({ place: Id, field: z.string() }),
   z.object({ backup: Id }),
   z.object({ is_time: z.literal(true) }),
+  /** It turns steps off. */
+  z.object({ is_switch: z.literal(true) }),
   /** The health check URL, with the parameters that its host is derived from. */
   z.object({ follows: z.array(Name) }),
 ]);

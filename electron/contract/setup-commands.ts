@@ -12,6 +12,11 @@ export const addSandboxArgs = (system: string): string[] => [
   'kubernetes://CONTEXT',
 ];
 
+export const addImageArgs = (system: string): string[] => ['system', 'add', system, '--image', 'IMAGE'];
+
+export const howToAddImage = (system: string, example: string): string =>
+  `Add an image such as ${example} with: blackstart ${addImageArgs(system).join(' ')}`;
+
 /** The same for every system of a cluster. */
 export const shareSandboxArgs = (from: string, kubeconfig = ''): string[] => [
   'system',

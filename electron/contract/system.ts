@@ -182,6 +182,8 @@ export const SnapshotSettings = z.union([
     without_workloads: z.boolean().optional(),
     /** The RDS address of a managed database server, or the snapshot from which a person restores it, by its host name. */
     provider_snapshots: z.record(Text, Text).optional(),
+    /** The system that restores a database outside the cluster, by the database's name. A live rebuild leaves it to that system. */
+    database_owners: z.record(Text, Id).optional(),
     ...snapshotOptions,
   }),
 ]);

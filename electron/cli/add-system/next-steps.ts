@@ -1,7 +1,7 @@
 /** Ends `system add` with the one step that is most urgent. `status` then names the one after it. */
 import type { AddedServer } from '../../contract/add-server.ts';
 import { type AddedSystem, lacksSandbox } from '../../contract/add-system.ts';
-import { addSandboxArgs, shareSandboxArgs } from '../../contract/setup-commands.ts';
+import { addImageArgs, addSandboxArgs, shareSandboxArgs } from '../../contract/setup-commands.ts';
 import { joinWithAnd, systemName } from '../../contract/wording.ts';
 import { proposeNightly } from '../../engine/features/add-system/nightly-offer.ts';
 import { addServerArgs } from '../print-findings.ts';
@@ -23,11 +23,13 @@ function listRehearsalSteps(
   );
   const sandboxes =
     lacking.length > 1 ? [shareSandboxArgs(options.from ?? '', options.kubeconfig)] : lacking.map(addSandboxArgs);
+  const withoutImage = drafts.flatMap(({ addition }) => (addition.findMissingImage() === null ? [] : addition.system));
   const due = systems.filter(({ system, rehearsal }) => rehearsal?.ok !== true && !lacking.includes(system));
   const names = due.map(({ system, runbook }) => (due.length === 1 ? runbook : system));
   const what = due.some(({ snapshot }) => snapshot === null) ? 'restore' : 'rebuild';
   return [
     { why: 'To choose a sandbox cluster for rehearsing the whole rebuild', commands: sandboxes },
+    { why: 'To add the image of the database for rehearsals', commands: withoutImage.map(addImageArgs) },
     { why: `To rehearse the ${what}`, commands: names.length === 0 ? [] : [['rehearse', ...names]] },
   ];
 }

@@ -38,6 +38,7 @@ export interface AddOptions extends SourceOptions, CheckOptions {
   kubeconfig?: string;
   sandbox?: string;
   sandboxRegistry?: string;
+  image?: string[];
   acceptHostKey: string[];
   backups?: string[];
   backupsFromJobs?: boolean;
@@ -78,6 +79,7 @@ const OF_ONE_SYSTEM = [
   'template',
   'project',
   'unit',
+  'image',
   'paused',
   'masterKey',
   'healthCheck',
@@ -145,6 +147,7 @@ export function withAddOptions(command: CliCommand): CliCommand {
     .repeatableOption('--depends-on <systems>', 'comma-separated systems that must be running before it is recovered')
     .option('--sandbox <address>', 'ssh://USER@HOST or kubernetes://CONTEXT for rehearsals; never production')
     .option('--sandbox-registry <registry>', 'HOST[:PORT][/PREFIX] that the sandbox pulls from (default: this laptop)')
+    .repeatableOption('--image <name>', 'another image for a namespace to store, such as its database for rehearsals')
     .option('--into <folder>', 'folder for the system file and runbooks (default: the current folder)')
     .option('--by <name>', 'your name, recorded in the audit log (default: your username)')
     .option('--sign', 'sign the files without showing them')
@@ -379,6 +382,8 @@ export function withOptions(proposal: SystemProposal, proposed: AddSettings, opt
     sandbox_registry: options.sandboxRegistry ?? proposed.sandbox_registry,
     accepts_unverified_text: options.acceptUnverifiedText === true,
   };
+  const { image: images = [] } = options;
+  if (images.length > 0) settings.images = [...new Set([...images, ...(proposed.images ?? [])])];
   if (options.paused !== undefined) settings.paused = readServices(proposal, options.paused);
   if (options.dependsOn.length > 0) settings.depends_on = options.dependsOn.flatMap(splitList);
   for (const [name, value] of (options.param ?? []).map((pair) => splitPair('--param', pair)))
@@ -464,6 +469,7 @@ export function optionsOf({ settings: proposed, data }: SystemProposal, settings
     ...ifChanged('depends_on', '--depends-on', settings.depends_on.join(',')),
     ...(settings.sandbox === '' ? [] : ifChanged('sandbox', '--sandbox', `kubernetes://${settings.sandbox}`)),
     ...ifChanged('sandbox_registry', '--sandbox-registry', settings.sandbox_registry),
+    ...(settings.images ?? []).flatMap((name) => (proposed.images?.includes(name) === true ? [] : ['--image', name])),
     ...Object.entries(settings.template_values ?? {}).flatMap(([name, value]) =>
       value === '' ? [] : ['--param', `${name}=${value}`],
     ),

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { BackupEngine } from '../../contract/check.ts';
 import { BACKUP_FIELDS } from './backup-layout.ts';
 import { ContainerPath, Pattern, Text, Texts } from './scalars.ts';
+import { EncryptedData, StoredData } from '../../contract/stored-data.ts';
 
 /** Each is implemented in `snapshots/checks/master-key/`. For `unknown`, common ciphers are tried. */
 const CipherName = z.enum([
@@ -30,6 +31,8 @@ const MasterKey = z.strictObject({
   in_data: Text.optional(),
   /** The reason that is proposed if the application encrypts nothing. */
   none: Text.optional(),
+  /** How the application encrypts, if its values have a prefix. */
+  answer: EncryptedData.shape.answer.optional(),
   encrypted: z
     .strictObject({
       /** A database with all of these tables belongs to the application. */
@@ -76,6 +79,8 @@ export const Application = z.strictObject({
   /** The database file that the application uses if it has no database server. */
   database_file: ContainerPath.optional(),
   master_key: MasterKey.optional(),
+  /** The rules that a new system gets, if its only database has all of the `tables`. */
+  stored_data: StoredData.omit({ encrypted: true }).extend({ tables: Texts }).optional(),
   /**
    * SQL that selects pages which show stored data without a login: two expressions, and what follows FROM. A `%` before
    * a table name is replaced by the table prefix. The database is recognised by `database.tables`.

@@ -26,6 +26,7 @@ import type { Instances } from '../snapshots/sources/measure/services/instance.t
 import type { Readers } from './measuring.ts';
 import { type BeforeStart, readDiskComparison } from './server/rebuild/disk-comparison.ts';
 import { compareServer } from './server/measure/compare-server.ts';
+import { listOwnedItems } from './kubernetes/steps/database-owners.ts';
 
 type RebuildContext = Pick<
   ContextOf<'compare'>,
@@ -165,7 +166,7 @@ function occasionOf({ snapshot, settings, isLive, values }: RebuildContext, befo
     reference: 'production',
     subject: isLive ? 'live' : 'rehearsal',
     deployment: snapshot(),
-    excluded: [...Object.keys(settings.exclude ?? {}), ...reverted],
+    excluded: [...Object.keys(settings.exclude ?? {}), ...listOwnedItems(snapshot(), settings), ...reverted],
     restoredFiles: new Set(beforeStart?.restored),
     paused: pausedServices(snapshot(), settings),
     addresses: new Map(Object.entries(parseHostMap(readValue(values, 'address_map')) ?? {})),

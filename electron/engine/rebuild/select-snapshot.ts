@@ -7,6 +7,7 @@ import { otherChange } from '../snapshots/store/content-changes.ts';
 import { findSuspicion, type Suspicion } from '../../contract/suspicion.ts';
 import { formatUtcDateTime, iso, pluralize } from '../../contract/wording.ts';
 import { SHORTEST_HINTED } from '../snapshots/store/digest-reading.ts';
+import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 
 const NOT_COMPARED = otherChange('The content was not compared since the last kit fetch, so anything else may have');
 
@@ -48,12 +49,30 @@ function findDefault(
   madeAt: number | null,
   { suspicions = [], isAttack }: Threat,
 ) {
-  if (madeAt !== null) return store.forBackup(system, madeAt, suspicions, isAttack)[0];
+  if (madeAt !== null) {
+    const [paired] = store.forBackup(system, madeAt, suspicions, isAttack);
+    const isThreatened = isAttack === true || suspicions.length > 0;
+    return paired === undefined || isThreatened ? paired : withAddedImages(store, paired);
+  }
   const isClean = ({ id, taken_at }: Snapshot): boolean =>
     !store.isStopped(system, id) && findSuspicion(suspicions, Date.parse(taken_at)) === undefined;
   const clean = suspicions.length === 0 ? undefined : store.list(system).findLast(isClean);
   return clean ?? store.latest(system);
 }
+
+/** A rebuild needs the images of `snapshot.images` also for a backup from before they were added. */
+function withAddedImages(store: SnapshotCatalog, snapshot: Snapshot): Snapshot {
+  if (!modelOf(snapshot).needsToolImage) return snapshot;
+  const nextId = store.ids(snapshot.system).find((id) => id > snapshot.id);
+  const next = store.find(snapshot.system, nextId ?? '');
+  if (next === null || next.images.length <= snapshot.images.length) return snapshot;
+  const hasSameContent = next.private_digest === snapshot.private_digest;
+  const changes = compareSnapshots(snapshot, next);
+  const onlyAdds = changes.every(({ what, name, before }) => what === 'image' && before === null && isIdle(next, name));
+  return hasSameContent && onlyAdds ? withAddedImages(store, next) : snapshot;
+}
+
+const isIdle = ({ images }: Snapshot, name: string): boolean => images.some(({ names }) => names[0] === name);
 
 /** Returns a note if production changed around the time of the backup, so that another snapshot may be the right one. */
 export function describeUpgrade(store: SnapshotCatalog, { system, id }: Snapshot, madeAt: number): string | null {

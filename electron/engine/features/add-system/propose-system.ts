@@ -114,11 +114,11 @@ export function proposeSettings(scan: Scan, offers: Offers, check: CheckSettings
 
 function savedClusterSettings({
   existing,
-}: Scan): Pick<AddSettings, 'provider_snapshots' | 'sandbox' | 'sandbox_registry'> {
+}: Scan): Pick<AddSettings, 'provider_snapshots' | 'images' | 'sandbox' | 'sandbox_registry'> {
   const { snapshot, rehearsal } = existing?.definition ?? {};
   const sandbox = sandboxOf(existing?.definition);
   return {
-    ...(isOnCluster(snapshot) ? { provider_snapshots: snapshot.provider_snapshots } : {}),
+    ...(isOnCluster(snapshot) ? { provider_snapshots: snapshot.provider_snapshots, images: snapshot.images } : {}),
     sandbox: sandbox?.kubernetes ?? '',
     sandbox_registry: sandbox === null ? '' : String(rehearsal?.values?.['registry'] ?? ''),
   };

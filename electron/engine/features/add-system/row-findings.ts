@@ -20,6 +20,7 @@ import { listOpenNeeds } from './row-links.ts';
 import { isSelected, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
 import { describeAddresses } from '../../snapshots/links/describe-need.ts';
 import { findUncovered } from '../health-checks/check-findings.ts';
+import { listDatabaseNotes } from '../../snapshots/links/outside-findings.ts';
 
 type Undecided = FindingDraft & { title: string; decision: Decision };
 
@@ -76,6 +77,7 @@ function listNotes({ addition }: SelectedRow, { proposal, settings }: Details, {
   const ofFolders = `Mounted folders stored as config: ${folders}. A rebuild restores them from the snapshot, not from a backup.`;
   return [
     ...notes('dependency', links.get(system)?.covered.map(({ text }) => text) ?? []),
+    ...listDatabaseNotes(system, links.get(system)),
     ...notes('outside-address', describeAddresses(links.get(system)?.outside_addresses)),
     ...notes('prerequisite', addition.notes()),
     ...notes('prerequisite', folders === '' ? [] : [ofFolders]),
@@ -98,6 +100,11 @@ function listCheckNotes(addition: SelectedRow['addition']): Finding[] {
   const text = `These health checks pass on production, and are added: ${checks.map(titleOfCheck).join('; ')}.`;
   const proposed = checks.length === 0 ? [] : [createFinding(system, { code: 'prerequisite', level: 'note', text })];
   const unready = addition.canBecomeReady() ? [] : [createFinding(system, NO_EVIDENCE)];
+  const image = addition.findMissingImage();
+  if (image !== null)
+    unready.push(
+      createFinding(system, { ...NO_EVIDENCE, subject: 'Rehearsal', text: `A full rehearsal requires: ${image}` }),
+    );
   return [...unready, ...proposed, ...findUncovered(system, reading.deployment, checks)];
 }
 

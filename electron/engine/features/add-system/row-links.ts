@@ -10,7 +10,9 @@ import { ITEM_ID, WHOLE_SERVER } from '../../platforms/server/server-item.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import {
   type LinkedSystem,
+  linkSettingsOf,
   linkSystems,
+  listUnprotectedDatabases,
   type SystemLinks,
   exclusionsOf,
   isExcludedNeed,
@@ -22,6 +24,8 @@ import type { Finding } from '../../../contract/findings.ts';
 import { providersAmong } from '../../snapshots/links/cluster-providers.ts';
 import { listClusterRequirements } from '../status/requirements.ts';
 import { describeStore, listNames } from '../../snapshots/links/describe-need.ts';
+import type { Target } from '../../../contract/system.ts';
+import { proposeOwners } from './database-owners.ts';
 
 /** Keyed by system. */
 export type ServerLinks = ReadonlyMap<string, SystemLinks>;
@@ -37,20 +41,20 @@ export interface OpenNeed extends Partial<Pick<Finding, 'code' | 'level'>> {
 export function listStoredSystems(folder: DataFolder): LinkedSystem[] {
   return listOwnSystemFiles(folder.library).flatMap(({ definition: { system, snapshot, depends_on } }) => {
     const deployment = new SnapshotCatalog(folder.dataDir).latest(system);
-    return deployment === null
-      ? []
-      : { system, deployment, depends_on, excluded: Object.keys(snapshot?.exclude ?? {}) };
+    return deployment === null ? [] : { system, deployment, depends_on, ...linkSettingsOf(snapshot) };
   });
 }
 
 export function toLinked({ addition }: SelectedRow): LinkedSystem {
   const { reading } = addition;
-  const { exclude, check, url } = addition.settings;
+  const { exclude, check, url, provider_snapshots: managed = {} } = addition.settings;
   return {
     system: addition.system,
     deployment: { ...withVeleroNeed(reading.deployment, addition.usesVelero), files: reading.files },
     depends_on: addition.statedDependencies(),
     excluded: Object.keys(exclude),
+    owners: addition.owners,
+    managed: Object.keys(managed),
     copied: Object.keys(addition.copies),
     healthUrl: check === 'page' ? url : undefined,
   };
@@ -123,7 +127,12 @@ export function listOpenNeeds(row: SelectedRow, rows: readonly Row[], links: Ser
 export function linkRows(rows: readonly Row[], stored: readonly LinkedSystem[]): ServerLinks {
   const selected = rows.filter(isSelected);
   const names = selected.map(({ addition }) => addition.system);
-  const links = linkSystems([...selected.map(toLinked), ...stored.filter(({ system }) => !names.includes(system))]);
+  const others = stored.filter(({ system }) => !names.includes(system));
+  const link = (): ServerLinks => linkSystems([...selected.map(toLinked), ...others]);
+  const found = link();
+  for (const { addition } of selected)
+    addition.useOwners(proposeOwners(addition, found.get(addition.system), [...found.keys()]));
+  const links = link();
   for (const row of selected) {
     const { system } = row.addition;
     const { depends_on = [] } = links.get(system) ?? {};
@@ -141,18 +150,22 @@ function isFound(name: string, { addition }: SelectedRow, links: ServerLinks): b
   return isCovering || !addition.statedDependencies().includes(name);
 }
 
-/** The next server probably has the same login. */
+/** The next server probably has the same login. A cluster has none, and a whole server is read as root. */
+function userOf(login: Target | undefined): string {
+  if (typeof login !== 'object') return '';
+  return 'ssh' in login ? login.ssh.slice(0, login.ssh.lastIndexOf('@') + 1) : 'root@';
+}
+
 export function listNextServers(rows: readonly Row[], links: ServerLinks): NextServer[] {
   const wanted = rows.flatMap((row) => {
     const system = isSelected(row) ? row.addition.system : row.added?.file.definition.system;
-    const { unmet = [], unknown_servers: unknown = [] } = links.get(system ?? '') ?? {};
-    return [...unmet.flatMap(({ next_server: host }) => host ?? []), ...unknown].map((host) => ({
-      host,
-      name: nameOfRow(row),
-    }));
+    const own: Partial<SystemLinks> = links.get(system ?? '') ?? {};
+    const { unmet = [], unknown_servers: unknown = [] } = own;
+    const ofDatabases = listUnprotectedDatabases(own).map(({ at }) => at.host);
+    const hosts = [...unmet.flatMap(({ next_server: host }) => host ?? []), ...ofDatabases, ...unknown];
+    return hosts.map((host) => ({ host, name: nameOfRow(row) }));
   });
-  const login = rows[0]?.subject.host;
-  const user = typeof login === 'object' && 'ssh' in login ? login.ssh.slice(0, login.ssh.lastIndexOf('@') + 1) : '';
+  const user = userOf(rows[0]?.subject.host);
   return [...Map.groupBy(wanted, ({ host }) => host)]
     .map(([host, clients]) => ({
       host,

@@ -1,4 +1,5 @@
 /** Saves the selected rows, links earlier systems to them, and rehearses them together. */
+import { isDeepStrictEqual } from 'node:util';
 import type { AddedServer } from '../../../contract/add-server.ts';
 import { type AddedSystem, settingsProblem, WITHOUT_SANDBOX } from '../../../contract/add-system.ts';
 import { nameOpenDifferences } from '../../../contract/comparison-view.ts';
@@ -11,11 +12,12 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findCycle, refuseCycle } from '../../recovery/incident/recovery-order.ts';
 import { linkSystems } from '../../snapshots/links/link-systems.ts';
 import { rehearseSystems } from '../rehearsal/rehearse-systems.ts';
-import { editSystem } from '../editing/edit-system.ts';
+import { applyEdit, openEditor } from '../editing/edit-system.ts';
 import type { BackupSearch } from './found-backups.ts';
 import { listStoredSystems } from './row-links.ts';
 import { report } from './report-progress.ts';
 import type { SavedSystem, SystemAddition } from './system-addition.ts';
+import { proposeOwners, setOwners } from './database-owners.ts';
 
 /** @throws EngineError `usage` or `not-found` */
 export function requireValidSettings(additions: readonly SystemAddition[]): void {
@@ -62,7 +64,7 @@ export async function saveSystems(additions: readonly SystemAddition[], search: 
   return { saved, failed };
 }
 
-/** Records the new systems as dependencies of the earlier ones that use them, on any server. */
+/** Records the new systems as dependencies of the earlier ones that use them, and as the owners of their databases. */
 export async function linkEarlierSystems(
   folder: DataFolder,
   added: readonly string[],
@@ -71,13 +73,22 @@ export async function linkEarlierSystems(
   const stored = listStoredSystems(folder);
   const links = linkSystems(stored);
   const linked: AddedServer['linked'] = [];
-  for (const { system, depends_on: declared = [] } of stored.filter((one) => !added.includes(one.system))) {
+  for (const earlier of stored.filter((one) => !added.includes(one.system))) {
+    const { system, depends_on: declared = [] } = earlier;
     const found =
       links.get(system)?.depends_on.filter((name) => added.includes(name) && !declared.includes(name)) ?? [];
-    if (found.length === 0) continue;
-    linked.push({ system, depends_on: found });
+    const proposed = Object.entries(proposeOwners(earlier, links.get(system), [...links.keys()]));
+    const owners = { ...earlier.owners, ...Object.fromEntries(proposed.filter(([, owner]) => added.includes(owner))) };
+    const hasNewOwner = !isDeepStrictEqual(owners, { ...earlier.owners });
+    if (found.length === 0 && !hasNewOwner) continue;
+    linked.push({ system, depends_on: found.length > 0 ? found : [...new Set(Object.values(owners))] });
     try {
-      await folder.exclusively(() => editSystem(folder, system, { depends_on: [...declared, ...found] }, by));
+      await folder.exclusively(() => {
+        const files = openEditor(folder, system, {});
+        applyEdit(folder, files, { depends_on: [...declared, ...found] });
+        if (hasNewOwner) setOwners(files, owners);
+        return files.save(by);
+      });
     } catch (thrown) {
       // The files may be read-only. A recovery also follows the dependencies that only the snapshots show.
       if (!(thrown instanceof EngineError)) throw thrown;

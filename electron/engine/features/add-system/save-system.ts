@@ -1,6 +1,7 @@
 /** Stores the snapshot and the files of a confirmed system, and runs its checks. */
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { AddedSystem, AddSettings } from '../../../contract/add-system.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -37,6 +38,8 @@ import { listExclusions } from '../../snapshots/links/link-systems.ts';
 import { requireFit } from '../system-plan/adopt/fit-template.ts';
 import { nameCopied } from '../../../contract/software.ts';
 import type { ProposedChecks } from '../health-checks/propose-checks.ts';
+import { isOnCluster, type SnapshotSettings } from '../../../contract/system.ts';
+import { proposeStoredData } from './application-rules.ts';
 
 interface Confirmed extends Pick<AddedSystemRequest, 'covers' | 'sandbox'> {
   scan: Scan;
@@ -53,9 +56,11 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
   const { scan, settings, covers, sandbox, earlyImages, survey, token, proposed } = confirmed;
   const { by, signal } = work;
   const system = scan.existing?.definition.system ?? systemIdOf(settings.name);
-  const request = { ...scan.source, settings: { ...scan.source.settings, exclude: settings.exclude } };
+  const snapshotSettings = withImages(scan.source.settings, settings);
+  const request = { ...scan.source, settings: { ...snapshotSettings, exclude: settings.exclude } };
   const source = openSource(folder, request);
-  const reading = changesReading(scan.reading.deployment, settings) ? await source.read(signal) : scan.reading;
+  const isOutdated = snapshotSettings !== scan.source.settings || changesReading(scan.reading.deployment, settings);
+  const reading = isOutdated ? await source.read(signal) : scan.reading;
   // The files may be created or edited while the images are copied, so they are planned again under the lock.
   const plan = () => {
     const existing = scan.existing && findExisting(folder, system);
@@ -66,8 +71,9 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
       tls: survey.tls,
       clientChecks: proposed?.checks,
       measured: scan.measured?.measurement.databases.flatMap(({ kind, item }) => (kind === 'database' ? item : [])),
-      snapshot: scan.source.settings,
+      snapshot: snapshotSettings,
       deployment: reading.deployment,
+      storedData: existing === null ? proposeStoredData(reading, covers) : undefined,
       fit: scan.example && requireFit({ example: scan.example, reading, settings, covers }),
     };
     const planned = planAddedSystem({ system, systemPath, existing, settings, covers, sandbox, author, ...about });
@@ -87,7 +93,7 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
   const { outcome, snapshot } = await takeSnapshot(folder, {
     system,
     source,
-    settings: { ...scan.source.settings, paused: settings.paused },
+    settings: { ...snapshotSettings, paused: settings.paused },
     exclude: settings.exclude,
     reading,
     at: scan.source.copy?.madeAt,
@@ -126,6 +132,12 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
   if (token !== undefined) unsaved.push(...(await folder.exclusively(() => saveToken(folder, definition, token, by))));
   const added: AddedSystem = { ...saved, unsaved_credentials: unsaved, rehearsal: null };
   return { added, typed: typedPassphrases(backups), gaps: reading.deployment.gaps };
+}
+
+/** Returns the same object if the list is unchanged. */
+function withImages(snapshot: SnapshotSettings, { images = [] }: AddSettings): SnapshotSettings {
+  if (!isOnCluster(snapshot) || isDeepStrictEqual(images, snapshot.images ?? [])) return snapshot;
+  return { ...snapshot, images: images.length === 0 ? undefined : images };
 }
 
 function noteKeys(notes: CheckNotes, snapshot: string, { survey, settings: { master_key: key } }: Confirmed): void {

@@ -55,6 +55,8 @@ import { adviseServerSystem } from './server-advice.ts';
 import { namesPartOf } from '../../data-folder/open/server-parts.ts';
 import { listRehearsedParts } from './rehearsed-parts.ts';
 import { type LostServer, openRootBackup } from './open-root-backup.ts';
+import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
+import { listLinkedBackups } from './linked-backups.ts';
 
 type AddRequest = ScanRequest & { willRehearse: boolean };
 type CommonSettings = Partial<Pick<AddSettings, 'rto' | 'rpo' | 'into'>> & SharedSandbox;
@@ -240,6 +242,8 @@ export class ServerAddition {
     const clients = [...this.#rows.filter(isSelected).map(toLinked), ...this.#stored];
     for (const addition of this.#additions()) addition.useClients(clients);
     await this.#backups.matchAgain(search);
+    // The owner of a database decides whether a namespace needs a health check.
+    this.#link();
     for (const addition of this.#additions()) await addition.update(search);
     this.#link();
   }
@@ -271,7 +275,8 @@ export class ServerAddition {
     const selected = selectedDetails({ rows });
     const left = this.#leftovers.describe(this.#rows, this.#problems);
     const ofAdded = this.#rows.flatMap(({ added }) => Object.values(added?.file.definition.backups ?? {}));
-    const known = [...ofAdded, ...this.#additions().flatMap((addition) => addition.known)];
+    const ofLinked = this.#linkedBackups(links).flatMap(({ definition }) => Object.values(definition.backups ?? {}));
+    const known = [...ofAdded, ...ofLinked, ...this.#additions().flatMap((addition) => addition.known)];
     const server = this.#server ?? 'Backups';
     const notes = (code: FindingCode, texts: readonly string[]) =>
       texts.map((text) => createFinding(server, { code, level: 'note', text, systems: [], server }));
@@ -355,7 +360,7 @@ export class ServerAddition {
     this.#link();
   }
 
-  /** @param sources If empty, it uses the backups of the server's systems, and those that were tested here before. */
+  /** @param sources If empty, it uses the backups of the server's systems and of linked ones, and those that were tested here before. */
   async addBackups(sources: readonly BackupSource[], search: BackupSearch): Promise<void> {
     for (const source of sources) await this.#backups.search(source, search);
     if (sources.length === 0) await this.#searchKnown(search);
@@ -363,7 +368,13 @@ export class ServerAddition {
     await this.#update(search);
   }
 
+  #linkedBackups(links: ServerLinks): OwnSystemFile[] {
+    const adding = this.#additions().map(({ system }) => system);
+    return listLinkedBackups(this.#folder, links, adding);
+  }
+
   async #searchKnown(search: BackupSearch): Promise<void> {
+    for (const file of this.#linkedBackups(this.#link())) await this.#backups.searchOwn(file, search);
     for (const { added } of this.#rows) if (added !== undefined) await this.#backups.searchOwn(added.file, search);
     const known = this.#additions().flatMap((addition) => addition.known);
     for (const source of new Map(known.map((one) => [JSON.stringify(one), one])).values())

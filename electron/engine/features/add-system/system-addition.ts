@@ -13,7 +13,7 @@ import { type ClientCheck, listHealthChecks, mainCheckOf, titleOfCheck } from '.
 import { EngineError } from '../../../contract/errors.ts';
 import { shellWord } from '../../../contract/quoting.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
-import type { TargetOf } from '../../../contract/system.ts';
+import { isOnCluster, type TargetOf } from '../../../contract/system.ts';
 import { seriesPattern } from '../../backups/names/series.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
@@ -65,6 +65,12 @@ import { listBuckets, planCopy } from './bucket-copy.ts';
 import type { BucketCopy } from '../../../contract/check.ts';
 import { SmallFolders } from './small-folders.ts';
 import { proposeChecks, type ProposedChecks } from '../health-checks/propose-checks.ts';
+import { type DatabaseOwners, databaseOwnersOf } from '../../platforms/kubernetes/steps/database-owners.ts';
+import { ownersField } from './database-owners.ts';
+import { engineOfServer } from '../../databases/registry.ts';
+import { findMissingImage } from '../../platforms/kubernetes/steps/sandbox-cluster.ts';
+import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
+import { describeStoredData, proposeStoredData } from './application-rules.ts';
 
 /** What the row learns from the other systems. */
 export interface Surroundings {
@@ -155,11 +161,13 @@ export class SystemAddition {
   }
 
   notes(): string[] {
-    const { reading } = this.#scan;
+    const { reading, existing } = this.#scan;
     const key = this.settings.master_key;
+    const covers = this.chosenOffers();
     return [
-      ...listNotes(reading, this.#backups.verified(this.#row), this.chosenOffers()),
+      ...listNotes(reading, this.#backups.verified(this.#row), covers),
       ...(key !== null && 'secret' in key ? describeExternalSource(reading, key.secret) : []),
+      ...describeStoredData(existing === null ? proposeStoredData(reading, covers) : undefined),
     ];
   }
 
@@ -188,6 +196,17 @@ export class SystemAddition {
   useSurroundings(surroundings: Surroundings): void {
     this.#surroundings = surroundings;
     this.#proposeAgain();
+  }
+
+  get owners(): DatabaseOwners {
+    return databaseOwnersOf(this.#scan.source.settings);
+  }
+
+  useOwners(owners: DatabaseOwners): void {
+    const { source } = this.#scan;
+    if (!isOnCluster(source.settings)) return;
+    const settings = { ...source.settings, database_owners: ownersField(owners) };
+    this.#scan = { ...this.#scan, source: { ...source, settings } };
   }
 
   /** Call `update` afterwards. */
@@ -367,6 +386,20 @@ export class SystemAddition {
     const own = sandboxOf(existing?.definition);
     if (own?.kubernetes === sandbox) return own;
     return targetOfContext(this.#folder.options.env, sandbox, [this.#scan.kubeconfig, host.kubeconfig ?? '', '']);
+  }
+
+  /** Returns which image a sandbox cluster requires for a database outside the cluster, or null. */
+  findMissingImage(): string | null {
+    const { deployment } = this.reading;
+    const { settings } = this.#scan.source;
+    const { images, exclude, provider_snapshots: managed = {} } = this.settings;
+    if (!isOnCluster(settings) || Object.keys(managed).length > 0) return null;
+    const databases = deployment.data.flatMap((item) => {
+      const server = serverOf(deployment, item);
+      if (server?.placement !== 'outside' || Object.hasOwn(exclude, item.id)) return [];
+      return { engine: engineOfServer(server).id, database: item.name };
+    });
+    return findMissingImage({ system: this.system, snapshot: { ...settings, images } }, databases);
   }
 
   canBecomeReady(): boolean {

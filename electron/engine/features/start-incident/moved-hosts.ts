@@ -1,4 +1,5 @@
 /** Tells each rebuild of an incident the new addresses and host keys of the other servers, which its config may name. */
+import { isIP } from 'node:net';
 import { EngineError } from '../../../contract/errors.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { readStoreAddresses } from '../../backups/sources/store-addresses.ts';
@@ -19,16 +20,24 @@ import type { IncidentPlan, PlannedSystem } from './plan-incident.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { resolveHost } from '../../rebuild/inspect-host.ts';
 import { chooseRehearsalAddresses } from './rehearsal-addresses.ts';
-import { hostSpecOf } from './select-systems.ts';
+import { hostSpecOf, rebuildsNamespace } from './select-systems.ts';
 import { isFailover } from '../../../contract/failover.ts';
 import { addressesAfterFailover } from './failover/failover-runbook.ts';
 import { withRenamedNamespaces } from './cluster-neighbours.ts';
+import type { Deployment } from '../../../contract/snapshot.ts';
+import { isPrivate } from '../../base/platform/socket-address.ts';
+import { outsideDatabaseNeedsOf } from '../../snapshots/links/outside-databases.ts';
+import { isOnHostOf } from '../../snapshots/links/provides.ts';
 
 type Move = Pick<PlannedSystem, 'system' | 'site' | 'target' | 'locator' | 'params' | 'runbook'>;
 
 interface NewHost {
   map: AddressMap;
   hostKey?: string | undefined;
+  /** The last one of the old server. */
+  snapshot?: Deployment;
+  /** The host name or IP address of the target. */
+  name?: string | undefined;
 }
 
 const movesServer = ({ runbook, target }: Move): boolean =>
@@ -52,13 +61,13 @@ function withPromotedHosts(plan: IncidentPlan): IncidentPlan {
   const promoted = parseHostMap(failovers.map(({ runbook }) => addressesAfterFailover(runbook)).join(','));
   const systems = plan.systems.map((one) => {
     const given = parseHostMap(one.params['addresses'] ?? '');
-    if (failovers.length === 0 || !movesServer(one) || given === null) return one;
+    if (failovers.length === 0 || !(movesServer(one) || rebuildsNamespace(one.runbook)) || given === null) return one;
     return { ...one, params: { ...one.params, addresses: formatAddressMap({ ...promoted, ...given }) } };
   });
   return { ...plan, systems };
 }
 
-/** It only connects to the targets if more than one server is replaced. The operator's own pairs take precedence. */
+/** It only connects to the targets if another system needs their addresses. The operator's own pairs take precedence. */
 export async function withMovedHosts(
   folder: DataFolder,
   planned: IncidentPlan,
@@ -66,15 +75,26 @@ export async function withMovedHosts(
 ): Promise<IncidentPlan> {
   const plan = withPromotedHosts(withRenamedNamespaces(folder.dataDir, planned));
   const moving = plan.systems.filter((one) => one.problem === null && movesServer(one));
-  const moves = new Map([...listEarlierMoves(folder, plan), ...moving].map((move) => [move.site, move]));
-  if (moving.length === 0 || moves.size < 2) return plan;
+  const all = [...listEarlierMoves(folder, plan), ...moving];
+  const moves = new Map(all.map((move) => [move.site, move]));
+  const used = (one: PlannedSystem): Move[] =>
+    rebuildsNamespace(one.runbook) ? all.filter(({ system }) => one.after.includes(system)) : [];
+  const movesSeveral = moving.length > 0 && moves.size > 1;
+  if (!movesSeveral && !plan.systems.some((one) => used(one).length > 0)) return plan;
   const hosts = await Promise.all(
     [...moves].map(async ([site, move]) => ({ site, ...(await readMove(folder, plan, move, listings)) })),
   );
+  const catalog = new SnapshotCatalog(folder.dataDir);
   const systems = plan.systems.map((one) => {
     const given = parseHostMap(one.params['addresses'] ?? '');
-    if (!moving.includes(one) || given === null) return one;
-    const own = new SnapshotCatalog(folder.dataDir).latest(one.system)?.host?.ip_addresses ?? [];
+    if (given === null) return one;
+    if (used(one).length > 0) {
+      const found = hosts.filter(({ site }) => used(one).some((move) => move.site === site));
+      const addresses = formatAddressMap({ ...mapHostsOfNamespace(catalog.latest(one.system), found), ...given });
+      return { ...one, params: { ...one.params, addresses } };
+    }
+    if (!movesSeveral || !moving.includes(one)) return one;
+    const own = catalog.latest(one.system)?.host?.ip_addresses ?? [];
     const addresses = formatAddressMap({ ...mapOtherHosts(hosts, one.site, own), ...given });
     const hostKey = hosts.find(({ site }) => site === one.site)?.hostKey;
     return { ...one, hostKey, params: addresses === '' ? one.params : { ...one.params, addresses } };
@@ -94,6 +114,26 @@ export function mapOtherHosts(
   const pairs = hosts.filter((host) => host.site !== site).flatMap(({ map }) => Object.entries(map));
   const isUnique = (old: string): boolean => !own.includes(old) && hosts.filter(({ map }) => old in map).length === 1;
   return Object.fromEntries(pairs.filter(([old]) => isUnique(old)));
+}
+
+/**
+ * The name of a database's host is replaced too, because the pods need it before any DNS change. A name without a dot
+ * stays, because it may be an ordinary word in the config.
+ */
+export function mapHostsOfNamespace(
+  client: Deployment | null,
+  hosts: readonly (NewHost & Pick<Move, 'site'>)[],
+): AddressMap {
+  const needs = client === null ? [] : outsideDatabaseNeedsOf(client);
+  const names = needs.flatMap((need) => {
+    const { host } = need.at;
+    const server = hosts.find(({ snapshot }) => client && snapshot && isOnHostOf(need, client, snapshot));
+    if (server === undefined || server.name === host || isIP(host) !== 0 || !host.includes('.')) return [];
+    const addresses = Object.values(server.map);
+    const now = addresses.find(isPrivate) ?? addresses[0];
+    return now === undefined ? [] : [[host, now] as const];
+  });
+  return { ...mapOtherHosts(hosts, null, []), ...Object.fromEntries(names) };
 }
 
 function listEarlierMoves({ library }: DataFolder, { joined }: IncidentPlan): Move[] {
@@ -125,5 +165,5 @@ async function readMove(
   const found = mapMovedHost(reachedAddresses(snapshot), check?.host_addresses ?? [], reached);
   const chosen = parseHostMap(params['addresses'] ?? '');
   const map = Object.fromEntries(Object.entries(found).map(([old, now]) => [old, chosen?.[old] ?? now]));
-  return { map, hostKey: check?.public_key };
+  return { map, hostKey: check?.public_key, snapshot, name: parseHostAddress(target ?? '')?.host };
 }

@@ -7,15 +7,17 @@ import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { IncidentPlan, PlannedSystem } from './plan-incident.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { siteOfHost } from '../../runbooks/system-file/site-of.ts';
+import { parseHostMap } from '../../rebuild/addresses.ts';
+import { outsideDatabaseNeedsOf } from '../../snapshots/links/outside-databases.ts';
 
 /**
- * Returns the dependencies that the system reaches without a DNS change: on its own site, by an IP address that the
+ * Returns the dependencies that the system reaches without a DNS change: on its own site, by an address that the
  * rebuild replaces, or by a name whose DNS server is rebuilt too. Users cannot be switched to such a proxy or database before the application runs.
  */
 export function listReachedBeforeCutover(
   dataDir: string,
   { systems, joined }: IncidentPlan,
-  { site, after }: PlannedSystem,
+  { site, after, params }: PlannedSystem,
   snapshot: Snapshot,
 ): string[] {
   const catalog = new SnapshotCatalog(dataDir);
@@ -23,7 +25,9 @@ export function listReachedBeforeCutover(
     system,
     site: joined?.plans.get(runbook.id)?.site,
   }));
-  const used = [...needsOf(snapshot), ...servicesUsedBy(snapshot)];
+  const used = [...needsOf(snapshot), ...outsideDatabaseNeedsOf(snapshot), ...servicesUsedBy(snapshot)];
+  const replaced = parseHostMap(params['addresses'] ?? '') ?? {};
+  const isReplaced = (host: string): boolean => isIP(host) !== 0 || (replaced[host] ?? host) !== host;
   const needsFrom = (name: string): Need[] => {
     const provider = catalog.latest(name);
     return used.filter((need) => provider !== null && isProvidedBy(need, snapshot, provider));
@@ -32,7 +36,7 @@ export function listReachedBeforeCutover(
   return after.filter((name) => {
     if (site !== null && [...systems, ...earlier].some((one) => one.system === name && one.site === site)) return true;
     const needs = needsFrom(name);
-    return needs.length > 0 && needs.every(({ at }) => hasRebuiltDns || !('host' in at) || isIP(at.host) !== 0);
+    return needs.length > 0 && needs.every(({ at }) => hasRebuiltDns || !('host' in at) || isReplaced(at.host));
   });
 }
 

@@ -27,6 +27,8 @@ import { inheritClusterParams, refuseSharedNamespace } from './cluster-plans.ts'
 import { type SelectedSystem, selectSystems, siteKeyOf, listPredecessors } from './select-systems.ts';
 import { findRestoreLimit, limitUnlisted } from './limit-unlisted.ts';
 import { paramsOfTarget } from './target-params.ts';
+import { databaseOwnersOf, SKIP_OWNED_DATABASES } from '../../platforms/kubernetes/steps/database-owners.ts';
+import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
 
 type Values = Record<string, string>;
 
@@ -96,6 +98,7 @@ export async function planIncident(
       problem: one.problem ?? problems.get(one.system) ?? null,
       params: {
         ...one.params,
+        ...(request.mode === 'live' ? leaveToOwners(one, known) : {}),
         ...overridden(derived.get(one.system) ?? {}, given(one.system)),
       },
       after: listPredecessors(one).filter((name) => known.has(name)),
@@ -109,6 +112,14 @@ export async function planIncident(
     tampering,
     is_attack,
   };
+}
+
+/** A restore in place skips the databases whose owners are part of the incident. */
+function leaveToOwners({ runbook }: SelectedSystem, known: ReadonlySet<string>): Values {
+  const owners = Object.values(databaseOwnersOf(runbook.system?.definition.snapshot));
+  if (owners.length === 0 || !owners.every((owner) => known.has(owner))) return {};
+  const canSkip = withExposedParams(runbook).front.params?.[SKIP_OWNED_DATABASES] !== undefined;
+  return canSkip ? { [SKIP_OWNED_DATABASES]: 'true' } : {};
 }
 
 /** A system that cannot be started, for example with an unknown parameter, must not hide the others. */

@@ -97,7 +97,7 @@ function findUnrehearsedChange(facts: VerdictFacts): FindingDraft | null {
 }
 
 export function findNotRehearsed(facts: VerdictFacts): FindingDraft | null {
-  const { system, sandboxObstacle, lacksSandbox, shortages } = facts;
+  const { system, sandboxObstacle, lacksSandbox, sandboxLack, shortages } = facts;
   if (listPassed(facts).length > 0) return null;
   const because = (text: string, action?: Fix['action']): FindingDraft => ({
     code: 'not-rehearsed',
@@ -109,6 +109,7 @@ export function findNotRehearsed(facts: VerdictFacts): FindingDraft | null {
   if (sandboxObstacle != null) return because(`Only a live rebuild tests the whole recovery. ${sandboxObstacle}`);
   if (lacksSandbox)
     return because('A full rehearsal needs a sandbox cluster. Without one, only the data is restored.', 'add-sandbox');
+  if (sandboxLack != null) return because(`A full rehearsal requires: ${sandboxLack}`);
   if (shortages?.rehearsal != null) return because(shortages.rehearsal, 'choose-sandbox');
   return because(whyNotRehearsed(facts), 'rehearse');
 }

@@ -24,6 +24,8 @@ export interface VerdictFacts extends PrerequisiteFacts {
   lacksSandbox: boolean;
   /** Why no sandbox cluster can run the system. */
   sandboxObstacle?: string | null;
+  /** What else the sandbox cluster requires. */
+  sandboxLack?: string | null;
   hasSandbox?: boolean;
   /** Its rehearsal runs production's database servers. */
   bootsOwnSoftware?: boolean;

@@ -70,6 +70,8 @@ export interface AddedSystemRequest {
   reopened?: readonly string[] | undefined;
   /** The cluster that rehearses the rebuild of a namespace. */
   sandbox: TargetOf<'kubernetes'> | null;
+  /** The rules of a known application. */
+  storedData?: SystemFile['stored_data'];
   /** The example that a new system adopts. */
   fit?: Fit | undefined;
   author: Author;
@@ -334,6 +336,7 @@ function setFields(plan: SystemPlan, request: AddedSystemRequest, on: string): v
       exclude: Object.keys(exclude).length === 0 ? undefined : exclude,
     },
     master_key: key ?? undefined,
+    stored_data: request.storedData,
     not_needed: reason === '' ? undefined : { ...existing?.not_needed, tls: reason },
     works: toWorks([...listHealthChecks({ works: withMain }), ...(request.clientChecks ?? [])]),
     rehearsal: withSandbox({ ...existing }, on, request.sandbox, settings.sandbox_registry),

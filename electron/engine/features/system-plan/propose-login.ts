@@ -2,24 +2,11 @@
 import type { OutsideServer } from '../../../contract/outside-server.ts';
 import type { DatabaseServer } from '../../../contract/snapshot.ts';
 import { engineOfServer } from '../../databases/registry.ts';
-
-/** These servers have no SSH login. The value is the administrator, unless the customer chooses that name. */
-const MANAGED_DOMAINS: Readonly<Record<string, string | null>> = {
-  'rds.amazonaws.com': null,
-  'database.azure.com': null,
-  'sql.goog': null,
-  'db.ondigitalocean.com': 'doadmin',
-  'aivencloud.com': 'avnadmin',
-  'neon.tech': 'neondb_owner',
-  'supabase.co': null,
-  'supabase.com': null,
-  'postgresbridge.com': null,
-  'psdb.cloud': null,
-};
+import { findManagedDomain } from '../../snapshots/links/outside-databases.ts';
 
 export function proposeLogins(server: DatabaseServer): NonNullable<OutsideServer['logins']> {
-  const managed = Object.entries(MANAGED_DOMAINS).find(([domain]) => server.id.endsWith(`.${domain}`));
-  const administrator = managed?.[1] ?? engineOfServer(server).server.administrator;
+  const managed = findManagedDomain(server.id);
+  const administrator = managed?.administrator ?? engineOfServer(server).server.administrator;
   return {
     dump: managed === undefined ? `ssh://root@${server.id}` : administrator,
     // A restored snapshot has the application's account, so no administrator is needed.

@@ -19,6 +19,8 @@ import { compileStopOrStart } from './stop-and-start.ts';
 import { HEALTH_CHECK } from '../../../contract/application.ts';
 import { asWaitStep, checkActions, isHealthCheckStep, runsOnce, selectAskedChecks } from './health-check.ts';
 import { scriptModes } from './rebuild/script-steps.ts';
+import { ownerOfTarget } from '../../platforms/kubernetes/steps/database-owners.ts';
+import { systemName } from '../../../contract/wording.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -122,9 +124,12 @@ function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
       return { kind: 'run', query: undefined, run, ...compileResults(step, placer) };
     }
     case 'restore': {
-      const { actions, needs_alive } = compileRestore(step, placer);
       const written = { backup: undefined, before: undefined, copy: undefined, only: undefined, replace: undefined };
       const options = { time: undefined, database: undefined, all_databases: undefined, new_host: undefined };
+      const { system, isRehearsal } = placer.resolver;
+      const owner = step.new_host === true && !isRehearsal ? ownerOfTarget(system, step.on) : undefined;
+      if (owner !== undefined) return { ...written, ...options, ...leaveToOwner(step, owner) };
+      const { actions, needs_alive } = compileRestore(step, placer);
       return { kind: 'run', ...written, ...options, needs_alive, ...withActions(step, actions, placer) };
     }
     case 'restore-rds':
@@ -159,6 +164,12 @@ function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
     default:
       return compileResults(step, placer);
   }
+}
+
+/** The block has no restore in it, so a live run neither lists nor reads the backup. */
+function leaveToOwner({ modes }: WrittenStep, owner: string): Fields {
+  const confirm = `${systemName(owner)} has restored this database.`;
+  return { kind: 'manual', confirm, verify: undefined, undo: undefined, modes: { ...modes, live: 'skip' } };
 }
 
 /** The step's own assertions are evaluated after its last action. */

@@ -29,6 +29,7 @@ import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import { withRecoveryTime } from './recovery-time-param.ts';
 import { rebuildsAsRoot, withSudo } from './rebuild/new-login.ts';
 import { addTaskArgs } from './rebuild/declared-tasks.ts';
+import { ownerOfTarget, SKIP_OWNED_DATABASES } from '../../platforms/kubernetes/steps/database-owners.ts';
 
 interface OpenField {
   /** `field` is the target's field, and `word` is the suffix of the parameter name. */
@@ -159,6 +160,17 @@ class ParamExposer {
     return { ...system, works: withAddressInChecks(system, address, `{{${HEALTH_CHECK_ADDRESS}}}`) };
   }
 
+  /** An incident in which the owner of a database restores it turns off the restore in place. */
+  unlessOwnerRestores(block: StepBlock, system: SystemFile): StepBlock {
+    const isOwned = stageRequestOf(block) !== undefined && ownerOfTarget(system, block.at?.name ?? '') !== undefined;
+    if (!isOwned || !this.#isWanted(SKIP_OWNED_DATABASES)) return block;
+    const prompt = 'Skip the databases that another system restores';
+    this.params[SKIP_OWNED_DATABASES] = { type: 'bool', default: false, prompt };
+    this.opened[SKIP_OWNED_DATABASES] = { is_switch: true };
+    const own = block.when === undefined ? '' : ` && (${block.when})`;
+    return { ...block, when: `!${SKIP_OWNED_DATABASES}${own}` };
+  }
+
   step(written: WrittenStep): WrittenStep {
     if (written.kind !== 'restore' || written.copy !== undefined) return written;
     const own = copyValueOf(written.backup);
@@ -208,11 +220,12 @@ function exposeParams(runbook: Runbook, only?: readonly string[]): Runbook {
   // The health check of a rebuild keeps its real host name, and connects to the new host.
   const definition = newHost === undefined ? opener.works(placed, front) : placed;
   const resolver = new ResolvedTargets(definition, 'live');
-  const steps = runbook.steps.map(({ written, ...step }): Step =>
-    written === undefined
-      ? step
-      : { ...step, block: asBefore(compileStep(opener.step(written), resolver), step.block) },
-  );
+  const steps = runbook.steps.map(({ written, ...step }): Step => {
+    if (written === undefined) return step;
+    const isLeftOut = step.block.modes?.live === 'skip' && stageRequestOf(step.block) === undefined;
+    const block = asBefore(compileStep(isLeftOut ? written : opener.step(written), resolver), step.block);
+    return { ...step, block: opener.unlessOwnerRestores(block, system.definition) };
+  });
   if (newHost !== undefined) dependOnRestorePoints(steps);
   addClaimDryRuns(steps, runbook.steps);
   const exposed = {

@@ -18,7 +18,8 @@ const TEMPLATE = `{{${RECOVERY_TIME}}}`;
 export function withRecoveryTime(runbook: Runbook): Runbook {
   const { system, front, steps } = runbook;
   const own = front.params?.[RECOVERY_TIME];
-  const mayRestore = steps.some(({ block }) => block.kind === 'call' || actionsOf(block).some(restoresData));
+  const blocks = steps.flatMap(({ block, rehearsed = block }) => [block, rehearsed]);
+  const mayRestore = blocks.some((block) => block.kind === 'call' || actionsOf(block).some(restoresData));
   if (system === undefined || !mayRestore || (own !== undefined && own.type !== 'datetime')) return runbook;
   const param = own?.required === true ? own : { ...PARAM, ...own };
   const { [RECOVERY_TIME]: _, ...unasked } = system.unasked;

@@ -8,6 +8,7 @@ import { imageLabel, type ImageStore } from '../store/images.ts';
 import { CLAIM_PROGRAMS, findToolImage } from '../store/tool-image.ts';
 import { failed, type Statement, needsRefresh, notChecked, passed } from './statement.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { howToAddImage } from '../../../contract/setup-commands.ts';
 
 /** A 64-bit processor also runs the 32-bit programs of its family. */
 const ALSO_RUNS: Readonly<Record<string, string>> = { amd64: '386', arm64: 'arm' };
@@ -66,7 +67,7 @@ export async function judgeToolImage(
   if (!isNeeded || (await findToolImage(store, snapshot, CLAIM_PROGRAMS)) !== null) return [];
   return [
     failed(
-      `No stored image has ${CLAIM_PROGRAMS.join(', ')}, so a rebuild cannot fill the volumes. Add an image such as busybox to snapshot.images, then refresh the snapshot.`,
+      `No stored image has ${CLAIM_PROGRAMS.join(', ')}, so a rebuild cannot fill the volumes. ${howToAddImage(snapshot.system, 'busybox')}`,
     ),
   ];
 }

@@ -56,6 +56,7 @@ import { howToExclude } from '../../../contract/setup-commands.ts';
 import { readExcludeRules } from './comparison/exclude-rules.ts';
 import type { KnownData } from './comparison/unrestored-dumps.ts';
 import { judgeBucketCopies } from './judge-bucket-copies.ts';
+import { listOwnedItems, withoutOwnedDatabases } from '../../platforms/kubernetes/steps/database-owners.ts';
 
 type OfSystem = Pick<Runbook, 'system'>;
 type SnapshotProbe = ProbeOf<'snapshot'>;
@@ -144,7 +145,10 @@ export class SnapshotChecks implements SnapshotProber {
       await this.probeBackup(restore.check, backup, { ...context, hidesData: true }, runbook, probe);
     }
     const rules = restores.length === 0 ? [] : await readExcludeRules(this.#store, system, context);
-    const compared = comparer.compare(probe, context.otherBackups?.() ?? [], context.clock.now(), rules);
+    const latest = this.#store.latest(system);
+    const owned = latest === null ? [] : listOwnedItems(latest, runbook.system?.definition.snapshot);
+    const steps = { restores, excluded: [...(probe.excluded ?? []), ...owned] };
+    const compared = comparer.compare(steps, context.otherBackups?.() ?? [], context.clock.now(), rules);
     if (restores.length === 0 && compared.comparison.rows.length === 0) return null;
     const acceptances: Acceptances = context.acceptances?.(system) ?? new Map();
     return { ...compared, comparison: withAcceptances(compared.comparison, acceptances) };
@@ -159,11 +163,16 @@ export class SnapshotChecks implements SnapshotProber {
     const state = stateOfSnapshots(store, system, prerequisite);
     const snapshot = store.latest(system);
     const compared = prerequisite === 'backups' ? await this.#compareBackups(probe, context, runbook) : null;
-    const others = snapshot === null || needsOf(snapshot).length === 0 ? undefined : context.runbooks?.();
+    const settings = runbook.system?.definition.snapshot;
+    const own = snapshot && withoutOwnedDatabases(snapshot, settings);
+    const hasNeeds = snapshot !== null && (own !== snapshot || needsOf(snapshot).length > 0);
+    const others = hasNeeds ? context.runbooks?.() : undefined;
     const links = (others && linkStoredSystems(store, [runbook, ...others]).get(system)) ?? { covered: [], unmet: [] };
-    const judged = await this.#judge(probe, snapshot, { ...host, compared, links }).then(summarize, (thrown: unknown) =>
-      verdictFromError(thrown, context.signal),
-    );
+    const judged = await this.#judge(probe, prerequisite === 'backups' ? own : snapshot, {
+      ...host,
+      compared,
+      links,
+    }).then(summarize, (thrown: unknown) => verdictFromError(thrown, context.signal));
     const result = compared === null ? judged : withComparison(judged, compared.comparison);
     const ofBackups = compared?.backups && { compared_backups: compared.backups };
     return { ...result, evidence: { ...result.evidence, ...state, rules: CHECK_RULES, ...ofBackups } };

@@ -95,6 +95,15 @@ export const describeExcluded = (need: Need, system: string, item: string): stri
 export const describeLacking = (need: Need, system: string, database: string): string =>
   `${describeUse(need)}, but the system ${systemName(system)} does not restore ${database}. To select its backup, add that system again.`;
 
+export const describeLostOwner = (need: Need, owner: string): string =>
+  `${describeUse(need)}. A rebuild leaves it to the system ${systemName(owner)}, whose snapshot does not have it there, or excludes it. Refresh both systems. If that remains, add this system again.`;
+
+export const describeUnprotectedHost = (need: Need): string =>
+  `${describeUse(need)}, which is not a system. A rebuild needs a prepared database server and its address. ${describeFix(need)} ${orExclude(need, 'a provider runs it')}`;
+
+export const describeRestoredTwice = (need: Need, client: string, provider: string): string =>
+  `${describeUse(need)}, which this system and ${systemName(provider)} both restore. To leave it to ${systemName(provider)}, run: blackstart system add ${client}`;
+
 export const describeUnidentified = (need: Need, system: string): string =>
   `${describeUse(need)}, but no database server was found in the system ${systemName(system)}. ${orExclude(need, 'it is protected in another way')}`;
 

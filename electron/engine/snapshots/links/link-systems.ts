@@ -2,6 +2,7 @@
 
 import {
   DNS_PORT,
+  type HostNeed,
   Need,
   needsOf,
   proxiedUrlsOf,
@@ -16,6 +17,7 @@ import {
   describeCovered,
   describeExcluded,
   describeLacking,
+  describeLostOwner,
   describeUnconfirmed,
   describeUnidentified,
   describeUnprotected,
@@ -26,6 +28,14 @@ import { isLoopback, isPrivate } from '../../base/platform/socket-address.ts';
 import { portOfUrl } from './proxy-ports.ts';
 import { clusterNeedsOf, serversBehind } from './cluster-links.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import {
+  type DatabaseOwners,
+  databaseOwnersOf,
+  ownerOfDatabase,
+} from '../../platforms/kubernetes/steps/database-owners.ts';
+import { findManagedDomain, outsideDatabaseNeedsOf } from './outside-databases.ts';
+import type { SnapshotSettings } from '../../../contract/system.ts';
+import { providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
 
 export interface LinkedSystem {
   system: string;
@@ -37,6 +47,24 @@ export interface LinkedSystem {
   copied?: readonly string[] | undefined;
   /** The URL of its health check. */
   healthUrl?: string | undefined;
+  /** Its `snapshot.database_owners`. */
+  owners?: DatabaseOwners | undefined;
+  /** The keys of `snapshot.provider_snapshots`. */
+  managed?: readonly string[] | undefined;
+}
+
+/** A database that a namespace uses outside its cluster. */
+export interface OutsideDatabaseLink {
+  name: string;
+  need: HostNeed;
+  /** The system that runs it. */
+  provider: string | undefined;
+  /** The provider has it in its snapshot, and does not exclude it. */
+  is_restored: boolean;
+  /** The system to which the namespace's system file leaves it. */
+  owner: string | undefined;
+  /** The namespace needs no backup for it, or a provider runs it. */
+  is_settled: boolean;
 }
 
 export interface UnmetNeed {
@@ -64,6 +92,7 @@ export interface SystemLinks {
   /** The private hosts that give it names, logins or secrets, and that are no system. */
   unknown_servers?: string[];
   outside_routes?: OutsideRoute[] | undefined;
+  outside_databases?: OutsideDatabaseLink[];
 }
 
 interface Match {
@@ -94,12 +123,26 @@ const allNeedsOf = (deployment: Provider): Need[] => [
   ...clusterNeedsOf(deployment),
 ];
 
+/** Returns what the snapshot settings of a system file say about its links. */
+export const linkSettingsOf = (
+  settings: SnapshotSettings | undefined,
+): Pick<LinkedSystem, 'excluded' | 'owners' | 'managed'> => ({
+  excluded: Object.keys(settings?.exclude ?? {}),
+  owners: databaseOwnersOf(settings),
+  managed: Object.keys(providerSnapshotsOf(settings)),
+});
+
+/** Returns the databases that the namespace restores itself, because their host is no system. */
+export const listUnprotectedDatabases = ({ outside_databases: all = [] }: Partial<SystemLinks>): HostNeed[] =>
+  all.flatMap(({ need, provider, owner, is_settled }) => (is_settled || (provider ?? owner) !== undefined ? [] : need));
+
 const isOnPrivateNetwork = ({ at }: Need): boolean => 'host' in at && at.addresses.some(isPrivate);
 
 /** Returns the keys of `snapshot.exclude` that settle a need or a gap. */
 export const listExclusions = (deployment: Provider): string[] => [
   ...allNeedsOf(deployment).flatMap((need) => (isStore(need) ? exclusionOf(need) : exclusionsOf(need))),
   ...servicesUsedBy(deployment).filter(isOnPrivateNetwork).map(exclusionOf),
+  ...new Set(outsideDatabaseNeedsOf(deployment).map(exclusionOf)),
   ...deployment.gaps.flatMap(({ exclusion }) => exclusion ?? []),
 ];
 
@@ -131,12 +174,20 @@ export function linkSystems(systems: readonly LinkedSystem[], provides = provide
     ),
     ...match(client, servicesUsedBy(client.deployment)).filter(isOnOtherServer),
   ]);
-  const graph = orderSystems(systems, matches);
+  const servers = candidates.filter(({ deployment }) => modelOf(deployment).site === 'server');
+  const outside = systems.flatMap((client) =>
+    outsideDatabaseNeedsOf(client.deployment).map((need) => {
+      const providers = servers.filter((other) => provides(need, client, other));
+      return { client, need, provider: selectProvider(need, providers) };
+    }),
+  );
+  const graph = orderSystems(systems, [...matches, ...outside.filter((one) => !isDropped(one))]);
   return new Map(
     systems.map((linked) => {
       const { system, deployment, copied = [] } = linked;
       const own = matches.filter(({ client }) => client.system === system);
       const proxies = own.flatMap(({ need, provider }) => (need.kind === 'proxy' ? (provider ?? []) : []));
+      const databases = outside.filter(({ client }) => client === linked).map(toDatabaseLink);
       const links: SystemLinks = {
         depends_on: [...(graph.get(system) ?? [])],
         addresses: proxiedUrlsOf(deployment).map(({ url }) => url),
@@ -144,8 +195,9 @@ export function linkSystems(systems: readonly LinkedSystem[], provides = provide
         outside_routes: deployment.links?.outside_routes,
         outside_addresses: deployment.links?.addresses?.filter((address) => !own.some(({ need }) => need === address)),
         unknown_servers: match(linked, servicesUsedBy(deployment)).flatMap(findUnknownServer),
-        covered: own.flatMap(toCovered),
-        unmet: own.flatMap((match) => findUnmet(match) ?? []),
+        outside_databases: databases,
+        covered: [...own.flatMap(toCovered), ...databases.flatMap(toOwned)],
+        unmet: [...own.flatMap((match) => findUnmet(match) ?? []), ...databases.flatMap(judgeOwner)],
         stores: own.flatMap(({ need, provider }) =>
           isStore(need) && provider === undefined && !copied.includes(exclusionOf(need)) ? need : [],
         ),
@@ -180,6 +232,38 @@ function orderSystems(systems: readonly LinkedSystem[], matches: readonly Match[
     if (!dependsOnAll(graph, provider.system).has(client.system)) own.push(provider.system);
   }
   return graph;
+}
+
+const isDropped = ({ client, need }: Match): boolean => isExcludedNeed(need, client.excluded ?? []);
+
+function toDatabaseLink(match: Match & { need: HostNeed }): OutsideDatabaseLink {
+  const { client, need, provider } = match;
+  const [name = ''] = need.databases;
+  const items = provider?.deployment.data.filter((item) => item.kind === 'database' && item.name === name) ?? [];
+  const isManaged = findManagedDomain(need.name) !== undefined || client.managed?.includes(need.name) === true;
+  const isExcluded = isDropped(match) || client.excluded?.includes(`database:${need.name}/${name}`) === true;
+  return {
+    name,
+    need,
+    provider: provider?.system,
+    is_restored: !isDropped(match) && items.some(({ id }) => provider?.excluded?.includes(id) !== true),
+    owner: ownerOfDatabase(client.owners ?? {}, name),
+    is_settled: isManaged || isExcluded,
+  };
+}
+
+function toOwned({ need, provider, owner, is_restored }: OutsideDatabaseLink): SystemLinks['covered'] {
+  if (owner === undefined || owner !== provider || !is_restored) return [];
+  return [{ need, system: owner, text: describeCovered(need, owner) }];
+}
+
+/** Without an owner, the namespace restores the database itself, so nothing is unmet. */
+function judgeOwner(link: OutsideDatabaseLink): UnmetNeed[] {
+  const { need, provider, owner } = link;
+  if (owner === undefined || toOwned(link).length > 0) return [];
+  // After a rebuild, the two systems name different hosts until both are refreshed.
+  const outcome = provider === undefined ? 'unknown' : 'fail';
+  return [{ need, prerequisite: 'backups', outcome, text: describeLostOwner(need, owner) }];
 }
 
 function findUnknownServer({ client, need, provider }: Match): string[] {

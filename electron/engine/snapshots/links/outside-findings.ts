@@ -2,14 +2,19 @@
 import type { Finding } from '../../../contract/findings.ts';
 import { capitalize } from '../../../contract/wording.ts';
 import { actionFor, createFinding } from '../../findings/create-finding.ts';
-import { describeAddresses, describeStore, nameStore } from './describe-need.ts';
-import type { SystemLinks } from './link-systems.ts';
+import {
+  describeAddresses,
+  describeRestoredTwice,
+  describeStore,
+  describeUnprotectedHost,
+  nameStore,
+} from './describe-need.ts';
+import { listUnprotectedDatabases, type SystemLinks } from './link-systems.ts';
+import type { Need } from '../../../contract/links.ts';
 
 /** To accept the finding of a store is to state that it survives. */
-export function listOutsideFindings(
-  system: string,
-  { stores = [], outside_addresses = [] }: Partial<SystemLinks> = {},
-): Finding[] {
+export function listOutsideFindings(system: string, links: Partial<SystemLinks> = {}): Finding[] {
+  const { stores = [], outside_addresses = [] } = links;
   const risks = stores.map((need) =>
     createFinding(system, {
       code: 'outside-store',
@@ -24,5 +29,17 @@ export function listOutsideFindings(
   const notes = describeAddresses(outside_addresses).map((text) =>
     createFinding(system, { code: 'outside-address', level: 'note', subject: 'Outside addresses', text }),
   );
-  return [...risks, ...notes];
+  return [...risks, ...notes, ...listDatabaseNotes(system, links)];
+}
+
+/** The namespace can restore such a database itself, so these change no verdict. */
+export function listDatabaseNotes(system: string, links: Partial<SystemLinks> = {}): Finding[] {
+  const note = ({ name, databases }: Need, text: string): Finding =>
+    createFinding(system, { code: 'dependency', level: 'note', subject: `Database ${name}/${databases.join()}`, text });
+  const shared = (links.outside_databases ?? []).flatMap(({ need, provider, owner, is_restored, is_settled }) =>
+    provider !== undefined && is_restored && owner === undefined && !is_settled
+      ? note(need, describeRestoredTwice(need, system, provider))
+      : [],
+  );
+  return [...listUnprotectedDatabases(links).map((need) => note(need, describeUnprotectedHost(need))), ...shared];
 }

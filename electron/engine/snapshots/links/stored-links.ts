@@ -6,10 +6,11 @@ import type { SystemFile } from '../../../contract/system.ts';
 import type { SnapshotCatalog } from '../store/catalog.ts';
 import { usesVelero } from '../../../contract/velero.ts';
 import { withVeleroNeed } from './cluster-links.ts';
-import { linkSystems, type LinkedSystem, type SystemLinks } from './link-systems.ts';
+import { linkSettingsOf, linkSystems, type LinkedSystem, type SystemLinks } from './link-systems.ts';
 import { isOnHostOf, offers } from './provides.ts';
 import { clusterNeedsOf } from './cluster-links.ts';
 import { mainUrlOf } from '../../runbooks/system-file/health-check-address.ts';
+import { outsideDatabaseNeedsOf } from './outside-databases.ts';
 
 type OfSystem = { system?: { definition: SystemFile } | undefined };
 
@@ -40,7 +41,7 @@ export function linkStoredSystems(catalog: SnapshotCatalog, runbooks: readonly O
       deployment: withVeleroNeed(deployment, usesVelero({ backups })),
       depends_on,
       healthUrl,
-      excluded: Object.keys(settings?.exclude ?? {}),
+      ...linkSettingsOf(settings),
       // Without the Backups check, nothing compares a copy.
       copied: not_needed?.backups === undefined ? Object.keys(settings?.copies ?? {}) : [],
     });
@@ -68,7 +69,7 @@ export function findProxySnapshots(catalog: SnapshotCatalog, client: Snapshot): 
 export function findDatabaseClients(catalog: SnapshotCatalog, provider: Snapshot): { system: string; need: Need }[] {
   if (provider.database_servers.length === 0) return [];
   return latestOfOthers(catalog, provider).flatMap((client) =>
-    needsOf(client)
+    [...needsOf(client), ...outsideDatabaseNeedsOf(client)]
       .filter((need) => need.kind === 'database' && provides(catalog, need, client, provider))
       .map((need) => ({ system: client.system, need })),
   );

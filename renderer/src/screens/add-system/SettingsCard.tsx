@@ -14,6 +14,7 @@ import type { FormProps } from './form-props.ts';
 import { SETTINGS } from './texts.ts';
 import { HealthCheckFields, type TokenField } from './HealthCheckFields.tsx';
 import { isSameCheck } from '../../../../electron/contract/check-settings.ts';
+import { useState } from 'react';
 
 const OPEN = 'open';
 const NONE = 'none';
@@ -80,6 +81,7 @@ export function SettingsCard({ proposal, settings, edit, kubeconfig, token }: Pr
             kubeconfig={kubeconfig}
           />
         )}
+        {proposal.source === 'kubernetes' && <ImagesField settings={settings} edit={edit} />}
         {change === 'new' && <TextField label={SETTINGS.into} mono {...field('into')} />}
       </div>
     </Card>
@@ -100,6 +102,16 @@ function ClientCheckFields({ proposal: { client_checks: titles = [] }, settings,
       <span className="s12 t3">{SETTINGS.clientChecksHint}</span>
     </div>
   );
+}
+
+/** The field keeps its own text, because the list has no trailing separator. */
+function ImagesField({ settings, edit }: Pick<FormProps, 'settings' | 'edit'>) {
+  const [text, setText] = useState((settings.images ?? []).join(', '));
+  const change = (typed: string): void => {
+    setText(typed);
+    edit({ ...settings, images: typed.split(/[\s,]+/u).filter((name) => name !== '') });
+  };
+  return <TextField {...SETTINGS.images} mono value={text} onChange={change} />;
 }
 
 interface SandboxProps {

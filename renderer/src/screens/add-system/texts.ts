@@ -254,6 +254,11 @@ export const SETTINGS = {
     hint: 'Optional. Without one, this laptop serves the images.',
     placeholder: 'registry.example.com',
   },
+  images: {
+    label: 'Additional images',
+    hint: 'A rehearsal needs one for a database outside the cluster.',
+    placeholder: 'postgres:17',
+  },
   unverified: 'The health check is not verified',
   useAnyway: 'Use it anyway',
   changeCheck: 'change it',

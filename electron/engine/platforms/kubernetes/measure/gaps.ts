@@ -7,6 +7,7 @@ import type { Measurement } from '../../../baselines/measurement.ts';
 import { isMeasuredService } from '../../../baselines/services/measured.ts';
 import { isServed } from '../../../baselines/sites/measured.ts';
 import { isExcluded } from '../../../snapshots/checks/judge-coverage.ts';
+import { withoutOwnedDatabases } from '../steps/database-owners.ts';
 
 /** The databases of a server stand for its claim. */
 function isMeasured({ id, kind, files_of: server }: DataItem, { files, databases }: Measurement): boolean {
@@ -19,11 +20,12 @@ function isMeasured({ id, kind, files_of: server }: DataItem, { files, databases
 export function listGaps(
   production: Measurement,
   deployment: Deployment,
-  { exclude = {} }: SnapshotSettings,
+  settings: SnapshotSettings,
 ): ComparisonRow['part'][] {
+  const { exclude = {} } = settings;
   const { services, sites } = production;
   const parts = new Set<ComparisonRow['part']>();
-  for (const item of deployment.data) {
+  for (const item of withoutOwnedDatabases(deployment, settings).data) {
     if (isExcluded(deployment, Object.keys(exclude), item) || isMeasured(item, production)) continue;
     parts.add(item.kind === 'database' || item.files_of !== null ? 'databases' : 'files');
   }

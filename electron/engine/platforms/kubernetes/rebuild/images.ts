@@ -22,12 +22,13 @@ import { namesOf } from '../../../snapshots/image-server/served-images.ts';
 import { recordRebuiltImages } from '../../../snapshots/store/rebuilt-images.ts';
 import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import type { ClusterContext } from './cluster.ts';
+import { howToAddImage } from '../../../../contract/setup-commands.ts';
 
 /** What the test of a sandbox's isolation runs. */
 const PROBE_PROGRAMS = ['sh', 'curl|nc|bash'];
 export const NO_TOOL_IMAGE = {
   text: `No image in the snapshot has ${CLAIM_PROGRAMS.join(', ')}, which a restore into a claim needs.`,
-  fix: 'Add an image such as busybox to snapshot.images in the system file, and refresh the snapshot.',
+  fix: howToAddImage('SYSTEM', 'busybox'),
 };
 
 export const listClaims = ({ places = {} }: Pick<SystemFile, 'places'>): string[] =>

@@ -25,6 +25,7 @@ import { NAME_LABEL } from './namespace-renamer.ts';
 import { waitForImageServer } from './wait-for-nodes.ts';
 import { controllersOf } from '../steps/controllers.ts';
 import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { howToAddImage } from '../../../../contract/setup-commands.ts';
 
 const PROBE_SECONDS = 600;
 /** A policy takes a moment to reach the nodes. */
@@ -89,7 +90,7 @@ export const isolateNamespace: ClusterTask = async (context) => {
   if (probe === undefined || name === null)
     throw refuseSandbox(
       'No image in the snapshot has sh and curl, nc or bash, so its isolation cannot be tested.',
-      'Add an image such as busybox to snapshot.images in the system file, and refresh the snapshot.',
+      howToAddImage(snapshot.system, 'busybox'),
     );
   await waitForImageServer(context);
   const login = findLogin(context, registry);

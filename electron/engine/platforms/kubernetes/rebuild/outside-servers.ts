@@ -15,6 +15,8 @@ import type { CheckRequest, TargetReport } from '../../../rebuild/platform.ts';
 import type { Runner, TaskContext } from '../../../rebuild/task.ts';
 import { engineOf, engineOfServer } from '../../../databases/registry.ts';
 import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { databaseOwnersOf, ownerOfDatabase } from '../steps/database-owners.ts';
+import { systemName } from '../../../../contract/wording.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -118,6 +120,11 @@ export async function checkServer(
   const host = hostOf(database, values);
   const server = serverOf(snapshot, database, values[hostParam(database.holder)] ?? host);
   const old = server?.id ?? host;
+  const owner = ownerOfDatabase(databaseOwnersOf(request.settings), database.database);
+  if (owner !== undefined) {
+    const text = `The database ${database.database} on ${host} belongs to ${systemName(owner)}, and is left as it is.`;
+    return { findings: [passed('database', text)], present: [] };
+  }
   if (hasProviderSnapshot(request.settings, old))
     return { findings: [judgeFutureServer(old, map, request)], present: [] };
   const unmapped = judgeAddress(host, old, map);

@@ -43,6 +43,8 @@ import { baselineText } from '../../../features/recovery-script/baseline-text.ts
 import type { PlannedObject } from '../rebuild/phases.ts';
 import { describeIdentity } from '../rebuild/workload-identities.ts';
 import { planHistory } from '../rebuild/history.ts';
+import { databaseOwnersOf } from '../steps/database-owners.ts';
+import { systemName } from '../../../../contract/wording.ts';
 
 type Select = (planned: PlannedObject[], context: ClusterContext) => Fields[] | Promise<Fields[]>;
 
@@ -90,6 +92,9 @@ export class ClusterSteps implements SiteSteps {
       ...listed(
         'These database servers ran outside the cluster. Give each new server the old name or address, or correct it in the Secrets and ConfigMaps before you start the application',
         outside,
+      ),
+      ...Object.entries(databaseOwnersOf(this.#rebuild.settings)).map(
+        ([name, owner]) => `Recover ${systemName(owner)} first, because it restores the database ${name}.`,
       ),
     );
     list.run(procedure.line(['kubectl', 'config', 'get-contexts']));

@@ -25,6 +25,7 @@ import {
   type WithTask,
 } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 import { taskCaptures } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { ownerOfTarget } from './database-owners.ts';
 
 /** A signature policy decides what may run. Here images are only copied, by their digest. */
 export const PUSH = [
@@ -46,10 +47,11 @@ const hasSnapshots = ({ system }: RebuildSite): boolean => Object.keys(providerS
 export function clusterActions(site: RebuildSite): SiteActions {
   const { placer, host } = site;
   const args = clusterArgs(host);
+  const restoredOutside = outsideOf(site).filter(({ place }) => ownerOfTarget(site.system, place) === undefined);
   return {
     args,
     inspect: () => [
-      ...outsideOf(site).map((database): StepAction => {
+      ...restoredOutside.map((database): StepAction => {
         const place = placer.place(database.place);
         return {
           title: `Inspect the server of ${place.name}`,

@@ -3,7 +3,9 @@ import { isOnCluster, type Target, type TargetOf, type SystemFile } from '../../
 import type { DatabaseId } from '../../../../contract/databases.ts';
 import { engineOf, databaseOf } from '../../../databases/registry.ts';
 import { providerSnapshotsOf } from './provider-snapshots.ts';
-import { listOutsideDatabases } from './outside-databases.ts';
+import { listOutsideDatabases, type OutsideDatabase } from './outside-databases.ts';
+import { databaseOwnersOf } from './database-owners.ts';
+import { howToAddImage } from '../../../../contract/setup-commands.ts';
 
 type System = Pick<SystemFile, 'system' | 'places' | 'snapshot' | 'rehearsal'>;
 
@@ -34,10 +36,28 @@ export function sandboxClusterOf(system: System): TargetOf<'kubernetes'> | strin
   const sandbox = system.rehearsal?.places?.[on];
   if (typeof sandbox !== 'object' || !('kubernetes' in sandbox))
     return `A sandbox cluster. Run: blackstart system set ${system.system} --sandbox kubernetes://CONTEXT`;
-  const lacking = listOutsideDatabases(system).find(({ engine }) => databaseImageOf(system, engine) === undefined);
-  if (lacking === undefined) return sandbox;
-  const example = engineOf(lacking.engine).server?.remote?.exampleImage ?? '';
-  return `An image for the database ${lacking.place}, which runs outside the cluster. Add one such as ${example} to snapshot.images in the system file.`;
+  return findSandboxLack(system) ?? sandbox;
+}
+
+/** Returns what the first of these databases outside the cluster requires, or null if each has an image. */
+export function findMissingImage(
+  system: Pick<System, 'system' | 'snapshot'>,
+  databases: readonly Pick<OutsideDatabase, 'engine' | 'database'>[],
+): string | null {
+  const lacking = databases.find(({ engine }) => databaseImageOf(system, engine) === undefined);
+  if (lacking === undefined) return null;
+  const { family, server } = engineOf(lacking.engine);
+  const advice = howToAddImage(system.system, server?.remote?.exampleImage ?? '');
+  return `An image with production's version of ${family}, because the database ${lacking.database} runs outside the cluster. ${advice}`;
+}
+
+/** Returns what a sandbox cluster requires to replace the outside databases, or null. */
+export function findSandboxLack(system: Pick<System, 'system' | 'places' | 'snapshot'>): string | null {
+  const outside = listOutsideDatabases(system);
+  const owned = Object.keys(databaseOwnersOf(system.snapshot));
+  const name = owned.find((one) => !outside.some(({ database }) => database === one));
+  if (name === undefined) return findMissingImage(system, outside);
+  return `A backup of the database ${name}, which runs outside the cluster. Run: blackstart system add ${system.system}`;
 }
 
 /** Returns the target of an outside database in the sandbox, without its parent. */

@@ -18,6 +18,7 @@ import { iso } from '../../../../contract/wording.ts';
 import { restoresService } from './plan.ts';
 import { measureCoverage } from './coverage.ts';
 import { lacksServer, listOpenRestores, listUnrestored } from './unrestored.ts';
+import { databaseOwnersOf } from '../../../platforms/kubernetes/steps/database-owners.ts';
 
 export type ClockName = 'tool' | 'human' | 'blocked';
 
@@ -144,12 +145,19 @@ export function measureRpo(run: RunState): RunDocument['rpo'] {
 /** A system without backups may have had data. Only a comparison with production shows that none is missing. */
 function hasNoData(run: RunState): boolean {
   const { backups = {}, snapshot, not_needed: notNeeded } = run.plan.snapshot.root.runbook.system?.definition ?? {};
-  if (Object.keys(backups).length > 0) return false;
+  if (Object.keys(backups).length > 0 && !leavesDataToOwners(run)) return false;
   if (modelOf(snapshot)?.hasOnlyJobs) return true;
   if (modelOf(snapshot)?.searchesForData && notNeeded?.backups === undefined) return false;
   const compared = comparisonOf(run);
   if (compared === undefined || compared.not_ready.length > 0) return false;
   return !compared.uncompared.some((part) => part === 'files' || part === 'databases');
+}
+
+/** The owner's run measures the loss in such a database. The namespace only has its backup for rehearsals. */
+function leavesDataToOwners({ plan, order }: RunState): boolean {
+  const owners = databaseOwnersOf(plan.snapshot.root.runbook.system?.definition.snapshot);
+  const restores = order.filter((step) => step.plan.block.at?.does === 'restore');
+  return Object.keys(owners).length > 0 && restores.every((step) => step.plan.block.modes?.live === 'skip');
 }
 
 /** Uses the clock as it was set when the run started, because the incident start does too. */

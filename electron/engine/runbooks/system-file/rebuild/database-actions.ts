@@ -11,6 +11,7 @@ import { projectName, serviceContainers } from '../targets/compose.ts';
 import { decryptCommand, forEachInput, type RebuildSite } from './rebuild-target.ts';
 import { task } from './declared-tasks.ts';
 import { listOutsideDatabases } from '../../../platforms/kubernetes/steps/outside-databases.ts';
+import { ownerOfTarget } from '../../../platforms/kubernetes/steps/database-owners.ts';
 
 /** Returns the names of the targets on database servers on the host or cluster, or beside the cluster. */
 export function listDatabases(resolver: ResolvedTargets, host: string): string[] {
@@ -25,9 +26,10 @@ export function listDatabases(resolver: ResolvedTargets, host: string): string[]
   return [...inside, ...listOutsideDatabases(resolver.system ?? {}).map(({ place }) => place)];
 }
 
-/** Returns one target for each server. */
+/** Returns one target for each server. A live rebuild changes none that another system has restored. */
 export function listDatabaseServers(resolver: ResolvedTargets, host: string): ResolvedTarget[] {
   const found = listDatabases(resolver, host)
+    .filter((name) => resolver.isRehearsal || ownerOfTarget(resolver.system, name) === undefined)
     .map((name) => resolver.place(name))
     .filter(({ isTemporary }) => !isTemporary);
   const serverOf = ({ name, definition, parent }: ResolvedTarget): string => {

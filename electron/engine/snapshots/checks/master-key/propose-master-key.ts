@@ -48,7 +48,8 @@ export function proposeMasterKey(
     pattern === undefined ? [] : listAliases(reading).filter(({ alias }) => new RegExp(pattern, 'iu').test(alias));
   const candidates = [...expected.map(({ secret }) => secret), ...described];
   const secret = findDecryptingSecret(secretValues(reading.values.secrets), columns, candidates) ?? candidates[0];
-  if (secret !== undefined) return { secret };
+  const answer = descriptions.find((one) => one.answer !== undefined)?.answer;
+  if (secret !== undefined) return answer !== undefined && described.includes(secret) ? { secret, answer } : { secret };
 
   const inData = describeKeyInData(reading);
   if (inData !== undefined) return { none: inData };

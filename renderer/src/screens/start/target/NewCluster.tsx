@@ -114,7 +114,14 @@ export function ClusterFields({ systems }: { systems: readonly ClusterSystem[] }
   );
 }
 
-export function Replacements({ values, choices }: { values: RunbookValues; choices: RebuildCheck['cluster'] }) {
+interface ReplacementsProps {
+  values: RunbookValues;
+  choices: RebuildCheck['cluster'];
+  /** They include those of the servers that the incident rebuilds first. */
+  addresses?: RebuildCheck['addresses'] | undefined;
+}
+
+export function Replacements({ values, choices, addresses = {} }: ReplacementsProps) {
   // Each answer repeats the check, and the fields must stay meanwhile.
   const [shown, setShown] = useState(choices);
   if (choices !== undefined && choices !== shown) setShown(choices);
@@ -140,7 +147,12 @@ export function Replacements({ values, choices }: { values: RunbookValues; choic
         }),
       )}
       {shown.database_hosts.map((old) => (
-        <DelayedField key={old} label={CLUSTER.database(old)} placeholder={old} {...field('addresses', old, '')} />
+        <DelayedField
+          key={old}
+          label={CLUSTER.database(old)}
+          placeholder={addresses[old] ?? old}
+          {...field('addresses', old, '')}
+        />
       ))}
     </div>
   );

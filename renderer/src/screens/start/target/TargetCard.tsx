@@ -180,7 +180,7 @@ function SystemFields({ plan, onChange, system: { system, runbook, run } }: Targ
   return (
     <div className="stack">
       {plan.systems.length > 1 && <h3>{systemName(system)}</h3>}
-      {isCluster && <Replacements values={values} choices={found?.cluster} />}
+      {isCluster && <Replacements values={values} choices={found?.cluster} addresses={found?.addresses} />}
       <ParamFields
         isCompact
         legend={START.where}

@@ -200,7 +200,7 @@ describe('the rehearsal of a namespace', () => {
   it.each([
     ['no sandbox', inside, {}, 'A sandbox cluster.'],
     ["an operator's database", VARIANTS.operator, { rehearsal }, 'An operator manages'],
-    ['no image for an outside database', VARIANTS.server, { rehearsal }, 'snapshot.images'],
+    ['no image for an outside database', VARIANTS.server, { rehearsal }, 'system add shop --image'],
   ])('with %s only restores the data, and says what it requires', (_, deployment, more, requires) => {
     const runbook = rehearsed(deployment, more);
     expect(stepOf(runbook, 'install').block.proven_by).toContain(requires);
