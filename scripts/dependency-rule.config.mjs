@@ -18,7 +18,7 @@ const LAYERS = [
     'servers names core commands layers file-types contents sources streamed transfer formats restore-points',
   ],
   ['backups', 'recognise applications parts consistency comparison stored-data tree read judge open verify plan'],
-  ['backups', 'target-restore target-dumps restore key-trial'],
+  ['backups', 'target-restore target-dumps target-postgres restore key-trial'],
   ['baselines', ''],
   ['rds', ''],
   ['checks', 'readiness restore-test'],

@@ -224,6 +224,9 @@ const OF_FORMATS = {
   /** The first segment that the base backup needs, and the last one on the timeline that a recovery follows. */
   wal_start: Text,
   wal_end: Text,
+  /** A timeline whose transactions the recovery leaves out, and production's if the base backup cannot reach it. */
+  rival_timeline: Count,
+  moved_to_timeline: Count,
   barman_cloud: z.boolean(),
   postgres: z.union([Text, Count]),
   data_files: z.boolean(),

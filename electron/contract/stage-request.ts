@@ -59,7 +59,7 @@ export const STAGE_FACTS = [
   'newest_of', // `row`, `wal` or `copy`
   'archive_lag_s', // in a rehearsal, how far behind a WAL archive was when it was read, if it reached beyond the start
   'staged', // folder that contains `data`, plus `counts.sql` and `roles.sql` for a server
-  'form', // `archive`, `sql` or `folder`; for files, `folder` or `files`
+  'form', // `archive`, `sql`, `folder` or `physical`; for files, `folder` or `files`
   'new', // name that the data is loaded under; the same for all attempts
   'kept', // name that the existing data is preserved under; unique per attempt
   'owners', // source of ownership: the `backup`, `production`, the target (`place`) or the existing data (`present`)
@@ -80,6 +80,9 @@ export const STAGE_FACTS = [
   'file_access', // its MODE or MODE/UID:GID in production; empty without a baseline
 ] as const;
 export type StageFact = (typeof STAGE_FACTS)[number];
+
+/** The `form` of a backup that the target has restored as its data directory. The step then needs no other action. */
+export const PHYSICAL_FORM = 'physical';
 
 /** Captured by the last action: the name under which the previous data is preserved, or `nothing`. */
 export const PREVIOUS = 'previous';

@@ -7,6 +7,7 @@ import type { Runner, TaskContext } from '../rebuild/task.ts';
 import { describeHandover } from '../rebuild/describe-handover.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { PRIVATE_KEY } from '../rebuild/examine-secrets.ts';
+import { withArchiveChecks } from './systemd/rebuild/archive-release.ts';
 import { searchRestored } from './search-restored.ts';
 import { findAddressesInDatabases } from './addresses-in-databases.ts';
 
@@ -81,7 +82,9 @@ export const handOver: Runner<'hand-over'> = async (context) => {
   const renewals = isRenewalOffered(context) ? [] : await listRenewals(context);
   const action_items = [...renewals, ...listServerWarnings(context), ...ofSite.action_items];
   action_items.push(...(await recordRestoredKeys(context)));
-  const paused = await withWalDestination(context, ofSite.paused);
+  const checked = await withArchiveChecks(context, ofSite.paused);
+  action_items.push(...checked.actionItems);
+  const paused = await withWalDestination(context, checked.paused);
   const inDatabases = await findAddressesInDatabases(context);
   const unsearched = [ofSite, inDatabases].flatMap((part) => part.unsearched ?? []);
   const all = { ...ofSite, ...inDatabases, unsearched, paused, kept, action_items: [...new Set(action_items)] };

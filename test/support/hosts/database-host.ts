@@ -19,6 +19,10 @@ pg_ctlcluster 15 main start </dev/null >/dev/null`;
 export async function startDatabaseHost(lab: HostLab): Promise<DatabaseHost> {
   const host = await lab.startHost({ name: 'db', packages: ['postgresql', 'pgbackrest'] });
   await host.run(`install -d -o postgres /run/postgresql; ${START}`);
+  return withSql(host);
+}
+
+export function withSql(host: Host): DatabaseHost {
   return {
     ...host,
     sql: (input, database = 'postgres') =>

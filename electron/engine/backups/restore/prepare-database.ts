@@ -18,7 +18,7 @@ import type { CountedTable } from '../../../contract/prove.ts';
 import type { ServerClient } from '../contents/server-client.ts';
 import type { PreparedInput } from './prepared-input.ts';
 import type { DumpDelivery, Staged, StagedDatabase } from './staged.ts';
-import { writeTar } from './write-tar.ts';
+import { writeTar } from '../transfer/write-tar.ts';
 
 /** Captures are size-limited. */
 const MAX_NOTED_ROLES = 25;

@@ -46,14 +46,6 @@ fi
 rm -f "$work/failure"
 [ ! -r "$path/config" ] || echo 'Mounted: true'
 
-matches_package() {
-  file=$(readlink -f "$1")
-  if package=$(dpkg-query -S "$file" 2> /dev/null); then
-    ! dpkg --verify "${package%%:*}" | grep -q '^..5'
-  else
-    rpm -qf "$file" > /dev/null 2>&1 && ! rpm -Vf "$file" | grep -q '^..5'
-  fi
-}
 if [ -x "$work/bin/$program" ]; then
   echo 'Program: sent'
 elif found=$(command -v "$program") && { [ "$is_attack" != true ] || matches_package "$found"; }; then

@@ -12,7 +12,14 @@ import type { BackupContext } from '../core/context.ts';
 import type { RelayServer, RepositoryAccess, RepositorySource, TargetPolicy } from '../core/repository-source.ts';
 import { isOverSsh, parseRepositoryAddress } from '../../../contract/repository-address.ts';
 import { openRelay } from './relay.ts';
-import { inputOf, type Printed, type TargetCommands, TargetUnable, withCommonPart } from './target-commands.ts';
+import {
+  inputOf,
+  MATCHES_PACKAGE,
+  type Printed,
+  type TargetCommands,
+  TargetUnable,
+  withCommonPart,
+} from './target-commands.ts';
 
 const AWAIT = scriptFile(new URL('./await.sh', import.meta.url));
 const DETACH = scriptFile(new URL('./detach.sh', import.meta.url));
@@ -138,7 +145,11 @@ function awaitTarget(restore: FolderRestore, context: BackupContext, waits = tru
   const { source, policy, commands, own, isShared } = restore;
   const path = source.direct?.repository.startsWith('/') === true ? source.direct.repository : '/dev/null';
   const args = [source.id, own.id, source.program, path, String(policy.isAttack), String(isShared), String(waits)];
-  const command = { title: `Look for ${source.program} and its results on the target`, script: AWAIT, args };
+  const command = {
+    title: `Look for ${source.program} and its results on the target`,
+    script: `${MATCHES_PACKAGE}\n${AWAIT}`,
+    args,
+  };
   return commands.ask(command, reportBytes(restore, context));
 }
 

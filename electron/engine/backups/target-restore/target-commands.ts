@@ -9,6 +9,7 @@ import { bytesOfName } from '../transfer/exact-names.ts';
 
 const COMMON = scriptFile(new URL('./common.sh', import.meta.url));
 const REMOVE = scriptFile(new URL('./remove.sh', import.meta.url));
+export const MATCHES_PACKAGE = scriptFile(new URL('./matches-package.sh', import.meta.url));
 const RUN_PERL = '{ cd "$work/ready" && gzip -d | perl -e "$1"; } | gzip -1';
 const REMOVAL = 'Remove what the target has restored';
 const SUCCESS = 'y'.charCodeAt(0);
@@ -28,6 +29,30 @@ export const inputOf = (bytes: Uint8Array): NonNullable<ReceiverCommand['input']
 export const withCommonPart = (script: string): string => `${COMMON}\n${script}`;
 
 export const workNameOf = ({ name }: TargetPolicy): string => hash('sha256', name).slice(0, 12);
+
+/** @throws TargetUnable if the script reports an obstacle */
+export async function readPrinted(
+  run: (onOutput: (bytes: Uint8Array) => void) => Promise<void>,
+  onBytes?: (done: number) => void,
+): Promise<Printed> {
+  const decoder = new TextDecoder();
+  const lines: string[] = [];
+  let rest = '';
+  const onOutput = (bytes: Uint8Array): void => {
+    const complete = (rest + decoder.decode(bytes, { stream: true })).split('\n');
+    rest = complete.pop() ?? '';
+    for (const line of complete) {
+      const done = /^Bytes: (\d+)$/u.exec(line)?.[1];
+      if (done === undefined) lines.push(line);
+      else onBytes?.(Number(done));
+    }
+  };
+  await run(onOutput);
+  const printed: Printed = (key) => lines.find((line) => line.startsWith(`${key}: `))?.slice(key.length + 2);
+  const obstacle = printed('Unable');
+  if (obstacle !== undefined) throw new TargetUnable(obstacle);
+  return printed;
+}
 
 export class TargetCommands {
   readonly #receiver: DataReceiver;
@@ -51,22 +76,7 @@ export class TargetCommands {
 
   /** @throws TargetUnable if the script reports an obstacle */
   async ask(command: ReceiverCommand, onBytes?: (done: number) => void): Promise<Printed> {
-    const decoder = new TextDecoder();
-    const lines: string[] = [];
-    let rest = '';
-    const onOutput = (bytes: Uint8Array): void => {
-      const complete = (rest + decoder.decode(bytes, { stream: true })).split('\n');
-      rest = complete.pop() ?? '';
-      for (const line of complete) {
-        const done = /^Bytes: (\d+)$/u.exec(line)?.[1];
-        if (done === undefined) lines.push(line);
-        else onBytes?.(Number(done));
-      }
-    };
-    await this.run({ ...command, onOutput });
-    const printed: Printed = (key) => lines.find((line) => line.startsWith(`${key}: `))?.slice(key.length + 2);
-    const obstacle = printed('Unable');
-    if (obstacle !== undefined) throw new TargetUnable(obstacle);
+    const printed = await readPrinted((onOutput) => this.run({ ...command, onOutput }), onBytes);
     const work = printed('Work');
     if (work !== undefined && work !== this.#work) await this.#receiver.noteWorkFolder?.(work);
     this.#work ??= work;

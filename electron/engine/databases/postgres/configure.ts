@@ -21,8 +21,9 @@ function configure(server: DatabaseServer, stored: string | undefined): string {
   const statements = ['\\set ON_ERROR_STOP 0', SESSION];
   if (settings !== undefined) {
     const hasJobs = server.has_jobs === true;
+    const releasesArchiving = server.is_archiving === true && server.id.endsWith('.service');
     statements.push(
-      ...restoreServerSettings(settings.values, hasJobs),
+      ...restoreServerSettings(settings.values, { hasJobs, releasesArchiving }),
       ...server.databases.flatMap(correctLocale),
       ...settings.templates.map((name) =>
         warnIf(`NOT ${databaseExists(name)}`, `The template database ${name} is not restored. Create it manually.`),

@@ -42,11 +42,19 @@ function override(name: string, value: string, condition: string): string {
 const warnOf = (condition: string, message: string): string =>
   `SELECT format(${literal(WARNING + message)}, string_agg(name, ', ' ORDER BY name)) FROM missing WHERE ${condition} HAVING count(*) > 0;`;
 
-export function restoreServerSettings(values: Readonly<Record<string, string>>, hasJobs: boolean): string[] {
+/** These have no effect until `archive_mode` is on, which the release of a packaged server sets. */
+const OF_ARCHIVING = /^archive_(?:command|library|timeout)$/u;
+
+export function restoreServerSettings(
+  values: Readonly<Record<string, string>>,
+  { hasJobs, releasesArchiving }: { hasJobs: boolean; releasesArchiving: boolean },
+): string[] {
+  const isHeldBack = (name: string): boolean =>
+    HELD_BACK.some((pattern) => pattern.test(name)) && !(releasesArchiving && OF_ARCHIVING.test(name));
   const rows = Object.entries(values)
-    .filter(([name]) => !hasJobs || name !== LAUNCH_JOBS)
+    .filter(([name]) => (!hasJobs || name !== LAUNCH_JOBS) && (!releasesArchiving || name !== 'archive_mode'))
     .map(([name, value]) => {
-      const isHeld = !/^(?!include)[a-z_][\w.]*$/u.test(name) || HELD_BACK.some((pattern) => pattern.test(name));
+      const isHeld = !/^(?!include)[a-z_][\w.]*$/u.test(name) || isHeldBack(name);
       return { name, value, line: isHeld ? null : lineOf(name, value) };
     });
   const command = `${literal(`sh -c ${shellText(TRY_SETTINGS)} sh `)} || (SELECT quote_literal(setting) FROM pg_config WHERE name = 'BINDIR')`;

@@ -1,6 +1,6 @@
 /** Runs the release command of a paused job on the new site. */
 import { EngineError } from '../../../contract/errors.ts';
-import { iso, toSentence } from '../../../contract/wording.ts';
+import { DAY_MS, iso, toSentence } from '../../../contract/wording.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
@@ -41,7 +41,9 @@ export async function releaseJob(
     });
   const request = createRequest(folder, rebuild, job.release);
   recordSiteEvent(journal, { type: 'normal.releasing', data: { rebuild, item } }, by);
-  const { ok, reason, ssh, stderr } = await folder.runTool({ ...request, signal });
+  // The release of WAL archiving can end with a full backup.
+  const timeoutMs = job.backup?.is_wal === true ? DAY_MS : TIMEOUT_MS;
+  const { ok, reason, ssh, stderr } = await folder.runTool({ ...request, timeoutMs, signal });
   signal.throwIfAborted();
   const at = formatMinute(iso(options.clock.now()));
   const notes = readOwnMessages(stderr.text);

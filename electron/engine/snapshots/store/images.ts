@@ -194,7 +194,7 @@ export class ImageStore {
       content: readChunks(this.blobPath(digest)),
     }));
     // `status` loads this file, but does not need the tar libraries.
-    const { tarOfFiles } = await import('../../backups/restore/write-tar.ts');
+    const { tarOfFiles } = await import('../../backups/transfer/write-tar.ts');
     yield* tarOfFiles([...texts, ...files]);
   }
 

@@ -2,7 +2,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { type SnapshotImage, type StoredImage, hasLayers } from '../../../contract/snapshot.ts';
 import type { ArchivePiece } from '../../backups/formats/tar/tar-members.ts';
-import { tarHeaders } from '../../backups/restore/write-tar.ts';
+import { tarHeaders } from '../../backups/transfer/write-tar.ts';
 import { bytesOfName } from '../../backups/transfer/exact-names.ts';
 import { addManifest } from './import-images.ts';
 import type { IncomingBlobs } from './incoming-blobs.ts';

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
-import { tarOfFiles } from '../../backups/restore/write-tar.ts';
+import { tarOfFiles } from '../../backups/transfer/write-tar.ts';
 import { readChunks } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { ImageConfig } from '../../checks/readiness/image/image.ts';

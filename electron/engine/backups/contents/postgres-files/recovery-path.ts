@@ -108,11 +108,13 @@ export function lastSegmentOf({ timeline, segments, target }: RecoveryPath, newe
 
 /** The standard commands take their recovery settings from these. */
 export function factsOfPath(path: RecoveryPath, first: string | undefined, newest: string | null): BackupFacts {
-  const { timeline, target } = path;
+  const { timeline, target, rival, movedTo } = path;
   const last = lastSegmentOf(path, newest);
   return {
     ...(first !== undefined && last !== null && { wal_start: first, wal_end: last }),
     ...(timeline !== null && { timeline }),
+    ...(rival !== undefined && { rival_timeline: rival }),
+    ...(movedTo !== undefined && { moved_to_timeline: movedTo }),
     ...(target !== undefined && { target_time: iso(target.at) }),
     ...(target?.stop !== undefined && { target_lsn: formatLsn(target.stop.lsn) }),
     ...(target?.stop?.isBeforeDrop === true && { stopped_before_drop: true }),

@@ -87,7 +87,11 @@ function factsOfReplay({ lastCommitMs, stoppedAtLsn }: StartedDataFiles, target?
 const describeMove = (timeline: number): string =>
   `the WAL archive continues on timeline ${timeline}, which branched off before this backup ended`;
 
-function warnOfTimelines({ timeline, rival, movedTo }: RecoveryPath): Caveats {
+export function warnOfTimelines({
+  timeline,
+  rival,
+  movedTo,
+}: Pick<RecoveryPath, 'timeline' | 'rival' | 'movedTo'>): Caveats {
   if (movedTo !== undefined) return asWarning(describeMove(movedTo));
   if (timeline === null || rival === undefined) return {};
   return asWarning(

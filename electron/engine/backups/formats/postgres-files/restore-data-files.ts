@@ -17,7 +17,7 @@ import { RestoreFailed } from '../../core/restored.ts';
 /**
  * The server requires these directories even if they are empty, but object stores and zip files drop empty directories.
  */
-const FOLDERS = [
+export const FOLDERS = [
   'pg_commit_ts',
   'pg_dynshmem',
   'pg_logical/mappings',

@@ -18,6 +18,7 @@ import { databaseContentOf } from '../../formats/database-contents.ts';
 import { severalDatabases } from '../choose-parts.ts';
 import { describeCaveat, describeFinding, explainNothingStaged } from '../conclude-restore.ts';
 import { stageOnTargetFirst } from './stage-on-target.ts';
+import { isPhysical, stagePhysically } from './stage-physically.ts';
 import { stageVeleroClaim } from './stage-velero-claim.ts';
 import { isVeleroPath } from '../../../../contract/velero.ts';
 import { partOf } from '../../plan/opened-path.ts';
@@ -73,6 +74,21 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   const { order, restore, backup, copy } = choice;
   const spec = await buildSpec(choice, copy, context);
   if ('outcome' in spec) return spec;
+  const { databaseHost: host, receiver } = restore;
+  if (host === undefined || !isPhysical(spec)) return stageThroughLaptop(choice, spec, context);
+  const step = { order, backup, copy, spec, host, receiver };
+  const physical = await withStoredCredentials(spec, context, (withKeys) => stagePhysically(step, withKeys));
+  if (typeof physical !== 'string') return physical;
+  const input = await stageThroughLaptop(choice, spec, context);
+  return 'outcome' in input ? input : { ...input, notes: [physical, ...input.notes] };
+}
+
+async function stageThroughLaptop(
+  choice: Choice,
+  spec: BackupSpec,
+  context: BackupContext,
+): Promise<PreparedInput | CheckVerdict> {
+  const { order, restore, backup, copy } = choice;
   const { only = '.', database, holds } = order.backup;
   if (isVeleroPath(only)) return stageVeleroClaim(spec, copy, only, context);
   const target = targetOf(order);

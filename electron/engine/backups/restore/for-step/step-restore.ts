@@ -5,6 +5,7 @@ import type { DataReceiver } from '../../core/data-receiver.ts';
 import type { CheckVerdict } from '../../core/outcome.ts';
 import type { TargetPolicy } from '../../core/repository-source.ts';
 import type { FileOwners } from '../../core/restored-files.ts';
+import type { DatabaseHost } from '../../target-postgres/host-commands.ts';
 import type { BackupRestoreRequest, DumpDelivery } from '../staged.ts';
 
 /** Guards a step that restores the root of an archive, which may turn out to hold a whole server. */
@@ -23,6 +24,8 @@ export interface StepRestore
   receiver: DataReceiver;
   /** Set if the receiver's host may run restic or Borg itself. */
   targetPolicy?: TargetPolicy | undefined;
+  /** Set if the target may restore a physical PostgreSQL backup as its data directory. */
+  databaseHost?: DatabaseHost | undefined;
   /** True if a service that the backup's first location depends on is down. */
   isFirstDown: boolean;
   /** Set in a rehearsal, which must not replay the WAL that production has archived since then. */

@@ -1,7 +1,7 @@
 /** Writes planned paths to the target as a tar archive. No header of the backup is passed on. */
 import { bytesOfName } from '../../transfer/exact-names.ts';
 import type { FileOutput, PlannedPath, StructureEntry } from '../../transfer/staging-folder.ts';
-import { tarHeaders, tarOfFiles, tarPadding } from '../write-tar.ts';
+import { tarHeaders, tarOfFiles, tarPadding } from '../../transfer/write-tar.ts';
 import type { Upload } from './upload.ts';
 
 const ZEROS = Buffer.alloc(256 * 1024);

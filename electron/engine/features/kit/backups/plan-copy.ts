@@ -26,7 +26,7 @@ import { indexMarks, isFaulty, isProof, readRestoreTestMarks } from '../../../re
 import { refusePathCollisions } from '../../../runbooks/format/manifest.ts';
 import type { PassedEntry } from '../../../backups/core/file-pass.ts';
 import { readAttributes } from '../../../backups/formats/tar/folder-attributes.ts';
-import { tarHeaders, tarOfFiles, tarPadding } from '../../../backups/restore/write-tar.ts';
+import { tarHeaders, tarOfFiles, tarPadding } from '../../../backups/transfer/write-tar.ts';
 import { listTree } from '../../../backups/transfer/pass-over-tree.ts';
 import {
   type Origin,

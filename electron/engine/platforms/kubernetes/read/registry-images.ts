@@ -5,7 +5,7 @@ import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import { Digest, type SnapshotGap, type SnapshotImage } from '../../../../contract/snapshot.ts';
-import { type TarFile, tarOfFiles } from '../../../backups/restore/write-tar.ts';
+import { type TarFile, tarOfFiles } from '../../../backups/transfer/write-tar.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import { formatImageName, type ImageName, parseImageName } from '../../../snapshots/store/image-name.ts';

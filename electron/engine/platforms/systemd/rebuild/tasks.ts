@@ -31,6 +31,7 @@ import { pausedUnits, releasedUnits, type Unit, unitsOf } from './units.ts';
 import { withProgress } from '../../../base/tool/transfer-meter.ts';
 import { digestArchive, keepTask } from '../../../rebuild/kept-files.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { archivingJobOf } from '../../../databases/postgres/archive-release.ts';
 import { copiedServersOf } from '../../../snapshots/checks/copied-servers.ts';
 
 const namesOf = (units: readonly Unit[]): string[] => units.map(({ name }) => name);
@@ -161,13 +162,13 @@ function listPaused({ snapshot: get, settings, system, values }: TaskContext): S
     ].join(' && '),
   }));
   const isArchiving = Object.keys(system.places ?? {}).some((name) => values[archivingCapture(name)] === 'true');
-  const archiving = snapshot.database_servers.flatMap(({ id }) => {
-    const config = isArchiving ? mainConfigOf(snapshot, id) : null;
+  const archiving = snapshot.database_servers.flatMap(({ id, is_archiving: wasArchiving }) => {
+    const config = isArchiving || wasArchiving === true ? mainConfigOf(snapshot, id) : null;
     if (config === null) return [];
     const file = shellWord(posix.join(posix.dirname(config), POSTGRES_OVERRIDES));
     return [
       {
-        name: `WAL archiving of ${id}`,
+        name: archivingJobOf(id),
         backup: WAL_ARCHIVE,
         release: `sed -i '/^archive_mode/s/off/on/' ${file} && systemctl restart ${shellWord(id)}`,
       },

@@ -15,6 +15,7 @@ import { type SecretStore, TYPED_BY_PERSON } from '../../../base/secrets/secret.
 import { Assertion } from '../../../../contract/assertion.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
 import { rowsOf, tableOf } from '../../../runbooks/format/table-rows.ts';
+import { physicalFactsOf } from '../rules/physical-restore.ts';
 import { isLeftOut, rowStepsOf } from '../steps/row-steps.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { describeAssertion } from '../../../../contract/describe-assertion.ts';
@@ -282,7 +283,8 @@ function rowsShown(
 ): RunView['steps'][number]['rows'] {
   const table = tableOf(whole.plan.block);
   // A restore that has succeeded did not need the other actions, such as the extraction of what the target has restored.
-  const hasRestored = whole.state === 'succeeded' && whole.byHand === null && whole.rowsDone.includes(OPENED_ROW);
+  const hasOpened = whole.rowsDone.includes(OPENED_ROW) || physicalFactsOf(whole) !== undefined;
+  const hasRestored = whole.state === 'succeeded' && whole.byHand === null && hasOpened;
   return rowStepsOf(whole, names)
     .filter((row) => !isLeftOut(row, names) && (row.isDone || !hasRestored))
     .map(({ name, isDone, step }, index) => ({

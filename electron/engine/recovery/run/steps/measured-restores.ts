@@ -19,9 +19,10 @@ import {
   RestoreMeasurement,
   type RestoreToMeasure,
 } from '../../../snapshots/checks/comparison/restore-measurement.ts';
+import { physicalFactsOf } from '../rules/physical-restore.ts';
 import { fillForDisplay } from '../rules/template-variables.ts';
 import { runbookOf } from '../state/plan.ts';
-import type { StepState } from '../state/state.ts';
+import { requireStep, type StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
 
 export type Reference = Pick<RestoreToMeasure, 'deployment' | 'selected'>;
@@ -91,6 +92,10 @@ export function readRestores(
     if (copy === undefined) return unopened.result('Its restore step was skipped, overridden or done manually.');
     const measured = load(fileOf(context, step)) ?? unopened.result('Its backup was not measured on this laptop.');
     if (measured.period !== null) return measured;
+    // Nobody has counted what the target has replayed, so it is compared with production as of that time.
+    const replayedMs = Date.parse(physicalFactsOf(requireStep(context.runState, step))?.newest_at ?? '');
+    if (!Number.isNaN(replayedMs))
+      return { ...measured, period: { startedMs: replayedMs, endedMs: replayedMs }, made_ms: replayedMs };
     // The date lets an imported database be compared with production.
     const madeMs = Date.parse(copy.part_made_at ?? copy.made_at);
     return { ...measured, period: { startedMs: null, endedMs: madeMs }, made_ms: madeMs };

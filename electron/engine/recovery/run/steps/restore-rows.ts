@@ -4,7 +4,7 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { MAX_PARALLEL_RESTORES, type StageRequest } from '../../../../contract/stage-request.ts';
+import { MAX_PARALLEL_RESTORES, PHYSICAL_FORM, type StageRequest } from '../../../../contract/stage-request.ts';
 import type { CheckVerdict } from '../../../backups/core/outcome.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { SentStream } from '../../../base/tool/sent-stream.ts';
@@ -74,10 +74,12 @@ const stateOf = ({ runner }: Restore): StepState =>
   requireStep(runner.context.runState, runner.execution.step.plan.path);
 
 async function runActions(restore: Restore, first: RowStep): Promise<ResultData> {
-  const { runner, receiver } = restore;
+  const { runner, request, receiver } = restore;
   const staged = await runner.perform(first, () => stage(restore));
   if (receiver.failure !== null) return explainTargetFailure(restore, receiver.failure);
-  return staged.ok ? swap(restore) : staged;
+  // The target has swapped in its whole data directory, so there is no dump to load.
+  const isPhysical = staged.captures[`${request.prefix}_form`] === PHYSICAL_FORM;
+  return staged.ok && !isPhysical ? swap(restore) : staged;
 }
 
 /** Opens, restores and verifies the backup. Meanwhile, the receiver runs the actions that take its data. */

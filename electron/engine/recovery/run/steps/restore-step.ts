@@ -47,6 +47,7 @@ import { jointReadOf } from './joint-reads.ts';
 import { awaitsStore, BackupRead, WAITING_FOR_STORE } from './backup-read.ts';
 import { MAX_TRANSFER_REPEATS, repeatDelayMs } from '../rules/interrupted-transfer.ts';
 import { targetPolicyOf } from './target-policy.ts';
+import { findDatabaseHost } from './database-host.ts';
 import { recordCaveats } from './record-findings.ts';
 
 /**
@@ -125,6 +126,7 @@ export async function openBackup(
     updateLogins: forRebuild === null ? undefined : await prepareLoginUpdate(context, step, print),
     productionOwners: () => production?.owners() ?? null,
     targetPolicy: targetPolicyOf(context, step, written),
+    databaseHost: findDatabaseHost(context, step, written),
   };
   const reading = { ...probing, joint: jointReadOf(context, step, attempt), digestsFile: observer?.digestsFile };
   const verify = async (staged: Restored): Promise<Restored> => {

@@ -6,7 +6,7 @@ import { createReadStream, createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { FileOwner } from '../core/restored-files.ts';
-import { listTree } from '../transfer/pass-over-tree.ts';
+import { listTree } from './pass-over-tree.ts';
 
 const BLOCK = 512;
 const NAME_BYTES = 100;

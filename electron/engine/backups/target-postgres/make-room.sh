@@ -1,0 +1,9 @@
+#!/bin/sh
+# Removes what an earlier attempt has left, and creates the work folder. Argument: the bytes that the restore needs.
+# shellcheck disable=SC2154 # common.sh sets the variables.
+lock
+rm -rf "$work" "$state/result"
+free=$(($(stat -f -c '%a * %S' "$data")))
+[ "$free" -gt "$1" ] || unable "it needs $(($1 / 1000000 + 1)) MB, but only $((free / 1000000)) MB is free"
+mkdir -p "$work/store" || unable "it cannot create $work"
+echo "Work: $work"

@@ -1,0 +1,64 @@
+#!/bin/sh
+# Restores the data files into the work folder, replays the WAL, and writes the result.
+# Arguments: the id of the restore point, the route, the timeline or an empty string, the setting at which recovery stops
+# or an empty string, and the restore_command's script. The format's script precedes this one. Its function
+# `restore_files` gets the other arguments, and writes the command that fetches a WAL file to fetch-wal.sh.
+# shellcheck disable=SC2154 # common.sh sets the variables.
+point=$1 route=$2 timeline=${3:-current} stop=$4 restore_wal=$5
+shift 5
+is_checksummed=true
+
+fail() {
+  echo "Failure: $*" > "$state/result"
+  exit
+}
+
+# Arguments: a name for the program, and its command.
+run() {
+  name=$1
+  shift
+  "$@" > "$state/errors" 2>&1 || fail "$(describe_error "$name" "$state/errors")"
+}
+
+restore_files "$@"
+if [ -n "$(ls -A "$new/pg_tblspc")" ] || [ -s "$new/tablespace_map" ]; then fail 'the backup has tablespaces'; fi
+[ -z "$(find "$new" -type l)" ] || fail 'the backup has symbolic links'
+
+# The backup's configuration is never used, nor the state of the old server's processes and standbys.
+cd "$new" || fail 'the backup has no data directory'
+rm -rf -- ./*.conf conf.d ./*.signal postmaster.* tablespace_map backup_manifest pg_replslot/* blackstart-restore
+for file in "$data"/*.conf "$data"/conf.d "$data"/*.crt "$data"/*.key; do
+  [ ! -e "$file" ] || run cp cp -a -- "$file" .
+done
+
+# A timeline can only be named if it has a history file, which the backup's own may lack.
+! grep -qsx "START TIMELINE: $timeline" backup_label || timeline=current
+mkdir -p "$work/fetched"
+cd / || exit
+# shellcheck disable=SC2016 # That script expands them.
+printf '%s\n' 'set -- "$@" "$FETCHED_WAL" "$WALDUMP" sh "$FETCH_WAL"' "$restore_wal" > "$state/restore-wal.sh"
+export FETCHED_WAL="$work/fetched" WALDUMP="$bin/pg_waldump" FETCH_WAL="$state/fetch-wal.sh"
+: > "$new/recovery.signal"
+set -- -c restore_command="sh $state/restore-wal.sh %f %p" -c recovery_target_timeline="$timeline" -c recovery_min_apply_delay=0
+[ -z "$stop" ] || set -- "$@" -c "$stop" -c recovery_target_action=promote
+if ! start_server "$@"; then
+  ! grep -qx 'the WAL creates a tablespace' "$state/log" || fail 'the WAL creates a tablespace'
+  fail "$(describe_error 'the replay' "$state/log")"
+fi
+stop_server || fail "$(describe_error 'the shutdown' "$state/log")"
+if [ "$is_checksummed" != true ] && "$bin/pg_controldata" "$new" | grep -q '^Data page checksum version: *[1-9]'; then
+  run pg_checksums "$bin/pg_checksums" --check -D "$new"
+fi
+
+# With archiving off, the server has not queued the history of its new timeline. Later restores need it.
+history=$(find "$new/pg_wal" -maxdepth 1 -name '*.history' | sort | tail -n 1)
+[ -z "$history" ] || : > "$new/pg_wal/archive_status/${history##*/}.ready"
+rm -rf "${work:?}/store" "$work/fetched"
+{
+  echo "Route: $route"
+  ! grep -qE '^LOG: +recovery stopping (before|after) ' "$state/log" || echo 'Stopped: true'
+  sed -n 's/^recovery asks for \([0-9A-F]\{24\}\)$/Requested: \1/p' "$state/log" | sort | tail -n 1
+  sed -n 's/^LOG: *last completed transaction was at log time \([0-9-]*\) \([0-9:.]*\)+00$/Commit: \1T\2Z/p' "$state/log"
+  echo "Point: $point"
+} > "$state/result.new"
+mv "$state/result.new" "$state/result"
