@@ -1,11 +1,14 @@
 /** Runs a provisioning or DNS script on this laptop. It keeps the user's home folder, with its profiles and kubeconfig. */
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ScriptReference } from '../../contract/team-scripts.ts';
+import { attempt } from '../base/platform/attempt.ts';
 import { createRedactor } from '../base/secrets/create-redactor.ts';
 import { createSecretStore } from '../base/secrets/secret-store.ts';
 import type { SecretHandle } from '../base/secrets/secret.ts';
 import { lastWords } from '../base/tool/last-words.ts';
 import type { RunTool, StoredOutput, ToolOutcome, ToolRequest } from '../base/tool/tool.ts';
-import { SHORTEST_SECRET, writeScriptInput } from './script-input.ts';
+import { filesOfScript, SHORTEST_SECRET, writeScriptInput } from './script-input.ts';
 import { type StoredScript, unpackScript } from './stored-script.ts';
 
 export interface ScriptRun extends Pick<ToolRequest, 'cwd' | 'env' | 'marker' | 'output'> {
@@ -38,6 +41,15 @@ function writeInput({ reference, folder, exchange }: ScriptRun, script: StoredSc
     ]),
   ];
   return writeScriptInput(reference, script, preparation);
+}
+
+/** They are secrets. One that the script has changed stays, because it may be the only record of what was created. */
+function removeGivenFiles({ reference, folder }: ScriptRun, script: StoredScript): void {
+  if (folder === undefined) return;
+  for (const [name, content] of Object.entries(filesOfScript(reference, script))) {
+    const path = join(folder, name);
+    if (attempt(() => readFileSync(path, 'base64')) === content) rmSync(path);
+  }
 }
 
 function describeFailure({ script }: ScriptReference, { how, stages, stdout, stderr }: ToolOutcome): string {
@@ -83,5 +95,6 @@ export async function runTeamScript(run: ScriptRun): Promise<ScriptResult> {
   } finally {
     redactor.forget();
     own.forgetAll();
+    removeGivenFiles(run, script);
   }
 }

@@ -9,21 +9,28 @@ const RUN_SCRIPT = scriptFile(new URL('./run-script.sh', import.meta.url));
 /** Masking a shorter value would garble ordinary words. */
 export const SHORTEST_SECRET = 6;
 
+const nameOfScript = ({ script }: ScriptReference): string => (FILE_NAME.test(script) ? script : 'script');
+
+/** Returns the script and its files in Base64, by their names in the working folder. */
+export function filesOfScript(reference: ScriptReference, { text, files }: StoredScript): Record<string, string> {
+  return { ...files, [nameOfScript(reference)]: Buffer.from(text).toString('base64') };
+}
+
 /** @param preparation Calls of the functions in `run-script.sh`, which must enter the working folder. */
 export function writeScriptInput(
-  { script, programs = [] }: ScriptReference,
-  { text, files, variables }: StoredScript,
+  reference: ScriptReference,
+  script: StoredScript,
   preparation: readonly string[][],
 ): Buffer {
-  const name = FILE_NAME.test(script) ? script : 'script';
+  const { programs = [] } = reference;
+  const { text, variables } = script;
   const interpreter = interpreterOf(text);
-  const all = { ...files, [name]: Buffer.from(text).toString('base64') };
   const calls = [
     ['require', ...interpreter.slice(0, 1), ...programs],
     ...preparation,
-    ...Object.entries(all).map(([file, content]) => ['write', file, content]),
+    ...Object.entries(filesOfScript(reference, script)).map(([file, content]) => ['write', file, content]),
     ...Object.entries(variables).map(([variable, value]) => ['export', `${variable}=${value}`]),
-    ['start', ...interpreter, `./${name}`],
+    ['start', ...interpreter, `./${nameOfScript(reference)}`],
   ];
   return Buffer.from([RUN_SCRIPT, ...calls.map((call) => shellCommand(call)), ''].join('\n'));
 }
