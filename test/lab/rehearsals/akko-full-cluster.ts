@@ -80,7 +80,7 @@ export function rebuildAnswers(below: string): Answers {
     confirmations: {
       [`${below}tell-executives`]: { note: 'Told by phone.' },
       [`${below}tell-users`]: { note: 'Told by phone.' },
-      [`${below}tell-restored`]: { note: 'Told by phone.' },
+      [`${below}tell-rebuilt`]: { note: 'Told by phone.' },
       [`${below}note-number`]: { note: 'In the drill log.', checklist: ticked(3) },
     },
     approvals: {
