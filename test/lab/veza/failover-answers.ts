@@ -10,18 +10,17 @@ export function failoverAnswers(
   return {
     decisions: under({
       'begin-activation': 'small',
-      'restore-data/choose-dump': 'newest',
       'longer-than-an-hour': 'no',
     }),
     confirmations: under({
       'really-gone': { note: 'Asked from two places.', checklist: ticked(3) },
-      'pre-recovery/incident-details': { note: 'A rehearsal: the namespace was removed.', checklist: ticked(4) },
-      'pre-recovery/right-runbook': { note: 'It fits.', checklist: ticked(3) },
+      'incident-details': { note: 'A rehearsal: the namespace was removed.', checklist: ticked(4) },
+      'right-runbook': { note: 'It fits.', checklist: ticked(3) },
       'user-logs-in': { note: 'The lab has no users; the health endpoint counts them.' },
       'uploads-there': { note: 'The lab has no uploads.' },
       'backups-run': { note: 'The lab has no backup job.' },
       'primary-region': { note: 'Owner: the lab.', checklist: ticked(2) },
     }),
-    point_of_no_return: typed(`${call}terraform-apply`, `${call}restore-data/start-restore`, `${call}point-dns`),
+    point_of_no_return: typed(`${call}terraform-apply`, `${call}start-restore`, `${call}point-dns`),
   };
 }

@@ -208,13 +208,13 @@ describe('the clocks', () => {
     });
   });
 
-  it('a rehearsal that replays WAL from after its own start loses the lag of the archive', () => {
+  it('the data loss is at least the lag that a rehearsal has found in the archive', () => {
     const { runState } = simulatedRun([run('a')], { outageAt: '2026-11-21T09:30:00.000Z' });
-    const lossAt = (mode: 'live' | 'rehearsal', newest: string) =>
-      measureLoss({ ...runState, mode }, Date.parse(newest), 45_000).achieved_ms;
-    expect(lossAt('rehearsal', '2026-11-21T09:31:00Z')).toBe(45_000);
-    expect(lossAt('rehearsal', '2026-11-21T09:29:50Z')).toBe(10_000);
-    expect(lossAt('live', '2026-11-21T09:31:00Z')).toBe(0);
+    const lossAt = (newest: string, lagMs?: number) => measureLoss(runState, Date.parse(newest), lagMs).achieved_ms;
+    expect(lossAt('2026-11-21T09:29:50Z', 45_000)).toBe(45_000);
+    expect(lossAt('2026-11-21T09:28:00Z', 45_000)).toBe(120_000);
+    expect(lossAt('2026-11-21T09:29:50Z')).toBe(10_000);
+    expect(lossAt('2026-11-21T09:31:00Z')).toBe(0);
   });
 
   it('with a backup from after the outage began, the RPO can be missed but not met', () => {
