@@ -17,10 +17,6 @@ import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
 import { serve } from '../units/health.ts';
 import { resolve } from '../units/knot.ts';
 
-const REPLAYS = ['keycloak', 'airflow', 'openmetadata', 'superset', 'mlflow', 'polaris', 'aden', 'data'].map(
-  (name) => `replay-${name}`,
-);
-
 export const rehearsal: Rehearsal = {
   runbook: 'akko-full-cluster',
   units: ['cluster-dns', 's3', 'knot', 'health', 'velero', 'minio', 'stand-ins'],
@@ -67,14 +63,10 @@ export const rehearsal: Rehearsal = {
   },
 };
 
-/**
- * Returns answers as they were written when each database had its own approval.
- * @param below path of the calling step, including the trailing slash
- */
+/** @param below path of the calling step, including the trailing slash */
 export function rebuildAnswers(below: string): Answers {
   const dora = [{ by: 'Dora', credential_env: 'DORA' }];
   const ines = [{ by: 'Ines', credential_env: 'INES' }];
-  const replays = REPLAYS.map((call) => `${below}${call}/recreate-database`);
   return {
     decisions: { [`${below}choose-target`]: 'k3d' },
     confirmations: {
@@ -86,9 +78,9 @@ export function rebuildAnswers(below: string): Answers {
     approvals: {
       [`${below}agree-to-rebuild`]: ines,
       [`${below}point-dns`]: ines,
-      ...Object.fromEntries(replays.map((step) => [step, dora])),
+      [`${below}replay-databases`]: dora,
     },
-    point_of_no_return: typed(`${below}point-dns`, ...replays),
+    point_of_no_return: typed(`${below}point-dns`),
   };
 }
 
