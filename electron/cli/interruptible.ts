@@ -4,6 +4,8 @@
  */
 const REPEAT_MS = 3_000;
 
+export const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
 /** While `work` runs, these signals trigger a graceful abort instead of terminating the process. */
 export async function interruptible<T>(
   signals: readonly NodeJS.Signals[],

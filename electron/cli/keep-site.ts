@@ -11,7 +11,7 @@ import { createTemporaryFolder, removeAfter } from '../engine/base/tool/temporar
 import type { DataFolder } from '../engine/data-folder/open/open-data-folder.ts';
 import { explainMissingSite, keepSites, requireSite } from '../engine/features/rebuilt-site/keep-sites.ts';
 import type { RebuiltSite } from '../engine/features/rebuilt-site/rebuilt-site.ts';
-import { interruptible } from './interruptible.ts';
+import { interruptible, STOP_SIGNALS } from './interruptible.ts';
 import type { Session } from './session.ts';
 
 /**
@@ -37,7 +37,7 @@ export async function rehearseAndKeep(
     session.terminal.progress(explainMissingSite(folder.runs.view('last')));
     return status;
   }
-  await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
+  await interruptible(STOP_SIGNALS, async (signal) => {
     await showSite(session, site, once(signal, 'abort'));
     await site.remove();
   });

@@ -9,7 +9,7 @@ import { readDeployment, type DeploymentOptions } from '../../engine/features/co
 import { SnapshotCatalog } from '../../engine/snapshots/store/catalog.ts';
 import { parseYamlOrThrow } from '../../engine/base/files/read-yaml.ts';
 import { CliCommand } from '../cli-command.ts';
-import { interruptible } from '../interruptible.ts';
+import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { openBackup } from '../prove/open-backup.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
@@ -54,7 +54,7 @@ export function coverCommand(): CliCommand {
       const file = options.coverFile ?? join(inventory.base, COVER_FILE);
       const said =
         options.coverFile !== undefined || existsSync(file) ? parseYamlOrThrow(CoverFile, readText(file), file) : {};
-      const evidence = await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
+      const evidence = await interruptible(STOP_SIGNALS, async (signal) => {
         const found = await collectEvidence(inventory, {
           folder: session.reader(),
           options: session.folderOptions,

@@ -18,7 +18,7 @@ import { releaseJob } from '../../engine/features/return-to-normal/release-job.t
 import type { SiteJournal } from '../../engine/recovery/incident/new-sites.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
-import { interruptible } from '../interruptible.ts';
+import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { printNormalList, withCommands } from '../normal-text.ts';
 import { BY_OPTION, parseValue } from '../option-values.ts';
 import type { Session } from '../session.ts';
@@ -35,7 +35,6 @@ import { DNS_ITEM, rebootItem } from '../../engine/recovery/incident/normal-list
 import { verifyDns } from '../../engine/features/return-to-normal/verify-dns.ts';
 
 const INCIDENT_OPTION = ['--incident <id>', 'incident ID (default: the latest one with open items)'] as const;
-const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const NO_LIST = 'No recovery has left anything to do.';
 
 interface Options {

@@ -3,7 +3,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { Size } from '../../contract/scalars.ts';
 import { CliCommand } from '../cli-command.ts';
-import { interruptible } from '../interruptible.ts';
+import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { withSourceOptions, HOST_KEY_OPTION } from '../prove/open-backup.ts';
 import { checkKeepOptions, withKeepOptions } from '../prove/keep-options.ts';
 import {
@@ -51,7 +51,7 @@ export function proveCommand(): CliCommand {
           hint: 'Omit --report. To export a test report afterwards, run: blackstart report restore-test ID -o FILE.html',
         });
       session.shareFolder();
-      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
+      return interruptible(STOP_SIGNALS, async (signal) => {
         const named = { ...options, by: options.by ?? accountName() };
         if (options.all === true) return runNightlyTests(session, named, signal);
         if (options.bisect === true) return searchSinceWhen(session, paths[0] ?? '', named, signal);

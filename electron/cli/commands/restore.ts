@@ -8,7 +8,7 @@ import { requireOneBackup, requireOneSeries } from '../../engine/backups/recogni
 import { parseTarget } from '../../engine/backups/restore/restore-target.ts';
 import type { RestoreRequest } from '../../engine/checks/restore-test/restore-to-target.ts';
 import { CliCommand } from '../cli-command.ts';
-import { interruptible } from '../interruptible.ts';
+import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { openBackup, sourceOf, type SourceOptions, withSourceOptions, HOST_KEY_OPTION } from '../prove/open-backup.ts';
 import { withProgressLine } from '../prove/print-restore-test.ts';
 import { askSecret } from '../secret-input.ts';
@@ -55,7 +55,7 @@ export function restoreCommand(): CliCommand {
       const time = parseRecoveryTimeOption(options.time);
       const target = parseTarget(options.to, session.path);
       session.shareFolder();
-      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
+      return interruptible(STOP_SIGNALS, async (signal) => {
         const open = () => openBackup(session, sourceOf(session, path, options), signal);
         const opened = await withHostKeys(contextOf(session, options, signal), open);
         try {

@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { shellWord } from '../../contract/quoting.ts';
 import { EXEC_WARNING, type ReadOnlyRole } from '../../engine/platforms/kubernetes/read/read-only-role.ts';
 import { CliCommand } from '../cli-command.ts';
-import { interruptible } from '../interruptible.ts';
+import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { requireOwnSystem } from '../system-argument.ts';
 import type { ReadOnlyKey } from '../../engine/snapshots/sources/read-only-key.ts';
 import { EngineError } from '../../contract/errors.ts';
@@ -111,7 +111,7 @@ async function install(
   const systems = files.map(({ definition }) => definition.system);
   if (files.some((file) => contextOfSystem(file) !== null)) terminal.progress(...describeRole(role));
   const allowsServerKeys = await agreesToServerKeys(session, listWholeServers(files), options);
-  const results = await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) =>
+  const results = await interruptible(STOP_SIGNALS, (signal) =>
     installReadOnlyAccess(folder, { ...role, systems, allowsServerKeys, by, signal }),
   );
   terminal.document({ systems: results });
@@ -131,7 +131,7 @@ async function printAccess({ terminal, reader, dataDir, io }: Session, name: str
   const { library, journal } = reader();
   const folder = { dataDir, journal, options: { env: io.env } };
   const prepared: { file: OwnSystemFile; access: ReadOnlyKey | ReadOnlyRole }[] = [];
-  await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
+  await interruptible(STOP_SIGNALS, async (signal) => {
     for (const file of selectSystems(library, name))
       prepared.push({ file, access: await prepareAccess(folder, file, role, signal) });
   });

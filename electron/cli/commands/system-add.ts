@@ -21,7 +21,7 @@ import {
 import { toProposalJson } from '../add-system/proposal-json.ts';
 import { printDraft } from '../add-system/print-server.ts';
 import { CliCommand, givenFlags } from '../cli-command.ts';
-import { interruptible } from '../interruptible.ts';
+import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { type AddContext, contextOf } from '../add-system/context.ts';
@@ -46,7 +46,7 @@ export function systemAddCommand(): CliCommand {
       const options = command.optsWithGlobals<AddOptions>();
       requireValidOptions(typed, options);
       session.shareFolder();
-      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) => {
+      return interruptible(STOP_SIGNALS, (signal) => {
         const { backups, from, yes } = options;
         const name =
           typed === undefined || from !== undefined ? typed : resolveServerPart(session.writer().library, typed);

@@ -16,7 +16,7 @@ import { loadHome } from '../../engine/features/status/collect-home.ts';
 import type { CopyProgress } from '../../engine/snapshots/store/write-snapshot.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
-import { interruptible } from '../interruptible.ts';
+import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';
 import type { Session } from '../session.ts';
 import { requireOwnSystem } from '../system-argument.ts';
@@ -75,7 +75,7 @@ export function refreshCommand(): CliCommand {
           const reached = systems.filter((_, index) => results[index]?.error === null);
           if (options.check !== true) await refreshInventories(folder, reached, signal);
         };
-        await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) =>
+        await interruptible(STOP_SIGNALS, (signal) =>
           withSharedReads(folder.dataDir, (reads) => refreshAll(signal, reads)),
         );
         terminal.document({ systems: results });

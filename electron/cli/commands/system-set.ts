@@ -15,7 +15,7 @@ import { viewSettings } from '../../engine/features/system-settings/view-setting
 import { contextOf } from '../add-system/context.ts';
 import { findData, readCheck, readSandbox, splitPair, withCheckOptions } from '../add-system/options.ts';
 import { CliCommand, givenFlags } from '../cli-command.ts';
-import { interruptible } from '../interruptible.ts';
+import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';
 import { sourceOf, type SourceOptions, withSourceOptions } from '../prove/open-backup.ts';
 import { readNamedSecret } from '../secret-input.ts';
@@ -57,7 +57,6 @@ interface Options extends ScriptOptions, SourceOptions, SandboxLoginOptions {
 /** The settings are only read if an option needs them, because a system need not have a system file. */
 type Settings = () => SystemSettings;
 
-const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const NOT_NEEDED = [...Prerequisite.options, 'master-key'];
 
 const orEmpty = (value: string): string => (value === 'none' ? '' : value);

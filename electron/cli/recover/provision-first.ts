@@ -11,7 +11,7 @@ import {
   provision,
 } from '../../engine/features/start-incident/provision/provision.ts';
 import { type SelectedSystem, selectSystems, siteKeyOf } from '../../engine/features/start-incident/select-systems.ts';
-import { interruptible } from '../interruptible.ts';
+import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { failIfCancelled } from '../run-in-terminal/before-start.ts';
 import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
 import { readStartFields } from '../run-options.ts';
@@ -23,8 +23,6 @@ import { askLiveOperator } from './ask-operator.ts';
 import { findPlannedTargets } from './earlier-start.ts';
 import { listNames, readTargets, type RecoverOptions } from './read-request.ts';
 import { StartDraft } from './start-draft.ts';
-
-const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 export interface Prepared {
   options: RecoverOptions;
