@@ -45,9 +45,9 @@ function addRunPath(elf: Buffer): boolean {
   });
   if (entries.some(({ tag }) => tag === TAG.runpath || tag === TAG.rpath)) return true;
 
-  const [table, tableSize, spare] = [TAG.stringTable, TAG.stringTableSize, TAG.debug].map((wanted) =>
-    entries.find(({ tag }) => tag === wanted),
-  );
+  const table = entries.find(({ tag }) => tag === TAG.stringTable);
+  const tableSize = entries.find(({ tag }) => tag === TAG.stringTableSize);
+  const spare = entries.find(({ tag }) => tag === TAG.debug);
   if (table === undefined || tableSize === undefined || spare === undefined) return false;
   const loaded = segments.findLast(({ type, address }) => type === SEGMENT.load && address <= table.value);
   if (loaded === undefined) return false;

@@ -38,7 +38,7 @@ function ofApplication(application: LiveObject): GitRevision[] {
 
 /** The fields take precedence in this order. */
 function refOfFlux(ref: unknown): string | null {
-  const [exact] = [...textsAt(ref, 'commit'), ...textsAt(ref, 'name')];
+  const exact = textsAt(ref, 'commit')[0] ?? textsAt(ref, 'name')[0];
   if (exact !== undefined) return parseRef(exact);
   if (textAt(ref, 'semver') !== undefined) return null;
   const tag = textAt(ref, 'tag');

@@ -39,9 +39,11 @@ function findRemote(spec: unknown, entry: string): Remote | null {
 /** Vault's address is left to VAULT_ADDR, because an address from the cluster would receive the user's token. */
 function commandOf(provider: string, settings: unknown, { key, property }: Remote): string[][] | null {
   const option = (name: string, value: string | undefined): string[] => (value ? [`${name}=${value}`] : []);
-  const [region, service, project, mount, namespace] = ['region', 'service', 'projectID', 'path', 'namespace'].map(
-    (field) => textAt(settings, field),
-  );
+  const region = textAt(settings, 'region');
+  const service = textAt(settings, 'service');
+  const project = textAt(settings, 'projectID');
+  const mount = textAt(settings, 'path');
+  const namespace = textAt(settings, 'namespace');
   const vault = URL.parse(textAt(settings, 'vaultUrl') ?? '')?.hostname.split('.')[0];
   const names = [key, property, region, project, mount, namespace, vault];
   if (names.some((name) => name !== undefined && !PLAIN_NAME.test(name))) return null;
