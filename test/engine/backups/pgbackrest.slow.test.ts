@@ -9,6 +9,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
@@ -168,6 +169,32 @@ describe('a pgBackRest repository', () => {
     run('tar', ['-cf', archive, 'repo']);
     const { proof } = await proveOnce({ KEY: PASSPHRASE }, archive, '--passphrase-env', 'KEY');
     expect(proof.tables).toContainEqual(expect.objectContaining({ name: 'tenants', part: 'repo' }));
+  });
+
+  it.runIf(account !== null).each([
+    ['below a private folder', 'chmod 700 .'],
+    ['of another owner', 'chown -R 4711:4711 repo'],
+    ['with one unreadable segment', 'chown root: repo/archive/ampora/*/*/*; chmod 600 repo/archive/ampora/*/*/*'],
+  ])('%s is restored by root, and is not changed', async (name, restrict) => {
+    const folder = join(home, name);
+    const inFolder = (script: string): string => execFileSync('sh', ['-ec', script], { cwd: folder }).toString();
+    mkdirSync(folder);
+    inFolder(`cp -a ../repo .; ${restrict}`);
+    const before = inFolder('ls -lnR');
+    const at = join(folder, 'repo');
+    const rows = counted({ equals: 1200 });
+    const found = await bench.probe({ ...probe, at, level: 'asserted', assert: rows, restore: { target } });
+    expect(found).toMatchObject({ outcome: 'pass', evidence: { path: at } });
+    expect(inFolder('ls -lnR')).toBe(before);
+  });
+
+  it.runIf(account !== null)('below a private folder, with a linked archive, is not called corrupt', async () => {
+    const at = join(home, 'private', 'repo');
+    mkdirSync(at, { recursive: true, mode: 0o700 });
+    cpSync(join(repository(), 'backup'), join(at, 'backup'), { recursive: true });
+    symlinkSync(join(repository(), 'archive'), join(at, 'archive'));
+    const found = await bench.probe({ ...probe, at, level: 'intact' });
+    expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'no-permission' } });
   });
 
   it('refuses a time after its last WAL record, without blaming the backup', async () => {

@@ -2,12 +2,14 @@
  * Tests a PostgreSQL backup repository in an object store. Downloads the files that the requested level needs, and
  * treats them as a local repository.
  */
-import { chmodSync, chownSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { chmodSync, chownSync, globSync, lstatSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, sep } from 'node:path';
+import { join } from 'node:path';
+import { isFolder, listFiles } from '../../base/files/file-access.ts';
 import { copyFiles } from '../contents/copy-files.ts';
-import { serverAccount } from '../contents/postgres/account.ts';
+import { runAsAccount, serverAccount, type SystemAccount } from '../contents/postgres/account.ts';
 import type { BackupContext } from '../core/context.ts';
+import { runProgram } from '../core/run-program.ts';
 import { readS3Address } from './s3/s3-address.ts';
 import { findArchived, describeArchived } from './s3/s3-archive.ts';
 import { listObjectsBelow, mirrorObjects } from './s3/s3-mirror.ts';
@@ -92,9 +94,7 @@ async function mirror<T>(
     const fetchFiles = fetchOnDemand(store, prefix, placeholders, { to, open }, context);
     const placeholderSizes = new Map(placeholders.map((one) => [join(to, one.key.slice(prefix.length)), one.size]));
     const result = await work({ ...spec, at: to }, { ...context, fetchFiles, placeholderSizes });
-    const withAddress = (text: string): string => text.replaceAll(to, spec.at);
-    if (reading !== undefined) reading.levels = mapTexts(reading.levels, withAddress);
-    return mapTexts(result, withAddress);
+    return withOrigin(result, reading, { copy: to, origin: spec.at });
   });
 }
 
@@ -119,24 +119,44 @@ function fetchOnDemand(
 }
 
 /**
- * Under root, the PostgreSQL tools run as another account that cannot access Blackstart's temporary directories or its
- * data folder. A repository in such a directory is copied for that account.
+ * Under root, the PostgreSQL tools run as another account. A repository that this account cannot read, such as one below
+ * /root or with the owner that it had on its server, is copied for it.
  */
-export function withReadableRepository<T>(
+export async function withReadableRepository<T>(
   spec: BackupSpec,
   context: BackupContext,
-  work: WorkHere<T>,
+  { reading, work }: Omit<Mirroring<T>, 'index'>,
 ): Promise<T | CheckVerdict> {
   const path = context.resolve(spec.at);
-  const isPrivate = [context.scratchDir, context.dataDir].some((folder) => path.startsWith(join(folder, sep)));
-  const account = isPrivate ? serverAccount() : null;
-  if (account === null) return work(spec, context);
+  const account = isFolder(path) ? serverAccount() : null;
+  if (account === null || hasLinkedFolder(path) || (await canRead(account, path, context))) return work(spec, context);
+  const size = listFiles(path).reduce((sum, file) => sum + file.size, 0);
+  reading?.note({ path });
   return withServersFolder(context, async (to) => {
-    await copyFiles(path, to, context.signal);
+    await withFreeSpace(context, size, ({ signal }) => copyFiles(path, to, signal));
     for (const name of readdirSync(to, { recursive: true, encoding: 'utf8' }))
       chownSync(join(to, name), account.uid, account.gid);
-    return work({ ...spec, at: to }, context);
+    return withOrigin(await work({ ...spec, at: to }, context), reading, { copy: to, origin: path });
   });
+}
+
+/** A copy has no links, so it would lack a linked stanza or archive, and look corrupt. */
+function hasLinkedFolder(repository: string): boolean {
+  const folders = globSync('{archive,backup}{,/*}', { cwd: repository });
+  return folders.some((folder) => lstatSync(join(repository, folder)).isSymbolicLink());
+}
+
+async function canRead(account: SystemAccount, path: string, context: BackupContext): Promise<boolean> {
+  const argv = runAsAccount(account, ['find', '-H', path, '!', '-type', 'l', '!', '-readable', '-print', '-quit']);
+  const { ok, stdout } = await runProgram(context, { argv, cwd: '/' });
+  return ok && stdout.text === '';
+}
+
+/** Makes the messages name the repository instead of its temporary copy. */
+function withOrigin<T>(result: T, reading: Reading | undefined, { copy, origin }: { copy: string; origin: string }): T {
+  const rename = (text: string): string => text.replaceAll(copy, origin);
+  if (reading !== undefined) reading.levels = mapTexts(reading.levels, rename);
+  return mapTexts(result, rename);
 }
 
 /** Provides an empty directory that only the current user and the PostgreSQL account can access. */

@@ -94,14 +94,14 @@ export const pgbackrest: RepositoryFormat = {
     copies: (spec, context) =>
       isS3Address(spec.at)
         ? withLocalMirror(spec, context, { index: INDEX, work: listPgBackRest })
-        : withReadableRepository(spec, context, listPgBackRest),
+        : withReadableRepository(spec, context, { work: listPgBackRest }),
     read(task) {
       const { spec, context, reading } = task;
       const work = (local: BackupSpec, here: BackupContext): Promise<CheckVerdict | null> =>
         readPgBackRest({ ...task, spec: local, context: here });
       return isS3Address(spec.at)
         ? withLocalMirror(spec, context, { index: INDEX, reading, work })
-        : withReadableRepository(spec, context, work);
+        : withReadableRepository(spec, context, { reading, work });
     },
   },
 };
