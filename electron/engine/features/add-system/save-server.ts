@@ -9,6 +9,7 @@ import { dependenciesOf, dependsOnAll } from '../../../contract/recovery-order.t
 import type { SystemRehearsal } from '../../../contract/system-rehearsal.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { type CheckRequest, runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
 import { findCycle, refuseCycle } from '../../recovery/incident/recovery-order.ts';
 import { linkSystems } from '../../snapshots/links/link-systems.ts';
 import { rehearseSystems } from '../rehearsal/rehearse-systems.ts';
@@ -16,6 +17,7 @@ import { applyEdit, openEditor } from '../editing/edit-system.ts';
 import type { BackupSearch } from './found-backups.ts';
 import { listStoredSystems } from './row-links.ts';
 import { report } from './report-progress.ts';
+import { findExisting } from './scan-production.ts';
 import type { SavedSystem, SystemAddition } from './system-addition.ts';
 import { proposeOwners, setOwners } from './database-owners.ts';
 
@@ -95,6 +97,30 @@ export async function linkEarlierSystems(
     }
   }
   return linked;
+}
+
+/**
+ * Repeats the open checks of the earlier systems that run a database of the new ones. Until now, no stored key could
+ * decrypt the values in that database.
+ */
+export async function checkDatabaseOwners(
+  folder: DataFolder,
+  added: readonly string[],
+  work: BackupSearch & Pick<CheckRequest, 'reads' | 'snapshots'>,
+): Promise<void> {
+  const { reads, snapshots, signal } = work;
+  const links = linkSystems(listStoredSystems(folder));
+  const covered = added.flatMap((system) => links.get(system)?.covered ?? []);
+  const owners = covered.flatMap(({ need, system }) => (need.kind === 'database' ? system : []));
+  for (const owner of new Set(owners.filter((system) => !added.includes(system)))) {
+    for (const runbook of findExisting(folder, owner)?.runbooks ?? []) {
+      const { checks } = folder.readiness.view(runbook);
+      const only = checks.flatMap(({ id, kind, outcome }) => (kind === 'snapshot' && outcome === 'unknown' ? id : []));
+      if (only.length === 0 || signal.aborted) continue;
+      report(work, 'check', `Checking ${owner}`);
+      await runReadinessChecks(folder, runbook, { only, snapshots, reads, signal });
+    }
+  }
 }
 
 /** A rehearsal would wait for minutes for an application that lacks its image or its database. */

@@ -28,7 +28,13 @@ import {
   type ServerLinks,
   toLinked,
 } from './row-links.ts';
-import { linkEarlierSystems, rehearseTogether, requireValidSettings, saveSystems } from './save-server.ts';
+import {
+  checkDatabaseOwners,
+  linkEarlierSystems,
+  rehearseTogether,
+  requireValidSettings,
+  saveSystems,
+} from './save-server.ts';
 import { checkSystem } from './save-system.ts';
 import { report } from './report-progress.ts';
 import { findSystems, type FoundSystems, readSystem } from './scan-production.ts';
@@ -455,6 +461,8 @@ export class ServerAddition {
     for (const { added, typed } of this.#saved) await checkSystem(folder, added, typed, work);
     for (const system of new Set(listChanged(server)))
       await checkSystem(folder, { system, runbook: `${system}-rebuild` }, {}, work);
+    const names = server.systems.map(({ system }) => system);
+    await checkDatabaseOwners(folder, names, work);
   }
 
   forget(): void {
