@@ -454,15 +454,21 @@ function whatIsLost(one: IncidentSystem, outage: IncidentSummary): string {
   ].join(' ');
 }
 
+/** Adds the seconds if both ends of the loss are in the same minute, as they often are with a WAL archive. */
+function timeOfLoss(end: string, otherEnd: string): string {
+  const minute = timeInOutage(end, otherEnd);
+  return minute === timeInOutage(otherEnd, end) ? formatUtcDateTime(end).slice(11, 19) : minute;
+}
+
 /** The table has each system's figures, so the text adds only their meaning and the exceptions. */
 function describeLosses(outage: IncidentSummary): string[] {
   const { systems, since } = outage;
   const isLost = ({ lost_s, newest_at, loss_stated_by }: IncidentSystem): boolean =>
     (lost_s ?? 0) > 0 && newest_at !== null && loss_stated_by === undefined;
   const lost = systems.filter(isLost);
-  const [from, ...others] = new Set(lost.map(({ newest_at }) => timeInOutage(newest_at ?? since, since)));
+  const [from, ...others] = new Set(lost.map(({ newest_at }) => timeOfLoss(newest_at ?? since, since)));
   const start = others.length === 0 ? from : 'the time under “Restored to”';
-  const loss = `Data written between ${start ?? ''} and ${timeInOutage(since, lost[0]?.newest_at ?? since)} UTC was lost.`;
+  const loss = `Data written between ${start ?? ''} and ${timeOfLoss(since, lost[0]?.newest_at ?? since)} UTC was lost.`;
   const notes = systems.flatMap((one) =>
     [
       isLost(one) ? loss : describeLoss(one, since),
@@ -499,8 +505,8 @@ function describeLoss(
   if (loss_stated_by !== undefined)
     return `${loss_stated_by} stated that the data was restored as of ${timeInOutage(newest_at, since)} UTC. This was not measured.`;
   if (lost_s === 0) return 'No data written before the incident was lost.';
-  const from = timeInOutage(newest_at, since);
-  return `Data written between ${from} and ${timeInOutage(since, newest_at)} UTC was lost. ${is_by_copy ? 'This is based on the backup time.' : `The latest restored entry is from ${from}.`}`;
+  const from = timeOfLoss(newest_at, since);
+  return `Data written between ${from} and ${timeOfLoss(since, newest_at)} UTC was lost. ${is_by_copy ? 'This is based on the backup time.' : `The latest restored entry is from ${from}.`}`;
 }
 
 const TEST_RESULTS = {

@@ -66,7 +66,8 @@ export function summariseIncident(
     what: descriptions.find((text) => (text ?? '') !== '') ?? '',
     systems: systems.map((system): IncidentSystem => {
       const last = runsOf(system).at(-1);
-      const measured = summariseSystem(system, runsOf(system), since, closing);
+      const ofOwners = (last?.rpo.data_owners ?? []).flatMap((owner) => listHoldingData(runsOf(owner)));
+      const measured = summariseSystem(system, runsOf(system), { since, closing, ofOwners });
       const assessed = { ...measured, assessment: assessSystem(measured, last) };
       if (last !== undefined) return assessed;
       const rto_s = members.find((member) => member.system === system)?.rto_s ?? null;
@@ -101,21 +102,19 @@ export function listRolesToFix(runs: readonly RunView[]): CreatedRole[] {
 /**
  * A system may need several runbooks. It is recovered when the last attempt of each one reports so, except for runbooks
  * that another one replaced.
+ * @param ofOwners The runs that have restored its databases on other systems. What they have lost, it has lost too.
  */
 function summariseSystem(
   system: string,
   runs: readonly RunView[],
-  since: string,
-  closing: Closing | null,
+  { since, closing, ofOwners }: { since: string; closing: Closing | null; ofOwners: readonly RunView[] },
 ): IncidentSystem {
-  const counted = runs.filter(
-    (run, index) => !isFinalRunStatus(run.state) || hasBroughtBack(run) || index === runs.length - 1,
-  );
+  const counted = listCounted(runs);
   const last = counted.at(-1);
   const isDone = last !== undefined && counted.every(hasBroughtBack);
   const end = isDone ? recoveryEndOf(last) : null;
   const isBack = isDone && (last.restored_at !== null || last.mode !== 'live' || isServiceRecovered(last));
-  const holding = listHoldingData(runs, counted);
+  const holding = listHoldingData(runs);
   const target = runs.findLast((run) => run.restored.length > 0 || (run === last && isDone))?.site;
   const { state, said, back_at } = evaluateRecoveryState(system, closing, end, isBack);
   const until = state === 'restored' ? end : back_at;
@@ -132,7 +131,7 @@ function summariseSystem(
     down_s: until === null ? null : measureDowntime(last, since, until),
     rto_s: last?.rto.target_s ?? null,
     rpo_s: last?.rpo.target_s ?? null,
-    ...worstLoss(holding, since),
+    ...worstLoss([...holding, ...ofOwners], since),
     copies: holding.flatMap(({ copies, restored }) =>
       copies.filter(({ name }) => restored.some(({ copy }) => copy === name)),
     ),
@@ -141,6 +140,10 @@ function summariseSystem(
   };
   const deciding = holding.filter((run) => counted.includes(run));
   return withUnrestored(measured, deciding);
+}
+
+function listCounted(runs: readonly RunView[]): RunView[] {
+  return runs.filter((run, index) => !isFinalRunStatus(run.state) || hasBroughtBack(run) || index === runs.length - 1);
 }
 
 /** The clock only counts if the run has no time of its own, or if a closing that is not recorded yet changes it. */
@@ -159,7 +162,8 @@ function withUnrestored(system: IncidentSystem, runs: readonly RunView[]): Incid
 }
 
 /** Returns the runs whose data is on the server. That includes an aborted run, until its backups are restored again. */
-function listHoldingData(runs: readonly RunView[], counted: readonly RunView[]): RunView[] {
+function listHoldingData(runs: readonly RunView[]): RunView[] {
+  const counted = listCounted(runs);
   return runs.filter((run, index) => {
     const later = runs.slice(index + 1);
     const isRepeated = later.some(({ runbook, state }) => runbook.id === run.runbook.id && state === 'succeeded');

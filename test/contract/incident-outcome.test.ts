@@ -143,4 +143,19 @@ describe('the result', () => {
     expect(describeOutage(summary).figures[1]?.met).toBe(true);
     expect(judgeIncident(summary).result).toBe('success');
   });
+
+  it("judges a system by what its database's owner has lost, if the incident has restored that", () => {
+    const ofOwner = { target_s: 3600, achieved_s: 27, met: true, newest_at: '2026-09-15T01:12:08.000Z' };
+    const outage_at = '2026-09-15T01:12:35.000Z';
+    const owner = good('db', { outage_at, rpo: ofOwner });
+    const client = good('shop', {
+      outage_at,
+      rpo: { target_s: 10, achieved_s: null, met: null, newest_at: null, has_no_data: true, data_owners: ['db'] },
+    });
+    const summary = summariseIncident([owner, client], null);
+    expect(summary.systems.map(({ lost_s }) => lost_s)).toEqual([27, 27]);
+    expect(judgeIncident(summary).warnings).toEqual(['Shop: The RPO was exceeded.']);
+    expect(JSON.stringify(describeOutage(summary))).toContain('between 01:12:08 and 01:12:35 UTC was lost');
+    expect(summariseIncident([client], null).systems).toMatchObject([{ has_no_data: true, lost_s: null }]);
+  });
 });

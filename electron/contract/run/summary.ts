@@ -60,6 +60,7 @@ export const RunHead = z.object({
     newest_at: z.string().nullable(),
     stated_by: z.string().optional(), // the person who gave `newest_at`, if it was not measured
     has_no_data: z.literal(true).optional(), // a rebuild of a system that has no data of its own
+    data_owners: z.array(z.string()).optional(), // the systems that restore its databases
     has_future_copy: z.literal(true).optional(), // a restored backup is dated later than this laptop's clock
     has_late_copy: z.literal(true).optional(), // a restored backup was taken after the incident started
   }),

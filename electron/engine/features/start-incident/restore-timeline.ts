@@ -23,6 +23,7 @@ import type { FindRunbook } from '../../recovery/run/manager/start.ts';
 import { leadingRestore } from '../../rebuild/leading-restore.ts';
 import { iso } from '../../../contract/wording.ts';
 import { listBestCopies } from '../../recovery/point-selection/best-copies.ts';
+import { withoutOwnedDatabases } from '../../platforms/kubernetes/steps/database-owners.ts';
 import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
 
 /**
@@ -86,7 +87,9 @@ async function read(
     const catalog = new SnapshotCatalog(folder.dataDir);
     const snapshots = isRebuild(written) ? catalog.dated(front.system) : [];
     const latest = snapshots.length === 0 ? null : attempt(() => catalog.latest(front.system));
-    const excluded = Object.keys(runbook.system?.definition.snapshot?.exclude ?? {});
+    const settings = runbook.system?.definition.snapshot;
+    const excluded = Object.keys(settings?.exclude ?? {});
+    const ownData = latest === null ? [] : withoutOwnedDatabases(latest, settings).data;
     const isStated = runbook.system?.definition.not_needed?.backups !== undefined;
     const isKnown = latest !== null && (isStated || !isDataUnknown(latest, excluded));
     return {
@@ -96,7 +99,7 @@ async function read(
       rpo_s: optionalSeconds(front.targets?.rpo),
       tracks,
       listed_at: iso(folder.options.clock.now()),
-      has_no_data: tracks.length === 0 && isKnown && latest.data.every((item) => excluded.includes(item.id)),
+      has_no_data: tracks.length === 0 && isKnown && ownData.every((item) => excluded.includes(item.id)),
       snapshots: snapshots.map((one) => ({ ...one, is_corrupt: !catalog.isIntact(front.system, one.id) })),
       suspicions: [...own],
     };

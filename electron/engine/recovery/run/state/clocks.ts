@@ -125,6 +125,7 @@ function measureLoss(run: RunState): RunDocument['rpo'] {
   const hasLateCopy = [...run.restoredCopies.values()].some((copy) => isLateBackup(copy, outageStart(run)));
   const isIncomplete = listUnrestored(run).length > 0;
   const achieved_s = (hasLateCopy || isIncomplete) && (atLeast ?? 0) <= (target_s ?? Infinity) ? null : atLeast;
+  const owners = run.mode === 'live' ? listDataOwners(run) : [];
   const isWithin = target_s === null || achieved_s === null ? null : achieved_s <= target_s;
   return {
     target_s,
@@ -134,6 +135,7 @@ function measureLoss(run: RunState): RunDocument['rpo'] {
     ...(hasLateCopy ? { has_late_copy: true } : {}),
     ...(hasFutureBackup(run) ? { has_future_copy: true } : {}),
     ...(measured === undefined && !isIncomplete && hasNoData(run) ? { has_no_data: true } : {}),
+    ...(owners.length > 0 ? { data_owners: owners } : {}),
   };
 }
 
@@ -153,11 +155,15 @@ function hasNoData(run: RunState): boolean {
   return !compared.uncompared.some((part) => part === 'files' || part === 'databases');
 }
 
-/** The owner's run measures the loss in such a database. The namespace only has its backup for rehearsals. */
-function leavesDataToOwners({ plan, order }: RunState): boolean {
+function listDataOwners({ plan }: RunState): string[] {
   const owners = databaseOwnersOf(plan.snapshot.root.runbook.system?.definition.snapshot);
-  const restores = order.filter((step) => step.plan.block.at?.does === 'restore');
-  return Object.keys(owners).length > 0 && restores.every((step) => step.plan.block.modes?.live === 'skip');
+  return [...new Set(Object.values(owners))];
+}
+
+/** The owner's run measures the loss in such a database. The namespace only has its backup for rehearsals. */
+function leavesDataToOwners(run: RunState): boolean {
+  const restores = run.order.filter((step) => step.plan.block.at?.does === 'restore');
+  return listDataOwners(run).length > 0 && restores.every((step) => step.plan.block.modes?.live === 'skip');
 }
 
 /** Uses the clock as it was set when the run started, because the incident start does too. */
