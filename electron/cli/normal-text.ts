@@ -1,5 +1,5 @@
 /** Prints the list "Return to normal", with the command for each open item. */
-import { joinWithAnd } from '../contract/wording.ts';
+import { joinWithAnd, systemName } from '../contract/wording.ts';
 import { escapeInvisible } from '../contract/escape-invisible.ts';
 import { describeProgress } from '../contract/home.ts';
 import { formatStolenSecrets } from './secrets-text.ts';
@@ -69,7 +69,7 @@ export function withCommands({ command }: Output, list: ReturnToNormal) {
 
 function listDetails(journal: SiteJournal, incident: string, item: NormalItem): string[] {
   // An answers file confirms the cutover before anybody has seen the records.
-  if (item.dns !== undefined) return describeDnsChanges({ ...item, dns: item.dns });
+  if (item.dns !== undefined) return describeDnsChanges({ ...item, dns: item.dns }, item.is_switched);
   if (item.state === 'done' || item.kind !== 'rotation') return [];
   return formatStolenSecrets(listStolenSecrets({ journal }, incident));
 }
@@ -113,6 +113,16 @@ export function printNormalList(output: Output, journal: SiteJournal, list: Retu
   print(describePreparation(preparation), preparation);
 }
 
+/** Each commit on the new site can be lost until the archive is released, so this must not wait for its turn in the list. */
+export function formatPausedArchiving({ terminal, command }: Output, list: ReturnToNormal): string[] {
+  const paused = list.items.filter(({ job, state }) => job?.backup?.is_wal === true && state !== 'done');
+  if (paused.length === 0) return [];
+  const names = joinWithAnd([...new Set(paused.flatMap(({ systems }) => systems))].map(systemName));
+  const warning = `WAL archiving of ${names} is paused, so new commits have no backup. Check the data, and then run:`;
+  const release = command(['normal', 'release', ...paused.map(({ id }) => id), '--incident', list.incident]);
+  return [terminal.paint('amber', warning), `  ${escapeInvisible(release)}`];
+}
+
 export function formatNextStep(output: Output, list: ReturnToNormal): string[] {
   const next = listShownItems(output, list).find(({ id }) => id === findNextItem(list)?.id);
   if (next?.command == null) return [`${describeProgress(list)}.`];
@@ -121,8 +131,8 @@ export function formatNextStep(output: Output, list: ReturnToNormal): string[] {
 }
 
 export const describeOpenRecords = (list: ReturnToNormal | null): string[] =>
-  (list?.items ?? []).flatMap(({ state, dns = [], dns_commands }) =>
-    state === 'done' ? [] : describeDnsChanges({ dns, dns_commands }),
+  (list?.items ?? []).flatMap(({ state, dns = [], dns_commands, is_switched }) =>
+    state === 'done' ? [] : describeDnsChanges({ dns, dns_commands }, is_switched),
   );
 
 /** Until the cutover, it prints only the DNS records to change instead of the list. */

@@ -27,6 +27,8 @@ export const NormalItem = z.object({
   server: z.string().optional(),
   dns: SiteHandover.shape.dns.optional(),
   dns_commands: SiteHandover.shape.dns_commands,
+  /** The recovery has switched these records, so they only need a lookup. */
+  is_switched: z.boolean().optional(),
   /** The action items that it stands for and that are open, as RUNBOOK/ID. */
   action_items: z.array(z.string()).optional(),
   /** The systems whose read-only key a refresh installs on the new site. */

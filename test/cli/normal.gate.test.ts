@@ -149,6 +149,21 @@ it('runs the other backup jobs after one has failed, except those that may prune
   expect(stderr).toMatch(/dump failed.*code 3.*prune was not run/su);
 });
 
+it('asks only for a lookup of the records that the recovery has switched', async () => {
+  const dns = [{ name: 'notes.example.com', type: 'A' as const, old: '192.0.2.1', new: '192.0.2.2' }];
+  const listAfter = async (has_switched_dns: boolean): Promise<string> => {
+    const moved = { cutover_at: new Date().toISOString(), needs_key: false, awaits_dns: true, has_switched_dns };
+    await record((journal) => {
+      recordNewSite(journal, site, { dns, paused: [], comparison: null });
+      recordSiteEvent(journal, { type: 'normal.moved', data: { rebuild: site.rebuild, ...moved } });
+    });
+    return (await cli.run('normal')).stdout;
+  };
+  expect(await listAfter(false)).toMatch(/DNS records to change:\s+notes.example.com/u);
+  expect(await listAfter(true)).toMatch(/DNS records to verify:\s+notes.example.com/u);
+  expect(await states()).toMatchObject({ dns: 'open' });
+});
+
 const asServer = { address: 'new', is_server: true };
 const NO_WORK = { dns: [], paused: [], comparison: null };
 

@@ -137,6 +137,7 @@ describe("the team's own scripts", { timeout: FIRST_START_MS }, () => {
     expect(await recover('--provision', '--param', 'ferry:unknown=1')).toMatchObject({ status: 2 });
     const { status, stdout, stderr } = await recover('--provision');
     expect(status, stdout + stderr).toBe(0);
+    expect(stdout).toContain('DNS records to verify:');
     expect(takeCalls()).toEqual([`apply with ${CLOUD_TOKEN}`, 'dns ferry.pier.test tickets.pier.test']);
     const query = "--query=ResourceRecordSets[?Type=='A'].ResourceRecords[0].Value";
     const records = moto.aws(

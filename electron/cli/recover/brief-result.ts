@@ -8,7 +8,7 @@ import { viewNormalList } from '../../engine/features/return-to-normal/find-item
 import { paintSign } from '../comparison-text.ts';
 import { formatHandover } from '../handover-text.ts';
 import { formatBriefHealth } from '../health-text.ts';
-import { describeOpenRecords, formatNextStep } from '../normal-text.ts';
+import { describeOpenRecords, formatNextStep, formatPausedArchiving } from '../normal-text.ts';
 import { toOneLine } from '../printable.ts';
 import type { Session } from '../session.ts';
 import type { Terminal } from '../terminal.ts';
@@ -53,7 +53,7 @@ export function printBriefResult(
       ? []
       : [runs.length === 1 ? heading : `${systemName(run.system)}. ${heading}`, ...rest];
   });
-  const next = list === null ? [] : formatNextStep(session, list);
+  const next = list === null ? [] : [...formatPausedArchiving(session, list), ...formatNextStep(session, list)];
   const sections = [
     systems,
     handover,

@@ -9,11 +9,12 @@ const section = (title: string, lines: readonly string[]): string[] =>
 export const describeLists = (lists: readonly HandoverList[]): string[] =>
   lists.flatMap(({ title, lines }) => section(`${title}:`, lines));
 
-export function describeDnsChanges(handover: Pick<SiteHandover, 'dns' | 'dns_commands'>): string[] {
+export function describeDnsChanges(handover: Pick<SiteHandover, 'dns' | 'dns_commands'>, isSwitched = false): string[] {
   const records = handover.dns.map(
     (one) => `${nameRecord(one)}  ${one.type}  ${one.old || DNS_TEXTS.noOld} → ${one.new || DNS_TEXTS.noNew}`,
   );
-  return [...section('DNS records to change:', records), ...describeLists(listDnsCommands(handover))];
+  const title = isSwitched ? 'DNS records to verify:' : 'DNS records to change:';
+  return [...section(title, records), ...describeLists(listDnsCommands(handover))];
 }
 
 export function describeKeptItems(kept: readonly KeptItem[]): string[] {

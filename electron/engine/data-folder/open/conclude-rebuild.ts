@@ -17,6 +17,7 @@ import type { Journal } from '../../audit-log/journal/journal.ts';
 import { runbookOf } from '../../recovery/run/state/plan.ts';
 import { listKeptData } from '../../recovery/run/state/kept-data.ts';
 import { listNeighbourContent } from '../../recovery/incident/neighbour-content.ts';
+import { hasSwitchedDns } from '../../recovery/incident/dns-sharers.ts';
 import { findIncident } from '../../recovery/incident/incidents.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import {
@@ -226,6 +227,7 @@ export function createRebuildRecords(
         cutover_at: folder.runs.view(run).restored_at,
         needs_key: needsKey,
         awaits_dns: true,
+        has_switched_dns: hasSwitchedDns(folder.runs.stateOf(run)),
       };
       recordSiteEvent(folder.journal, { type: 'normal.moved', data });
     },

@@ -11,6 +11,8 @@ import type { IncidentRecord } from './read-incidents.ts';
 const switchOf = ({ order }: RunState): StepState | undefined =>
   order.find(({ plan }) => plan.block.at?.verb === 'switch-dns');
 
+export const hasSwitchedDns = (run: RunState): boolean => switchOf(run)?.state === 'succeeded';
+
 const isCutOver = ({ steps }: RunState): boolean => steps.get(CUTOVER_STEP)?.state === 'succeeded';
 const isOpen = ({ finished, aborted }: RunState): boolean => finished === null && aborted === null;
 
@@ -34,14 +36,13 @@ export function listDnsSharers(
     const script = runbookOf(other.plan, '').system?.definition.scripts?.dns;
     return script?.sha256 === sha256 && switchOf(other) !== undefined;
   });
-  const hasSwitched = (other: RunState): boolean => switchOf(other)?.state === 'succeeded';
   const isDue = (other: RunState): boolean =>
     isOpen(other) && isCutOver(other) && !isFinalStepStatus(switchOf(other)?.state ?? 'skipped');
   // The script of a system that has no run yet is not known.
   const pending = listPendingPlans(incident, runs).flatMap(({ runbook, failure }) => (failure === null ? runbook : []));
   return {
     due: sharers.filter(isDue).map(({ id }) => id),
-    switched: sharers.filter(hasSwitched).map(({ id }) => id),
+    switched: sharers.filter(hasSwitchedDns).map(({ id }) => id),
     awaited: [
       ...sharers.filter((other) => isOpen(other) && !isCutOver(other)).map(({ created }) => created.system),
       ...incident.members.filter(({ runbook }) => pending.includes(runbook.id)).map(({ system }) => system),

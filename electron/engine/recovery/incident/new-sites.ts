@@ -51,6 +51,8 @@ const SiteEvent = z.discriminatedUnion('type', [
     cutover_at: z.string().nullable(),
     needs_key: z.boolean(),
     awaits_dns: z.boolean().exactOptional(),
+    /** The step with the DNS script has succeeded. */
+    has_switched_dns: z.boolean().exactOptional(),
   }),
   defineEvent('normal.releasing', { rebuild: z.string(), item: z.string() }),
   defineEvent('normal.backing-up', { rebuild: z.string(), item: z.string() }),
@@ -59,6 +61,7 @@ const SiteEvent = z.discriminatedUnion('type', [
 ]);
 type SiteEvent = z.infer<typeof SiteEvent>;
 type Opened = Omit<Extract<SiteEvent, { type: 'normal.opened' }>['data'], 'work'>;
+type Moved = Omit<Extract<SiteEvent, { type: 'normal.moved' }>['data'], 'rebuild'>;
 
 /** The item under which the state of the read-only key is recorded. It is listed as part of the refresh. */
 export const KEY_ITEM = 'key';
@@ -66,7 +69,7 @@ export const KEY_ITEM = 'key';
 export interface NewSite extends Opened, RemainingWork {
   findings: Finding[];
   opened_at: string;
-  moved: { cutover_at: string | null; needs_key: boolean; awaits_dns?: boolean } | null;
+  moved: Moved | null;
   /** The first refresh that succeeded after the move and after the last release, or else the last that failed. */
   refresh: { at: string; error: string | null } | null;
   /** The latest result of each item. */

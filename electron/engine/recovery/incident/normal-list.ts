@@ -52,7 +52,10 @@ export const isUnfinished = (list: NormalProgress): boolean => list.done < list.
 
 /** One item stands for all systems. While it is open, it names only those that lack something. */
 export function combine(
-  head: Pick<NormalItem, 'kind' | 'title' | 'dns' | 'dns_commands' | 'needs_key' | 'findings' | 'server'> & {
+  head: Pick<
+    NormalItem,
+    'kind' | 'title' | 'dns' | 'dns_commands' | 'is_switched' | 'needs_key' | 'findings' | 'server'
+  > & {
     id?: string;
   },
   sites: readonly NewSite[],
@@ -102,21 +105,25 @@ function latestOf(instants: readonly string[]): string | undefined {
 }
 
 export const DNS_ITEM = 'dns';
+const NOT_RESOLVED = 'It is not known yet whether the names resolve to the new site.';
 
 function listDns(all: readonly NewSite[]): NormalItem[] {
   const sites = all.filter(({ dns, served_dns: served = [] }) => dns.length + served.length > 0);
   const dns = mergeRecords(sites.flatMap((site) => site.dns));
   const unfinished = sites.filter(({ results }) => results.get(DNS_ITEM)?.state !== 'done');
   const commands = unfinished.flatMap(({ dns_commands = [] }) => dns_commands);
+  const isSwitched = sites.every(({ moved }) => moved?.has_switched_dns === true);
   const head = {
     kind: DNS_ITEM,
     title: 'Switch DNS',
     dns,
+    is_switched: isSwitched,
     ...(commands.length > 0 && { dns_commands: commands }),
   } as const;
   return combine(head, sites, ({ moved }) => {
     if (moved?.cutover_at == null) return open('The cutover has not been confirmed.');
-    if (moved.awaits_dns === true) return open('It is not known yet whether the names resolve to the new site.');
+    if (moved.has_switched_dns === true) return open(`The recovery has switched DNS. ${NOT_RESOLVED}`);
+    if (moved.awaits_dns === true) return open(NOT_RESOLVED);
     return { ...done(`Confirmed at the cutover on ${formatMinute(moved.cutover_at)}, not verified.`), is_manual: true };
   });
 }
@@ -164,6 +171,7 @@ function describeCaution({ schedule, backup, effect, is_routine, units = [] }: P
   if (is_routine === true) return repeats;
   if (backup === undefined) return `${repeats} Its code was not read, so check that it prunes no backups.`;
   const where = backup.destination ?? 'the same location as on the old site';
+  if (backup.is_wal === true) return `New commits are not archived until you release it. It writes to ${where}.`;
   if (backup.may_prune === false) return `${when}It writes to ${where}. No command that prunes was found in it.`;
   return `${when}It writes to ${where}, and may prune the old restore points.`;
 }

@@ -80,7 +80,9 @@ function Details({ item, summary, runs }: ItemProps) {
           </div>
         </details>
       )}
-      {dns !== undefined && dns.length > 0 && <DnsRecords dns={dns} isPending={state !== 'done'} />}
+      {dns !== undefined && dns.length > 0 && (
+        <DnsRecords dns={dns} isPending={state !== 'done' && item.is_switched !== true} />
+      )}
       <DnsCommands dns_commands={item.dns_commands} />
       {keys.length > 0 && state !== 'done' && <KeysToInstall systems={keys} />}
       {rotation !== undefined && <SecretTables rotation={rotation} />}
