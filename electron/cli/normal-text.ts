@@ -32,7 +32,7 @@ const SIGNS: Readonly<Record<NormalState | 'manual', readonly [Colour, string]>>
   manual: ['dim', '◇'],
 };
 
-function argsOf({ id, kind, server = '' }: NormalItem): string[] {
+function argsOf({ id, kind, systems, server = '' }: NormalItem): string[] {
   switch (kind) {
     case 'dns':
       return ['verify-dns'];
@@ -46,6 +46,10 @@ function argsOf({ id, kind, server = '' }: NormalItem): string[] {
       return ['verify'];
     case 'reboot':
       return ['reboot', server];
+    case 'standby':
+      return ['seed-standby', ...systems];
+    case 'failback':
+      return ['fail-back', ...systems];
     default:
       return ['confirm', id, '--reason', 'REASON'];
   }
@@ -55,6 +59,8 @@ function argsOf({ id, kind, server = '' }: NormalItem): string[] {
 function commandOf(item: NormalItem, incident: string): string[] {
   if (item.kind === 'nightly') return ['timer', 'set'];
   if (item.kind === 'kit') return ['kit', 'pack', 'FOLDER'];
+  // A system has one failback, whatever the incident.
+  if (item.kind === 'standby' || item.kind === 'failback') return ['normal', ...argsOf(item)];
   return ['normal', ...argsOf(item), '--incident', incident];
 }
 

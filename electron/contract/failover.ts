@@ -24,6 +24,18 @@ export const failoverIdOf = (system: string): string => `${system}-promote-stand
 
 export const isFailover = ({ id, system }: Pick<FrontMatter, 'id' | 'system'>): boolean => id === failoverIdOf(system);
 
+export const PROMOTE_STEP = 'promote';
+
+/** The systems of the old primary and of the standby that was promoted. */
+export const FailoverPair = z.object({ primary: z.string(), standby: z.string() });
+export type FailoverPair = z.infer<typeof FailoverPair>;
+
+export const describeSeeding = ({ primary, standby }: FailoverPair): string =>
+  `This stops PostgreSQL on ${systemName(primary)}, moves its data aside, and copies that of ${systemName(standby)}. Keep clients away from ${systemName(primary)} until then.`;
+
+export const describeFailback = ({ primary, standby }: FailoverPair): string =>
+  `This stops ${systemName(standby)}, and promotes ${systemName(primary)} once it has every row. Writes fail until you have switched the clients back. To stay on ${systemName(standby)}, mark this item as done.`;
+
 export const NOT_AFTER_DAMAGE = 'Never promote it after an attack or data damage, which it has received too.';
 
 export function describeStandby({

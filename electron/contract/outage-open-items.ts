@@ -131,8 +131,8 @@ export function describeFailedReboots({ incident }: IncidentSummary): string[] {
 function describeReturnToNormal(items: NonNullable<IncidentFacts['normal']>, isComplete: boolean): string[] {
   const open = items.filter(({ kind, is_done }) => !is_done && kind !== 'rotation' && kind !== 'reboot');
   if (isComplete) return open.map(({ title, detail }) => `${title}. ${detail}`);
-  return [...Map.groupBy(open, ({ kind }) => kind).values()].flatMap((same) =>
-    same.length === 1 ? same.map(({ title }) => `${title}.`) : `Release ${same.length} paused jobs.`,
+  return [...Map.groupBy(open, ({ kind }) => kind)].flatMap(([kind, same]) =>
+    kind === 'job' && same.length > 1 ? `Release ${same.length} paused jobs.` : same.map(({ title }) => `${title}.`),
   );
 }
 

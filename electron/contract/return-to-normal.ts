@@ -1,6 +1,7 @@
 /** The list of what remains after a recovery, until the new site is protected again. */
 import { z } from 'zod';
 import { PausedJob, SiteHandover } from './rebuild.ts';
+import { FailoverPair } from './failover.ts';
 import { Finding } from './findings.ts';
 import { GitComparison } from './gitops.ts';
 import { SecretRotation } from './secret-rotation.ts';
@@ -9,9 +10,23 @@ export const NormalState = z.enum(['open', 'failed', 'done']);
 export type NormalState = z.infer<typeof NormalState>;
 
 export const NormalItem = z.object({
-  /** The kind, SYSTEM/NAME for a job, or reboot:SERVER. */
+  /** The kind, SYSTEM/NAME for a job, reboot:SERVER, or NAME:SYSTEM after a failover. */
   id: z.string(),
-  kind: z.enum(['differences', 'dns', 'job', 'rotation', 'images', 'refresh', 'backup', 'reboot', 'nightly', 'kit']),
+  kind: z.enum([
+    'differences',
+    'dns',
+    'job',
+    'rotation',
+    'images',
+    'refresh',
+    'backup',
+    'reboot',
+    'nightly',
+    'kit',
+    'standby',
+    'failback',
+    'manual',
+  ]),
   systems: z.array(z.string()),
   title: z.string(),
   /** The evidence, or what is still missing. */
@@ -25,6 +40,7 @@ export const NormalItem = z.object({
   findings: z.array(Finding).optional(),
   /** The address of the server to reboot. */
   server: z.string().optional(),
+  pair: FailoverPair.optional(),
   dns: SiteHandover.shape.dns.optional(),
   dns_commands: SiteHandover.shape.dns_commands,
   /** The recovery has switched these records, so they only need a lookup. */
@@ -88,6 +104,9 @@ export const NORMAL_METHODS = {
   'normal.verify-dns': { params: Request.pick({ incident: true }), result: Nothing },
   'normal.refresh': { params: Request, result: Nothing },
   'normal.reboot': { params: Request.extend({ server: z.string() }), result: Nothing },
+  /** `system` is that of the old primary. */
+  'normal.seed-standby': { params: Request.extend({ system: z.string() }), result: Nothing },
+  'normal.fail-back': { params: Request.extend({ system: z.string() }), result: Nothing },
   'normal.verify': { params: Request.pick({ incident: true }), result: Nothing },
   /** Runs the released backup jobs, and then verifies. */
   'normal.back-up': { params: Request, result: Nothing },

@@ -32,6 +32,10 @@ import type { ListSource } from '../../engine/features/return-to-normal/list-pre
 import { testReboot } from '../../engine/features/return-to-normal/test-reboot.ts';
 import { Duration, durationSeconds } from '../../contract/scalars.ts';
 import { DNS_ITEM, rebootItem } from '../../engine/recovery/incident/normal-list.ts';
+import { describeFailback, describeSeeding, type FailoverPair } from '../../contract/failover.ts';
+import { failBack } from '../../engine/features/return-to-normal/failback/fail-back.ts';
+import { seedOldPrimary } from '../../engine/features/return-to-normal/failback/seed-old-primary.ts';
+import { findFailover } from '../../engine/features/return-to-normal/failback/server-pair.ts';
 import { verifyDns } from '../../engine/features/return-to-normal/verify-dns.ts';
 
 const INCIDENT_OPTION = ['--incident <id>', 'incident ID (default: the latest one with open items)'] as const;
@@ -57,6 +61,8 @@ export function normalCommand(): CliCommand {
     .addCommand(moveImagesCommand())
     .addCommand(refreshCommand())
     .addCommand(verifyCommand())
+    .addCommand(seedStandbyCommand())
+    .addCommand(failBackCommand())
     .addCommand(rebootCommand())
     .addCommand(confirmCommand());
 }
@@ -225,6 +231,35 @@ async function backUp(session: Session, incident: string, options: Options): Pro
   if (!(await agrees(session, options, 'Run now?'))) throw needsConsent();
   const onJob = (name: string): void => terminal.progress(`Running ${name}…`);
   await untilInterrupted((signal) => runBackupJobs(folder, { incident, by: actorName(options.by), signal, onJob }));
+}
+
+function seedStandbyCommand(): CliCommand {
+  return failbackCommand('seed-standby', describeSeeding, seedOldPrimary).description(
+    'after a failover, make the old primary a standby of the promoted server; its data is kept',
+  );
+}
+
+function failBackCommand(): CliCommand {
+  return failbackCommand('fail-back', describeFailback, failBack).description(
+    'make the seeded server the primary again, without losing a row',
+  );
+}
+
+function failbackCommand(name: string, caution: (pair: FailoverPair) => string, work: typeof failBack): CliCommand {
+  return new CliCommand(name)
+    .argument('<system>', 'the system of the old primary')
+    .option(...YES_OPTION)
+    .option(...BY_OPTION)
+    .example(`blackstart normal ${name} db1`)
+    .handle(async (session, system: string, options: Options) => {
+      const folder = session.writer();
+      const { incident, standby } = findFailover(folder, system);
+      session.terminal.progress(caution({ primary: system, standby: standby.system }));
+      if (!(await agrees(session, options, 'Continue?'))) throw needsConsent();
+      const onStage = (stage: string): void => session.terminal.progress(`${stage}…`);
+      await untilInterrupted((signal) => work(folder, { system, by: actorName(options.by), signal, onStage }));
+      return report(session, folder, incident);
+    });
 }
 
 function rebootCommand(): CliCommand {

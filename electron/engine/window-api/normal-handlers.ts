@@ -12,7 +12,11 @@ import type { EventPublisher, Handlers } from './serve-page.ts';
 import { moveServedImages } from '../features/return-to-normal/move-served-images.ts';
 import { listStolenSecrets } from '../audit-log/action-items/listed-secrets.ts';
 import { testReboot } from '../features/return-to-normal/test-reboot.ts';
+import { failBack } from '../features/return-to-normal/failback/fail-back.ts';
+import { seedOldPrimary } from '../features/return-to-normal/failback/seed-old-primary.ts';
 import { verifyDns } from '../features/return-to-normal/verify-dns.ts';
+
+const inTask = (task: Task) => ({ signal: task.signal, onStage: (stage: string) => task.report({ stage }) });
 
 export function normalHandlers(folder: DataFolder, publisher: EventPublisher, tasks: LongTasks, signal: AbortSignal) {
   const changing = async (work: () => Promise<void> | void) => {
@@ -48,6 +52,12 @@ export function normalHandlers(folder: DataFolder, publisher: EventPublisher, ta
         return refreshNewSite(folder, { ...request, signal: task.signal, onSystem, onCheck });
       }),
     'normal.reboot': (request) => changing(() => testReboot(folder, { ...request, signal })),
+    'normal.seed-standby': (request) =>
+      asTask(request.incident, 'Seeding the standby', (task) =>
+        seedOldPrimary(folder, { ...request, ...inTask(task) }),
+      ),
+    'normal.fail-back': (request) =>
+      asTask(request.incident, 'Failing back', (task) => failBack(folder, { ...request, ...inTask(task) })),
     'normal.verify': ({ incident }) => asTask(incident, 'Verifying the new backups', (task) => verify(incident, task)),
     'normal.back-up': (request) =>
       asTask(request.incident, 'Backing up the new site', async (task) => {

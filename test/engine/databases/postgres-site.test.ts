@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { findLaterLogins } from '../../../electron/engine/backups/formats/postgres-dump/later-logins.ts';
+import { followOldPrimary, followPromoted } from '../../../electron/engine/databases/postgres/failback.ts';
 import { describeStandby, parseConninfo } from '../../../electron/engine/databases/postgres/standby.ts';
 
 it.each([
@@ -22,4 +23,27 @@ it('finds the roles whose login a dump has changed, apart from the administrator
   expect(roles).toEqual(['rotated', 'hired', 'left']);
   expect(sql).toContain(`ALTER ROLE "rotated" LOGIN PASSWORD 'md5new';`);
   expect(sql).toContain('ALTER ROLE "left" PASSWORD NULL;');
+});
+
+const replication = (conninfo: string, slot = '') => ({ conninfo, slot });
+const SECRET = String.raw`user=copy password='it\'s a \\'`;
+
+it("lets the old primary use its standby's login, but not its name or slot", () => {
+  const own = replication(`${SECRET} host=db.mill.test hostaddr=192.0.2.1 application_name=desk`, 'desk');
+  expect(followPromoted(own, { address: '192.0.2.2', port: 5433 })).toEqual({
+    service: "[primary]\nuser=copy\npassword=it's a \\\nhost=192.0.2.2\nport=5433",
+    slot: 'blackstart_failback',
+    primary_settings: [
+      String.raw`primary_conninfo = 'user=copy password=''it\\''s a \\\\'' host=192.0.2.2 port=5433'`,
+      "primary_slot_name = 'blackstart_failback'",
+    ].join('\n'),
+  });
+});
+
+it.each([
+  ['host=db.mill.test application_name=desk', 'host=db.mill.test application_name=desk hostaddr=192.0.2.9 port=5432'],
+  ['postgresql://copy@192.0.2.1:5432', 'host=192.0.2.9 port=5432 user=copy'],
+])('points %s at the address that the old primary has now', (conninfo, expected) => {
+  const { primary_settings } = followOldPrimary(replication(conninfo), { address: '192.0.2.9', port: 5432 });
+  expect(primary_settings).toBe(`primary_conninfo = '${expected}'\nprimary_slot_name = ''`);
 });

@@ -60,7 +60,17 @@ const BY_TOPIC = {
   baseline: ['storing', 'removing'],
   inventory: ['ignored', 'reopened'],
   access: ['installing'],
-  normal: ['opened', 'moved', 'releasing', 'backing-up', 'moving-images', 'rebooting', 'result'],
+  normal: [
+    'opened',
+    'moved',
+    'releasing',
+    'backing-up',
+    'moving-images',
+    'rebooting',
+    'result',
+    'failover',
+    'failback',
+  ],
   images: ['serving', 'starting', 'waiting', 'stopping'],
   difference: ['accepted', 'reopened'],
   escrow: [

@@ -1,12 +1,14 @@
 /** Reads where a streaming standby gets its data, and seeds a new one from there. */
 import { z } from 'zod';
 import { ADDRESSING } from '../../../contract/databases.ts';
-import { shellText } from '../../../contract/quoting.ts';
+import type { DatabaseServer } from '../../../contract/snapshot.ts';
 import { attempt } from '../../base/platform/attempt.ts';
+import { formatAssignments } from '../../base/shell/assignments.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { DatabaseReading } from '../core/database-reading.ts';
 import type { PackagedServer } from '../server-engine.ts';
 
+const FUNCTIONS = scriptFile(new URL('./standby.sh', import.meta.url));
 const SEED = scriptFile(new URL('./seed-standby.sh', import.meta.url));
 const PAIR = /(\w+)\s*=\s*(?:'((?:[^'\\]|\\.)*)'|((?:[^\s\\]|\\.)*))/gsu;
 
@@ -49,17 +51,32 @@ export function describeStandby(settings: StandbySettings): DatabaseReading['sta
   return { primary, settings: JSON.stringify(settings) };
 }
 
-export const seedStandby: NonNullable<PackagedServer['seedStandby']> = (server, stored, adapt) => {
-  const { conninfo, slot, auto_conf: autoConf } = StandbySettings.parse(JSON.parse(stored));
-  const options = [...parseConninfo(adapt(conninfo ?? ''))].filter(([, value]) => !value.includes('\n'));
-  const variables = {
+export type StandbyServer = Pick<DatabaseServer, 'id' | 'data_directory' | 'version' | 'port'>;
+
+/** Returns the content of a service file with these connection options. */
+export function formatService(options: ReadonlyMap<string, string>): string {
+  const lines = [...options].map((pair) => pair.join('='));
+  return ['[primary]', ...lines.filter((line) => !line.includes('\n'))].join('\n');
+}
+
+/** Returns a script that can call the functions of standby.sh. */
+export function formatStandbyScript(server: StandbyServer, variables: Record<string, string>, script: string): string {
+  const assignments = formatAssignments({
     unit: server.id,
     folder: server.data_directory ?? '',
     major: String(Number.parseInt(server.version ?? '', 10)),
     port: String(server.port),
+    ...variables,
+  });
+  return [...assignments, FUNCTIONS, script].join('\n');
+}
+
+export const seedStandby: NonNullable<PackagedServer['seedStandby']> = (server, stored, adapt) => {
+  const { conninfo, slot, auto_conf: autoConf } = StandbySettings.parse(JSON.parse(stored));
+  const variables = {
     slot: slot ?? '',
-    service: ['[primary]', ...options.map((pair) => pair.join('='))].join('\n'),
+    service: formatService(parseConninfo(adapt(conninfo ?? ''))),
     auto_conf: adapt(Buffer.from(autoConf ?? '', 'base64').toString()),
   };
-  return [...Object.entries(variables).map(([name, value]) => `${name}=${shellText(value)}`), SEED].join('\n');
+  return formatStandbyScript(server, variables, SEED);
 };

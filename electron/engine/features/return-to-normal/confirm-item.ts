@@ -3,6 +3,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { toNoteLine } from '../../base/signed-note/note.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { recordFailbackResult } from '../../recovery/incident/failovers.ts';
 import { recordSiteEvent } from '../../recovery/incident/new-sites.ts';
 import { findItem } from './find-item.ts';
 
@@ -26,8 +27,11 @@ export function confirmItem(
     return;
   }
   const text = `Marked as done by ${by}, not verified: ${toSentence(reason)}`;
-  for (const { rebuild } of sites) {
-    const data = { rebuild, item: item.id, state: 'done', text, is_manual: true } as const;
-    recordSiteEvent(journal, { type: 'normal.result', data }, by);
+  const result = { state: 'done', text, is_manual: true } as const;
+  if (item.pair !== undefined) {
+    if (item.state !== 'done') recordFailbackResult(journal, request, result);
+    return;
   }
+  for (const { rebuild } of sites)
+    recordSiteEvent(journal, { type: 'normal.result', data: { rebuild, item: item.id, ...result } }, by);
 }

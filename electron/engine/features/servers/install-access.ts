@@ -2,7 +2,8 @@
 import { hash } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import { describeError, EngineError } from '../../../contract/errors.ts';
-import { shellText } from '../../../contract/quoting.ts';
+import { formatAssignments } from '../../base/shell/assignments.ts';
+import { runScript } from '../../snapshots/sources/run-script.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { lastWords } from '../../base/tool/last-words.ts';
 import { entriesOfSystem, RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
@@ -14,7 +15,7 @@ import { platformOf } from '../../platforms/registry.ts';
 import { withField } from '../../runbooks/authoring/extend-text.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
-import { type HostAccess, logIn, type SourceFolder } from '../../snapshots/sources/host-access.ts';
+import { type HostAccess, type SourceFolder } from '../../snapshots/sources/host-access.ts';
 import { needsNoKey, type ReadOnlyKey } from '../../snapshots/sources/read-only-key.ts';
 import { withInventoryRole } from '../../platforms/kubernetes/read/inventory-role.ts';
 import { accessToCluster } from '../../platforms/kubernetes/read/kubernetes-source.ts';
@@ -80,17 +81,12 @@ async function installKey(access: HostAccess, key: ReadOnlyKey, signal: AbortSig
     key_line: key.authorized_keys,
     uses_sudo: access.place !== 'laptop' && access.place.sudo === true ? 'yes' : '',
   };
-  const assignments = Object.entries(variables).map(([name, value]) => `${name}=${shellText(value)}`);
-  const login = logIn(access);
-  const stop = (): void => login.stop();
-  const timer = setTimeout(stop, TIMEOUT_MS);
-  signal.addEventListener('abort', stop);
-  // The braces make the shell run nothing unless the whole script has arrived.
-  login.write(['{', ...assignments, INSTALL, 'exit', '}', ''].join('\n'));
-  const { exitCode, stderr } = await login.ended;
-  clearTimeout(timer);
-  signal.removeEventListener('abort', stop);
-  stop();
+  const script = [...formatAssignments(variables), INSTALL].join('\n');
+  const { exitCode, stderr } = await runScript(
+    access,
+    script,
+    AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
+  );
   if (exitCode !== 0)
     throw new EngineError('refused', `The key could not be installed on ${key.host} (${lastWords(stderr)}).`, {
       hint: 'Log in as root or with sudo. To install it manually, run: blackstart system access NAME',

@@ -27,7 +27,7 @@ import { selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { namespaceOfRun } from './cluster-plans.ts';
-import { refuseUnsafeFailover } from './failover/offer-failovers.ts';
+import { createFailoverEvents, refuseUnsafeFailover } from './failover/offer-failovers.ts';
 import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { hasSandboxSite, listChoices, siteKeyOf, hostSpecOf } from './select-systems.ts';
@@ -99,7 +99,8 @@ export async function recordStart(
     })),
     ...[...new Set(systems.map(siteKeyOf))].flatMap((site) => confirmSite(request, { ...of, site })),
   ];
-  journal.appendAll(events.map(toEntry));
+  const failovers = request.mode === 'live' ? createFailoverEvents(folder, incident, systems) : [];
+  journal.appendAll([...events.map(toEntry), ...failovers]);
   return { incident, systems, isJointRehearsal };
 }
 

@@ -8,6 +8,7 @@ import { formatUtcDateTime, joinWithAnd, pluralize, systemName, toSentence } fro
 import { readActionItems } from '../../audit-log/action-items/action-items.ts';
 import { readSecretLists } from '../../audit-log/action-items/listed-secrets.ts';
 import { actionItemKey, listActionItems } from '../../audit-log/action-items/reduce-action-items.ts';
+import { listFailbackItems, readFailovers } from './failovers.ts';
 import { type ItemResult, KEY_ITEM, type NewSite, readNewSites, type SiteJournal } from './new-sites.ts';
 import { readIncidents } from './read-incidents.ts';
 import { countFindings, type Finding, findingsFor, mergeFindings } from '../../../contract/findings.ts';
@@ -24,9 +25,11 @@ export function readNormalList(
   journal: SiteJournal,
   incident: string,
   allSites = readNewSites(journal),
+  allFailovers = readFailovers(journal),
 ): ReturnToNormal | null {
   const sites = allSites.filter((site) => site.incident === incident);
   const findings = sites.flatMap((site) => findingsOfSite(journal, site));
+  const failovers = allFailovers.filter((failover) => failover.incident === incident);
   const items = [
     ...listFindings(sites, findings),
     ...listDns(sites),
@@ -35,6 +38,7 @@ export function readNormalList(
     ...listImages(sites),
     ...listRefresh(sites),
     ...listBackup(sites),
+    ...failovers.flatMap((failover) => listFailbackItems(failover)),
   ];
   if (items.length === 0) return null;
   return { incident, done: items.filter(({ state }) => state === 'done').length, total: items.length, items };
@@ -43,9 +47,10 @@ export function readNormalList(
 /** Returns the lists of all incidents, latest first. */
 export function readNormalLists(journal: SiteJournal): ReturnToNormal[] {
   const sites = readNewSites(journal);
+  const failovers = readFailovers(journal);
   return readIncidents(journal)
     .toReversed()
-    .flatMap(({ id }) => readNormalList(journal, id, sites) ?? []);
+    .flatMap(({ id }) => readNormalList(journal, id, sites, failovers) ?? []);
 }
 
 export const isUnfinished = (list: NormalProgress): boolean => list.done < list.total;

@@ -1,6 +1,7 @@
 /** A throwaway host needs only a POSIX shell and util-linux, so the same scripts create it here and over SSH. */
 import { SANDBOX_ADDRESS } from '../../../contract/application.ts';
 import { shellText } from '../../../contract/quoting.ts';
+import { formatAssignments } from '../../base/shell/assignments.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { ID_FUNCTIONS, REMOVE_HOST } from '../../base/tool/subordinate-ids.ts';
 import { DATA_DISK, FOLDERS_ROOT, ON_DISK } from './disk-folders.ts';
@@ -28,8 +29,7 @@ const withKind = (script: string): string => `${KIND}\n${script}`;
 const withFunctions = (script: string): string => `${ID_FUNCTIONS}\n${script}`;
 
 function withVariables(variables: Readonly<Record<string, string>>, script: string): string {
-  const assignments = Object.entries(variables).map(([name, value]) => `${name}=${shellText(value)}`);
-  return [...assignments, script].join('\n');
+  return [...formatAssignments(variables), script].join('\n');
 }
 
 /** Each script is a file in the host's folder, and finds the others there. */

@@ -8,6 +8,7 @@ import {
   type NormalItem,
   type ReturnToNormal,
 } from '../../../../electron/contract/return-to-normal.ts';
+import { describeFailback, describeSeeding } from '../../../../electron/contract/failover.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
@@ -50,8 +51,15 @@ function KeysToInstall({ systems }: { systems: readonly string[] }) {
   );
 }
 
+function cautionOf({ kind, job, pair }: NormalItem): string | undefined {
+  if (pair !== undefined && kind === 'standby') return describeSeeding(pair);
+  if (pair !== undefined && kind === 'failback') return describeFailback(pair);
+  return job?.caution;
+}
+
 function Details({ item, summary, runs }: ItemProps) {
   const { kind, state, detail, job, dns, needs_key: keys = [] } = item;
+  const caution = cautionOf(item);
   const rotation = kind === 'rotation' ? summary.incident?.rotation : undefined;
   if (kind === 'differences')
     return (
@@ -70,8 +78,8 @@ function Details({ item, summary, runs }: ItemProps) {
     );
   return (
     <>
-      {(job === undefined || state !== 'open') && <p className="anywhere">{detail}</p>}
-      {job !== undefined && state !== 'done' && <Notice tone="amber">{job.caution}</Notice>}
+      {(caution === undefined || state !== 'open') && <p className="anywhere">{detail}</p>}
+      {caution !== undefined && state !== 'done' && <Notice tone="amber">{caution}</Notice>}
       {job !== undefined && (
         <details className="folded">
           <summary>{NORMAL.command(job.site)}</summary>
@@ -93,19 +101,20 @@ function Details({ item, summary, runs }: ItemProps) {
 const isWide = ({ kind }: NormalItem): boolean =>
   ['differences', 'dns', 'rotation', 'images', 'backup', 'refresh'].includes(kind);
 
-type ItemAction = 'dns' | 'job' | 'images' | 'refresh' | 'reboot' | 'back-up' | 'verify' | 'confirm';
+const KINDS_WITH_ACTION = ['dns', 'job', 'images', 'refresh', 'reboot', 'standby', 'failback'] as const;
+
+type ItemAction = (typeof KINDS_WITH_ACTION)[number] | 'back-up' | 'verify' | 'confirm';
 
 function firstActionOf(kind: NormalItem['kind'], backupJobs: readonly NormalItem[]): ItemAction {
   if (kind === 'backup')
     return backupJobs.length > 0 && backupJobs.every(({ state }) => state === 'done') ? 'back-up' : 'verify';
-  return kind === 'dns' || kind === 'job' || kind === 'images' || kind === 'refresh' || kind === 'reboot'
-    ? kind
-    : 'confirm';
+  return KINDS_WITH_ACTION.find((one) => one === kind) ?? 'confirm';
 }
 
 function OpenItemDialog(props: ItemProps) {
   const { list, runs, item, onClose } = props;
   const { id, kind, title, server = '' } = item;
+  const [system = ''] = item.systems;
   const backupJobs = listBackupJobs(list);
   const [action, setAction] = useState(() => firstActionOf(kind, backupJobs));
   const task = useTask('normal');
@@ -119,6 +128,8 @@ function OpenItemDialog(props: ItemProps) {
     images: useCall('normal.move-images', { ...request, registry: registry.trim() }, onClose),
     refresh: useCall('normal.refresh', request, onClose),
     reboot: useCall('normal.reboot', { ...request, server }, onClose),
+    standby: useCall('normal.seed-standby', { ...request, system }, onClose),
+    failback: useCall('normal.fail-back', { ...request, system }, onClose),
     'back-up': useCall('normal.back-up', request, onClose),
     verify: useCall('normal.verify', { incident: list.incident }, onClose),
     confirm: useCall('normal.confirm', { ...request, item: id, reason }, onClose),

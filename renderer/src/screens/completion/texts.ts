@@ -81,6 +81,9 @@ const ITEM_BUTTONS: Readonly<Record<NormalItem['kind'], string>> = {
   reboot: 'Reboot…',
   nightly: 'Schedule…',
   kit: 'Pack…',
+  standby: 'Seed…',
+  failback: 'Fail back…',
+  manual: 'Confirm…',
 };
 
 export const ITEM_LABELS: Readonly<Record<NormalState | 'manual', StatusLabel>> = {
@@ -113,6 +116,8 @@ export const NORMAL = {
   needRegistry: 'Enter the registry.',
   refresh: { label: 'Refresh', busy: 'Refreshing…' },
   reboot: { label: 'Reboot now', busy: 'Waiting for up to 10 min…' },
+  standby: { label: 'Seed the standby', busy: 'Seeding…' },
+  failback: { label: 'Fail back now', busy: 'Failing back…' },
   preparation: 'Prepare for the next incident',
   confirm: { label: 'Mark as done', busy: 'Saving…' },
   manually: 'Mark as done instead…',

@@ -1,21 +1,26 @@
 /** Writes the runbook that promotes a standby. Its steps are those of the Veza example's failover, without the cluster. */
 import { rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { failoverIdOf, NOT_AFTER_DAMAGE } from '../../../../contract/failover.ts';
+import { dirname, join } from 'node:path';
+import { failoverIdOf, NOT_AFTER_DAMAGE, PROMOTE_STEP } from '../../../../contract/failover.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { FrontMatter } from '../../../../contract/front-matter.ts';
 import { systemName } from '../../../../contract/wording.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../../base/files/durable-file.ts';
 import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
-import { formatAddressMap, mapMovedHost, ownAddresses, reachedAddresses } from '../../../rebuild/addresses.ts';
+import { formatAddressMap, reachedAddresses } from '../../../rebuild/addresses.ts';
 import { escapeMarkdown, escapeTemplate, formatBlock, formatYaml } from '../../../runbooks/authoring/runbook-text.ts';
 import { signRunbooks } from '../../../runbooks/format/manifest.ts';
-import type { Standby } from './find-standbys.ts';
+import type { KnownStandby, Standby } from './find-standbys.ts';
+import { mapToStandby, toFailoverPair } from './failover-pair.ts';
 
 type Step = { title: string; text?: string } & Record<string, unknown>;
 
 const NO_RESPONSE = 2;
+const NEW_STANDBY = 'new-standby';
 const LAST_CHANGE = `SELECT to_char(pg_last_xact_replay_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
+
+/** "Return to normal" then seeds the old primary as the new standby. */
+const canFailBack = (standby: Standby): boolean => toFailoverPair(standby) !== null;
 
 const query = (id: string, title: string, sql: string, more: object = {}): Step => ({
   title,
@@ -55,8 +60,8 @@ function listFencing({ primary, primaryPort }: Standby): Step[] {
 }
 
 function listPromotion({ lastChange, isSynchronous }: Standby): Step[] {
-  const promote = query('promote', 'Promote the standby', 'SELECT pg_promote(true, 600)', {
-    text: 'It first replays all that it has received. You cannot fail back to the old primary.',
+  const promote = query(PROMOTE_STEP, 'Promote the standby', 'SELECT pg_promote(true, 600)', {
+    text: 'It first replays all that it has received. The old primary can then only come back as a standby.',
     expect: { equals: 't' },
     point_of_no_return: true,
   });
@@ -73,7 +78,8 @@ function listPromotion({ lastChange, isSynchronous }: Standby): Step[] {
   return [promote, ...(lastChange === null ? [] : [measure]), ...(isSynchronous ? desynchronise : []), write];
 }
 
-function listHandOver({ primary, host, server }: Standby): Step[] {
+function listHandOver(standby: Standby): Step[] {
+  const { primary, host, server } = standby;
   const [old, own] = [primary, host].map(({ system }) => escapeMarkdown(systemName(system)));
   const manual = (id: string, title: string, confirm: string, text: string): Step => ({
     title,
@@ -83,6 +89,12 @@ function listHandOver({ primary, host, server }: Standby): Step[] {
     confirm,
     budget: '15m',
   });
+  const newStandby = manual(
+    NEW_STANDBY,
+    'Create a new standby',
+    'A new standby streams, or the risk is accepted.',
+    'On a new server, run `pg_basebackup --write-recovery-conf` against the new primary. Never start the old data directory.',
+  );
   return [
     {
       ...manual(
@@ -97,14 +109,9 @@ function listHandOver({ primary, host, server }: Standby): Step[] {
       'backups-follow',
       'Back up the new primary',
       'A backup of the new primary has completed.',
-      `The backup job of ${old} is gone. Create one on ${own}, and add that server to Blackstart again. Then remove ${old}.`,
+      `The backup job of ${old} is gone. Create one on ${own}, at least until you fail back. If it stays the primary, add that server to Blackstart again, and remove ${old}.`,
     ),
-    manual(
-      'new-standby',
-      'Create a new standby',
-      'A new standby streams, or the risk is accepted.',
-      'On a new server, run `pg_basebackup --write-recovery-conf` against the new primary. Never start the old data directory.',
-    ),
+    ...(canFailBack(standby) ? [] : [newStandby]),
   ];
 }
 
@@ -121,6 +128,9 @@ function formatStage(title: string, steps: readonly Step[]): string {
 export const addressesAfterFailover = ({ front }: Runbook): string =>
   String(front.params?.['addresses']?.default ?? '');
 
+export const failoverPathOf = (dataDir: string, { primary, host }: KnownStandby): string =>
+  join(dataDir, 'failovers', primary.system, host.system, `${failoverIdOf(primary.system)}.runbook.md`);
+
 /**
  * The files are signed, unless the device key is locked.
  * @returns The path of the runbook.
@@ -130,7 +140,7 @@ export function writeFailoverRunbook(
   standby: Standby,
   { system, owner, targets }: FrontMatter,
 ): string {
-  const { primary, host, server, login, lastChange } = standby;
+  const { host, server, login, lastChange } = standby;
   const { ssh, port, via, identity, sudo } = login;
   const definition = {
     blackstart: 1,
@@ -143,7 +153,6 @@ export function writeFailoverRunbook(
       'standby-db': { postgres: 'postgres', port: server.port, on: 'standby' },
     },
   };
-  const addresses = mapMovedHost(reachedAddresses(primary), ownAddresses(host), reachedAddresses(host)[0] ?? null);
   const front = {
     blackstart: 1,
     id: failoverIdOf(system),
@@ -152,15 +161,16 @@ export function writeFailoverRunbook(
     severity: 'critical',
     scenario: 'The primary database is lost, and its standby still runs.',
     targets: { rto: targets?.rto, rpo: targets?.rpo, rpo_from: lastChange === null ? undefined : 'newest_row' },
-    params: { addresses: { type: 'string', default: formatAddressMap(addresses) } },
+    params: { addresses: { type: 'string', default: formatAddressMap(mapToStandby(standby)) } },
   };
   const stages = [
     formatStage('Fence', listFencing(standby)),
     formatStage('Promote', listPromotion(standby)),
     formatStage('Hand over', listHandOver(standby)),
+    ...(canFailBack(standby) ? [formatBlock('former-ids', { removed: [NEW_STANDBY] })] : []),
   ];
-  const folder = join(dataDir, 'failovers', system, host.system);
-  const path = join(folder, `${front.id}.runbook.md`);
+  const path = failoverPathOf(dataDir, standby);
+  const folder = dirname(path);
   withDiskErrors('writing the failover runbook', () => {
     rmSync(folder, { recursive: true, force: true });
     createPrivateFolder(folder);

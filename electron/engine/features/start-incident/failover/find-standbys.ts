@@ -7,24 +7,33 @@ import type { SurvivingStandby } from '../../../../contract/failover.ts';
 import type { TargetOf } from '../../../../contract/system.ts';
 import { iso } from '../../../../contract/wording.ts';
 import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
-import { listOwnSystemFiles } from '../../../data-folder/open/own-system-files.ts';
+import { listOwnSystemFiles, type OwnSystemFile } from '../../../data-folder/open/own-system-files.ts';
 import { isOnHostOf } from '../../../snapshots/links/provides.ts';
-import { type HostAccess, keyPathOf, logIn } from '../../../snapshots/sources/host-access.ts';
+import { type HostAccess, keyPathOf } from '../../../snapshots/sources/host-access.ts';
+import { runScript } from '../../../snapshots/sources/run-script.ts';
 import { accessTo } from '../../../snapshots/sources/source-request.ts';
 import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
 
 const ANSWER_MS = 10_000;
-const MAX_OUTPUT = 64 * 1024;
 const STATE_QUERY = `select 'standby-state', pg_is_in_recovery(),
   exists (select from pg_stat_wal_receiver where status = 'streaming' and last_msg_receipt_time > now() - interval '40 s'),
   current_setting('synchronous_standby_names') <> '', floor(extract(epoch from pg_last_xact_replay_timestamp()))`;
 
-export interface Standby {
+interface SshAccess extends HostAccess {
+  place: TargetOf<'ssh'>;
+}
+
+/** A standby, as the snapshots show it. */
+export interface KnownStandby {
   primary: Snapshot;
   /** The system that it runs in. */
   host: Snapshot;
   server: DatabaseServer;
   primaryPort: number;
+  access: SshAccess;
+}
+
+export interface Standby extends KnownStandby {
   login: TargetOf<'ssh'>;
   state: SurvivingStandby['state'];
   lastChange: string | null;
@@ -37,20 +46,10 @@ async function askStandby(
   access: HostAccess,
   port: number,
 ): Promise<Pick<Standby, 'state' | 'lastChange' | 'isSynchronous'> | null> {
-  const login = logIn(access);
-  const timer = setTimeout(() => login.stop(), ANSWER_MS);
-  login.write(`cd /; runuser -u postgres -- psql -XAtw --port ${port} postgres <<'SQL'\n${STATE_QUERY}\nSQL\nexit\n`);
-  let output = '';
-  for (
-    let next = await login.output.next();
-    next.done !== true && output.length < MAX_OUTPUT;
-    next = await login.output.next()
-  )
-    output += Buffer.from(next.value).toString();
-  clearTimeout(timer);
-  login.stop();
+  const script = `cd /; runuser -u postgres -- psql -XAtw --port ${port} postgres <<'SQL'\n${STATE_QUERY}\nSQL`;
+  const { stdout } = await runScript(access, script, AbortSignal.timeout(ANSWER_MS));
   const [answer, isInRecovery, isStreaming, isSynchronous, seconds] =
-    /^standby-state\|(\w)\|(\w)\|(\w)\|(\d{0,11})$/mu.exec(output) ?? [];
+    /^standby-state\|(\w)\|(\w)\|(\w)\|(\d{0,11})$/mu.exec(stdout) ?? [];
   if (answer === undefined) return null;
   const ofStandby = isStreaming === 't' ? 'streaming' : 'waiting';
   return {
@@ -74,31 +73,41 @@ function findPrimary(
   );
 }
 
-/** @param systems Those that are lost. A standby in one of them is not asked. */
-export async function findStandbys(folder: DataFolder, systems: readonly string[]): Promise<Standby[]> {
+/** Returns the login with all rights, because the read-only key cannot run a query. Null without an SSH address. */
+export function administratorAccessTo(folder: DataFolder, { path, definition }: OwnSystemFile): SshAccess | null {
+  const settings = definition.snapshot;
+  if (settings === undefined) return null;
+  const { place, ...access } = accessTo(folder, { settings, definition, baseDir: dirname(path) });
+  return place === 'laptop' || isLostAddress(place.ssh) ? null : { ...access, place, identity: undefined };
+}
+
+/** @param systems Those that are lost. A standby in one of them is left out. */
+export function listStandbys(folder: DataFolder, systems: readonly string[]): KnownStandby[] {
   const catalog = new SnapshotCatalog(folder.dataDir);
   const lost = systems
     .flatMap((system) => catalog.latest(system) ?? [])
     .filter((one) => one.database_servers.length > 0);
-  const others =
-    lost.length === 0
-      ? []
-      : listOwnSystemFiles(folder.library).filter(({ definition }) => !systems.includes(definition.system));
-  const asked = others.flatMap(({ path, definition }) => {
-    const host = catalog.latest(definition.system);
-    const settings = definition.snapshot;
-    if (host === null || settings === undefined) return [];
-    return host.database_servers.map(async (server): Promise<Standby[]> => {
+  if (lost.length === 0) return [];
+  const others = listOwnSystemFiles(folder.library).filter(({ definition }) => !systems.includes(definition.system));
+  return others.flatMap((file) => {
+    const host = catalog.latest(file.definition.system);
+    if (host === null) return [];
+    return host.database_servers.flatMap((server) => {
       const primary = findPrimary(host, server, lost);
       if (primary === undefined || server.standby_of === undefined) return [];
-      // The read-only key cannot run a query.
-      const access = { ...accessTo(folder, { settings, definition, baseDir: dirname(path) }), identity: undefined };
-      const { place } = access;
-      if (place === 'laptop' || isLostAddress(place.ssh)) return [];
-      const answer = await askStandby(access, server.port ?? 0);
-      const login = { ...place, identity: place.identity && keyPathOf(access, place.identity) };
-      return answer === null ? [] : [{ primary, host, server, primaryPort: server.standby_of.port, login, ...answer }];
+      const access = administratorAccessTo(folder, file);
+      return access === null ? [] : { primary, host, server, primaryPort: server.standby_of.port, access };
     });
+  });
+}
+
+export async function findStandbys(folder: DataFolder, systems: readonly string[]): Promise<Standby[]> {
+  const asked = listStandbys(folder, systems).map(async (known): Promise<Standby[]> => {
+    const { access, server } = known;
+    const answer = await askStandby(access, server.port ?? 0);
+    const { place } = access;
+    const login = { ...place, identity: place.identity && keyPathOf(access, place.identity) };
+    return answer === null ? [] : [{ ...known, login, ...answer }];
   });
   return (await Promise.all(asked)).flat();
 }

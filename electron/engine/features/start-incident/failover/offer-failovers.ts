@@ -9,10 +9,12 @@ import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
 import { listOwnSystemFiles } from '../../../data-folder/open/own-system-files.ts';
 import { linkStoredSystems } from '../../../snapshots/links/stored-links.ts';
 import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
-import type { IncidentPlan } from '../plan-incident.ts';
+import type { NewEvent } from '../../../audit-log/journal/journal.ts';
+import type { IncidentPlan, PlannedSystem } from '../plan-incident.ts';
 import { readRestoreTimeline } from '../restore-timeline.ts';
-import { writeFailoverRunbook } from './failover-runbook.ts';
-import { findStandbys, type Standby } from './find-standbys.ts';
+import { toFailoverPair } from './failover-pair.ts';
+import { failoverPathOf, writeFailoverRunbook } from './failover-runbook.ts';
+import { findStandbys, listStandbys, type Standby } from './find-standbys.ts';
 
 const MANAGERS = /patroni|repmgr|pg_autoctl|stolon/iu;
 
@@ -88,6 +90,20 @@ export async function refuseUnsafeFailover(
   );
   if (promoted !== undefined)
     throw new EngineError('waiting', describeStandby(toView(promoted)), {
-      hint: 'Stop that database first, or give a reason with --proceed-not-ready.',
+      hint: 'To seed the new server as a standby afterwards, give a reason with --proceed-not-ready, and switch no client to it. Otherwise, stop that database first.',
     });
+}
+
+/** The start of a live incident records them, for "Return to normal". */
+export function createFailoverEvents(
+  folder: DataFolder,
+  incident: string,
+  systems: readonly PlannedSystem[],
+): NewEvent[] {
+  const failovers = systems.filter(({ runbook }) => isFailover(runbook.front));
+  return failovers.flatMap(({ system, locator }) => {
+    const known = listStandbys(folder, [system]).find((one) => failoverPathOf(folder.dataDir, one) === locator);
+    const pair = known === undefined ? null : toFailoverPair(known);
+    return pair === null ? [] : { type: 'normal.failover', data: { incident, ...pair }, run: null, actor: 'engine' };
+  });
 }

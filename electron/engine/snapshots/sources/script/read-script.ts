@@ -11,6 +11,7 @@
 import { hash } from 'node:crypto';
 import { shellText } from '../../../../contract/quoting.ts';
 import { SNAPSHOT_LIMITS } from '../../../../contract/snapshot.ts';
+import { formatAssignments } from '../../../base/shell/assignments.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { SERVER_ENGINES, type EngineWithServer, ENGINES } from '../../../databases/registry.ts';
 import { ADDRESSING, SERVER_PRODUCTS, ServerProduct } from '../../../../contract/databases.ts';
@@ -124,8 +125,7 @@ export function readScript(subject: Subject, scope: ReadScope | null): string {
     // The extra byte shows that a file is too large.
     file_bytes: SNAPSHOT_LIMITS.fileBytes + 1,
   };
-  const assignments = Object.entries(variables).map(([name, value]) => `${name}=${shellText(String(value))}`);
-  return [...assignments, codeOf(subject)].join('\n');
+  return [...formatAssignments(variables), codeOf(subject)].join('\n');
 }
 
 export function encodeRequest(mark: string, verb: string, args: readonly string[]): string {
