@@ -28,7 +28,7 @@ import {
   createIncidentReader,
 } from '../../recovery/incident/read-incidents.ts';
 import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
-import { NONE_AWAITED } from '../../recovery/run/state/awaited-systems.ts';
+import { NONE_AWAITED, type ScriptOutcome } from '../../recovery/run/state/awaited-systems.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import { describeOperator, Operator } from '../../../contract/run/operator.ts';
 import { authenticateOperator, type StartRequest } from '../../recovery/run/manager/start.ts';
@@ -72,7 +72,7 @@ export class IncidentConductor {
   readonly #starting = new Map<string, Promise<StartFailure>>();
   readonly #resuming = new Set<string>();
   readonly #sharedChecks = new SharedWork<HealthRow[]>();
-  readonly #sharedScripts = new SharedWork<string | null>();
+  readonly #sharedScripts = new SharedWork<ScriptOutcome>();
   readonly #rehearsals: JointRehearsals;
   readonly #readIncidents: () => readonly IncidentRecord[];
   readonly #news: JournalEvent[] = [];

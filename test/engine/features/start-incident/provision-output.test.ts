@@ -23,6 +23,7 @@ function read(targets: string, knownHosts = '') {
 
 it('gives each site its target, whether a system or the old host names it', () => {
   expect(read('# new\r\n10.0.0.5 = ssh://root@10.1.0.5\r\n\r\nshop=kubernetes://dr')).toEqual({
+    problem: null,
     targets: { '10.0.0.5': 'ssh://root@10.1.0.5', 'kubernetes://prod': 'kubernetes://dr' },
     hostKeys: [],
   });
@@ -34,7 +35,11 @@ it.each([
   ['Apply complete!', 'is not SYSTEM='],
   ['mail=ssh://root@10.1.0.5', 'names none of your systems'],
   ['db=ssh://root@10.1.0.5\nwiki=ssh://root@10.1.0.6', 'a second address'],
-])('rejects %j', (text, problem) => expect(read(text)).toContain(problem));
+])('rejects %j', (text, problem) => {
+  const output = read(text);
+  expect(output.problem).toContain(problem);
+  expect(output.targets).toEqual({});
+});
 
 it('takes one key of each target, and none of another host', () => {
   const lines = ['[10.1.0.5]:2222 ssh-rsa AAAA', 'db,[10.1.0.5]:2222 ssh-ed25519 BBBB', 'nas ssh-ed25519 CCCC'];

@@ -25,7 +25,7 @@ import { START_UNSIGNED } from '../../../recovery/run/manager/validate-start.ts'
 import { findIncidentToJoin } from '../plan-incident.ts';
 import { createOpening } from '../record-start.ts';
 import { listChoices, type SelectedSystem, selectSystems } from '../select-systems.ts';
-import { OUTPUT_FILES, readProvisioned } from './read-output.ts';
+import { OUTPUT_FILES, readProvisioned, unusableOutput } from './read-output.ts';
 
 const PROBLEM_CHARACTERS = 2000;
 
@@ -124,10 +124,10 @@ async function runScript(
       print: (text) => work.print(text),
     }),
   );
-  const given = failure ?? readProvisioned(directory, listChoices(folder));
-  const { targets = {}, hostKeys = [] } = typeof given === 'string' ? {} : given;
+  const given = failure === null ? readProvisioned(directory, listChoices(folder)) : unusableOutput(failure);
+  const { targets, hostKeys } = given;
   for (const key of hostKeys) acceptHostKey(journal, key, { by, unattended: true });
-  const problem = typeof given === 'string' ? given.slice(0, PROBLEM_CHARACTERS).toWellFormed() : null;
+  const problem = given.problem?.slice(0, PROBLEM_CHARACTERS).toWellFormed() ?? null;
   append({ type: 'incident.provisioned', data: { incident, by, sha256, problem, targets, output } });
   return findIncident(journal, incident).provisioning.at(-1)?.result;
 }

@@ -21,6 +21,16 @@ export const OUTPUT_FILES = {
 
 type Sited = { system: string; site: string | null };
 
+export interface ProvisioningOutput {
+  /** Why the output cannot be used, or null. With a problem, there are no targets and no keys. */
+  problem: string | null;
+  /** Keyed by site. */
+  targets: Record<string, string>;
+  hostKeys: HostKey[];
+}
+
+export const unusableOutput = (problem: string): ProvisioningOutput => ({ problem, targets: {}, hostKeys: [] });
+
 const readLines = (path: string): string[] =>
   (tryReadText(path) ?? '')
     .split('\n')
@@ -44,14 +54,8 @@ function readHostKeys(path: string, addresses: readonly string[]): HostKey[] {
   });
 }
 
-/**
- * Returns a sentence if a line is invalid. The targets are keyed by site.
- * @param systems All systems, because a shared script also names those that are recovered later.
- */
-export function readProvisioned(
-  folder: string,
-  systems: readonly Sited[],
-): { targets: Record<string, string>; hostKeys: HostKey[] } | string {
+/** @param systems All systems, because a shared script also names those that are recovered later. */
+export function readProvisioned(folder: string, systems: readonly Sited[]): ProvisioningOutput {
   const targets = new Map<string, string>();
   for (const [index, line] of readLines(join(folder, TARGETS)).entries()) {
     const [, old, address = ''] = /^([^=]+?)\s*=\s*(\S+)$/u.exec(line) ?? [];
@@ -60,12 +64,12 @@ export function readProvisioned(
       address.length <= LONGEST_ADDRESS && (parseClusterAddress(address) ?? parseHostAddress(address)) !== null;
     // The line is not masked, so it is not quoted.
     const entry = `Target ${index + 1} in ${join(folder, TARGETS)}`;
-    if (!isAddress) return `${entry} is not SYSTEM=ssh://USER@HOST or SYSTEM=kubernetes://CONTEXT.`;
-    if (owner === undefined) return `${entry} names none of your systems or their hosts.`;
+    if (!isAddress) return unusableOutput(`${entry} is not SYSTEM=ssh://USER@HOST or SYSTEM=kubernetes://CONTEXT.`);
+    if (owner === undefined) return unusableOutput(`${entry} names none of your systems or their hosts.`);
     const site = siteKeyOf(owner);
-    if ((targets.get(site) ?? address) !== address) return `${entry} gives ${site} a second address.`;
+    if ((targets.get(site) ?? address) !== address) return unusableOutput(`${entry} gives ${site} a second address.`);
     targets.set(site, address);
   }
   const hostKeys = readHostKeys(join(folder, KNOWN_HOSTS), [...targets.values()]);
-  return { targets: Object.fromEntries(targets), hostKeys };
+  return { problem: null, targets: Object.fromEntries(targets), hostKeys };
 }

@@ -26,11 +26,17 @@ export interface DnsCompany {
   isAtWork: boolean;
 }
 
+export interface ScriptOutcome {
+  /** The run that has executed the script. */
+  run: string;
+  /** Why it has failed, or null. */
+  problem: string | null;
+}
+
 /** The other systems of an incident, as its client checks and scripts see them. */
 export interface Company {
   list(): CompanySystem[];
   share(key: string, work: () => Promise<HealthRow[]>): Promise<HealthRow[]>;
-  /** `work` returns why the script has failed, or null. */
-  shareScript(key: string, work: () => Promise<string | null>): Promise<string | null>;
+  shareScript(key: string, work: () => Promise<ScriptOutcome>): Promise<ScriptOutcome>;
   listDnsSharers(sha256: string): DnsCompany;
 }

@@ -8,7 +8,7 @@ import { joinWithAnd, pluralize, systemName } from '../../../../contract/wording
 import { runTeamScript, type ScriptRun } from '../../../health/run-team-script.ts';
 import { readNewSites } from '../../incident/new-sites.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
-import type { DnsCompany } from '../state/awaited-systems.ts';
+import type { DnsCompany, ScriptOutcome } from '../state/awaited-systems.ts';
 import { pathInScope, runbookOf } from '../state/plan.ts';
 import { fetchFromSources } from './obtain-secrets.ts';
 import { processMarker, type RunContext, type StepExecution } from './run-context.ts';
@@ -45,9 +45,7 @@ const REHEARSAL_FILES: Readonly<Record<ScriptPurpose, ScriptRun['exchange']>> = 
 async function runOnce(action: Action, reference: ScriptReference, key: string, exchange: ScriptRun['exchange']) {
   const { context, step, signal, attempt } = action;
   const { path, scope } = step.plan;
-  const ran: string[] = [];
-  const work = async (): Promise<Problem> => {
-    ran.push(reference.script);
+  const work = async (): Promise<ScriptOutcome> => {
     const secret = await fetchFromSources(context, step, reference.secret);
     const { problem } = await runTeamScript({
       reference,
@@ -62,10 +60,10 @@ async function runOnce(action: Action, reference: ScriptReference, key: string, 
       signal,
       print: (text) => action.print(text),
     });
-    return problem;
+    return { run: context.id, problem };
   };
-  const problem = await (context.company?.shareScript(key, work) ?? work());
-  if (ran.length === 0) action.print(`${reference.script} has run in the recovery of another system.\n`);
+  const { run, problem } = await (context.company?.shareScript(key, work) ?? work());
+  if (run !== context.id) action.print(`${reference.script} has run in the recovery of another system.\n`);
   return problem;
 }
 
