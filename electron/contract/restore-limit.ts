@@ -18,3 +18,7 @@ export function parseRestoreLimit(value = ''): RestoreLimit | null {
   const at = Date.parse(time);
   return (kind === 'before' || kind === 'until') && !Number.isNaN(at) ? { kind, at } : null;
 }
+
+/** The other values leave the selection to the `restore` step. */
+export const namesBackup = (value: string): boolean =>
+  !['', 'latest'].includes(value) && parseRestoreLimit(value) === null;

@@ -3,7 +3,7 @@
  * Recovers an archive into which a test restore has written a timeline of its own, and stops recoveries and rehearsals
  * at their start.
  */
-import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { factsOf } from '../../electron/contract/backup-facts.ts';
@@ -109,6 +109,18 @@ describe('with the timeline of a test restore', { timeout: 300_000 }, () => {
     expect(stopped.why).toContain('To keep those transactions, select a later restore point.');
     const chosen = await bench.run('live', '--incident-start', beforeDelete, '--restore-point', 'latest');
     expect(Date.parse(chosen.rpo.newest_at ?? ''), chosen.why).toBeGreaterThan(Date.parse(beforeDelete));
+  });
+
+  it.each(['base backup', 'repository'])('stops there too if a parameter names the %s', async (what) => {
+    const bench = newBench();
+    const isMoved = what === 'repository';
+    const database = { at: at(isMoved ? 'lost' : 'repo') };
+    const system = { backups: { database }, places: { data: { folder: bench.at('pgdata') } } };
+    bench.write(system, [{ backup: 'database', on: 'data' }]);
+    const label = readdirSync(at('repo/backup/shop')).find((name) => name.endsWith('F'));
+    const named = `copy_of_database=${isMoved ? at('repo') : label}`;
+    const run = await bench.run('live', '--incident-start', beforeDelete, '--param', named);
+    expect(run.events('rpo.measured'), run.why).toMatchObject([{ newest_at: beforeDelete }]);
   });
 });
 

@@ -4,6 +4,7 @@ import { describeError, EngineError } from '../../contract/errors.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 import { LATEST } from '../../contract/incident-start.ts';
 import { RECOVERY_TIME } from '../../contract/point-in-time.ts';
+import { namesBackup } from '../../contract/restore-limit.ts';
 import {
   type CopyToTest,
   listRestorePoints,
@@ -37,13 +38,23 @@ export async function findDefaultPoint(
   const overrides = listOverrides(draft, plan.timeline);
   if (overrides.some(({ name }) => name === RECOVERY_TIME) && !draft.isSeveral) return;
   const tracks = plan.timeline.systems.flatMap((system) => system.tracks);
-  if (overrides.length >= tracks.length) return;
+  if (overrides.length >= tracks.length) {
+    if (namesBaseBackup(draft, plan.timeline)) request.restore_point = undefined;
+    return;
+  }
   if (!keepsLatest(plan, options)) request.restore_point = undefined;
   const isInherited = plan.joined !== undefined && commonRestorePoint(plan.joined) !== null;
   if (request.restore_point === LATEST ? plan.timeline.signs.length > 0 : isInherited) return;
   if (plan.is_attack && !isAttended && overrides.length === 0) refuseLateBackups(plan);
   const tested = isWorthTesting(plan, options) ? await replanAfterTests(draft, plan, options, isAttended) : plan;
   if (!isAttended) refuseLateFallback(draft, tested);
+}
+
+/** The name of a base backup does not say where its WAL archive stops, so the default restore point still applies. */
+function namesBaseBackup(draft: StartDraft, { systems }: RestoreTimeline): boolean {
+  return systems.some(({ system, tracks }) =>
+    tracks.some(({ wal, param }) => wal !== null && namesBackup(draft.paramsOf(system)[param ?? ''] ?? '')),
+  );
 }
 
 async function replanAfterTests(

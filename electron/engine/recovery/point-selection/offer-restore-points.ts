@@ -21,7 +21,7 @@ import { indexMarks, isFaulty, matchesRestorePoint, isProof, type RestoreTestMar
 import { hasWalArchive, RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import { describeCoverage, describeUncovered } from '../../backups/contents/postgres-files/covered-ranges.ts';
 import { latestTimeOf, selectForTime, type TimeLimit } from '../../backups/recognise/select-for-time.ts';
-import { parseRestoreLimit } from '../../../contract/restore-limit.ts';
+import { namesBackup, parseRestoreLimit } from '../../../contract/restore-limit.ts';
 import { earliestLimit, limitOfValue, readTimeLimit } from '../../backups/restore/for-step/time-limit.ts';
 import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { Suspicions } from './spread-suspicion.ts';
@@ -119,9 +119,6 @@ interface Unlisted extends Pick<CopySlot, 'found'> {
 }
 
 const MAX_COPIES = 400;
-/** Parameter values that select the latest restore point. */
-const LATEST = ['', 'latest'];
-const namesBackup = (value: string): boolean => !LATEST.includes(value) && parseRestoreLimit(value) === null;
 const FOUND_IN_RUN = 'The restore point is determined by a step during the run.';
 const NO_BACKUP = { copies: [], chosen: null, mark: null, isChosen: () => false };
 
@@ -167,17 +164,17 @@ async function offer(
   const asked = await listFurther(usual, usualCopies, judging, sources);
   const further = asked.filter((listing) => typeof listing !== 'string');
   const isPartial = usual.isPartial === true || asked.includes('unknown');
-  const coverages = new Map(
-    [...('problem' in usual ? [] : [usual]), ...further].map((one) => [one.location, one.coverage]),
-  );
   const elsewhere = further.map((listing) => {
     const name = nameAtLocation(value, listing.location ?? '');
     return { listing, name, judged: judge(listing, { ...judging, value: name ?? '' }) };
   });
   const named = elsewhere.find(({ name }) => name !== null);
+  const entered = named === undefined && needsOwnListing(use, value, usual) ? await list(use, sources, value) : null;
+  const listed = [usual, ...further, entered].flatMap((one) => (one === null || 'problem' in one ? [] : one));
+  const coverages = new Map(listed.map((one) => [one.location, one.coverage]));
   const selected =
     named === undefined
-      ? await offerFirstLocation(usual, all, judging, sources)
+      ? offerFirstLocation(usual, entered, all, judging)
       : {
           ...describeListing(named.listing, all),
           ...named.judged,
@@ -190,14 +187,13 @@ async function offer(
 }
 
 /** Offers what the restore step finds by itself, or at a path that the operator has entered. */
-async function offerFirstLocation(
+function offerFirstLocation(
   usual: Listing | Unlisted,
+  entered: Listing | Unlisted | null,
   all: readonly CopyUse[],
   judging: Judging,
-  sources: CopySources,
-): Promise<Judged> {
+): Judged {
   const { use, value, marks } = judging;
-  const entered = needsOwnListing(use, value, usual) ? await list(use, sources, value) : null;
   if (entered !== null && !('problem' in entered)) {
     const judged = judge(entered, { ...judging, value: '' });
     // Only the path leads the step to this location, so it must remain the value.
