@@ -10,6 +10,8 @@ export const TargetFinding = z.object({
   about: z.enum(['room', ...RebuildFinding.shape.about.options]),
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   words: z.string(),
+  /** The arguments of a command that the text offers. */
+  command: z.array(z.string()).optional(),
   /** The login was not tried, because this key has not been accepted. */
   host_key: HostKey.optional(),
   refused: RefusedLogin.optional(),

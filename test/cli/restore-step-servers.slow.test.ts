@@ -10,9 +10,6 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTes
 import { describeOutage } from '../../electron/contract/outage-words.ts';
 import { listFindings } from '../../electron/contract/place-tests.ts';
 import { Report } from '../../electron/contract/report.ts';
-import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
-import { testTargets } from '../../electron/engine/features/test-targets/test-targets.ts';
 import { type MariaDbSource, startMariaDbSource } from '../support/mariadb.ts';
 import { type Source, startSource } from '../support/postgres.ts';
 import { makeBench } from '../support/probe.ts';
@@ -52,15 +49,7 @@ async function openAfterOutage(): Promise<string[]> {
 }
 
 async function findingsOfPlace(): Promise<string[]> {
-  const folder = openDataFolder({
-    dataDir: bench.cli.data,
-    runbookDirs: [bench.runbooks],
-    clock: systemClock(),
-    nodePath: process.execPath,
-    launcher: 'blackstart',
-    env: process.env,
-  });
-  const tests = await testTargets(folder, 'whole', {}).finally(() => folder.close());
+  const tests = await bench.testTargets();
   return listFindings(tests, []).flatMap(({ findings }) => findings.map(({ words }) => words));
 }
 

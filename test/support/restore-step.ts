@@ -2,6 +2,10 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import type { TargetTest } from '../../electron/contract/place-tests.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
+import { testTargets } from '../../electron/engine/features/test-targets/test-targets.ts';
 import type { CommandResult } from '../integration/command-line.ts';
 import { type CommandFolder, commandFolder } from './command-folder.ts';
 import { runbookText, writeSystem } from './system-folder.ts';
@@ -63,6 +67,19 @@ export class RestoreBench {
     const Check = z.object({ id: z.string(), outcome: z.string(), summary: z.string() });
     const { checks } = z.object({ checks: z.array(Check) }).parse(said.json());
     return checks.find((one) => one.id === id);
+  }
+
+  /** Runs the pre-flight check of a live run. */
+  testTargets(): Promise<TargetTest[]> {
+    const folder = openDataFolder({
+      dataDir: this.cli.data,
+      runbookDirs: [this.runbooks],
+      clock: systemClock(),
+      nodePath: process.execPath,
+      launcher: 'blackstart',
+      env: process.env,
+    });
+    return testTargets(folder, 'whole', {}).finally(() => folder.close());
   }
 
   /** Lists the contents of the temporary folder for decrypted data. */

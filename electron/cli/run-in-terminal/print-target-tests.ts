@@ -1,6 +1,7 @@
 /** Prints the results of the target tests, one line per result. */
 import type { TargetFinding } from '../../contract/place-tests.ts';
 import { capitalize } from '../../contract/wording.ts';
+import { formatForShell } from '../own-command.ts';
 import type { Questions } from './questions.ts';
 
 const LABELS = { pass: 'ok', warn: 'note', fail: 'FAILED', unknown: 'unknown' };
@@ -11,6 +12,9 @@ export function printTargetTests(
 ): void {
   for (const { title, findings } of targets) {
     questions.say(`${capitalize(title)}:`);
-    for (const { outcome, words } of findings) questions.say(`  ${LABELS[outcome].padEnd(7)}  ${words}`);
+    for (const { outcome, words, command } of findings) {
+      const offer = command === undefined ? '' : ` Run: ${formatForShell(command)}`;
+      questions.say(`  ${LABELS[outcome].padEnd(7)}  ${words}${offer}`);
+    }
   }
 }

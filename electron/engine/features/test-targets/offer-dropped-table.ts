@@ -1,7 +1,6 @@
 /** Offers to restore a dropped table alone, because a recovery takes all tables of its database back in time. */
 import { z } from 'zod';
 import type { TargetFinding } from '../../../contract/place-tests.ts';
-import { shellCommand, shellWord } from '../../../contract/quoting.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { POSTGRES_CLIENT } from '../../backups/contents/postgres/postgres-client.ts';
@@ -52,19 +51,17 @@ export async function offerDroppedTable(
   if (best === undefined || first === undefined || best.missing.length > best.kept) return [];
   const source = [address, ...options.map((option) => laptop.fill(option))];
   const selection = ['--only', first.name, '--time', 'TIME', '--to', `postgres://USER@HOST/${target}`];
-  const command = shellCommand(
-    [
-      'blackstart',
-      'restore',
-      ...source,
-      ...(backup.wal === undefined ? [] : ['--wal', locateBackup({ at: laptop.fill(backup.wal) }, laptop)[0] ?? '']),
-      ...(backup.database === undefined ? [] : ['--database', laptop.fill(backup.database)]),
-      ...selection,
-    ],
-    shellWord,
-  );
-  const words = `The target lacks ${listSome(best.missing.map(({ name }) => name))}. This recovery also takes the other tables back in time. To keep their newer rows, restore one table alone instead, from a time before it was dropped. This first shows the foreign keys that would break: ${command}`;
-  return [{ about: 'content', outcome: 'warn', words }];
+  const command = [
+    'blackstart',
+    'restore',
+    ...source,
+    ...(backup.wal === undefined ? [] : ['--wal', locateBackup({ at: laptop.fill(backup.wal) }, laptop)[0] ?? '']),
+    ...(backup.database === undefined ? [] : ['--database', laptop.fill(backup.database)]),
+    ...selection,
+  ];
+  const names = best.missing.map(({ name }) => name);
+  const words = `The target lacks the ${names.length === 1 ? 'table' : 'tables'} ${listSome(names)}. This recovery also takes the other tables back in time. To keep their newer rows, restore one table alone instead, with a TIME before it was dropped. The command first shows the foreign keys that would break.`;
+  return [{ about: 'content', outcome: 'warn', words, command }];
 }
 
 /** A test after the drop has not been accepted, so it does not hide the table. */

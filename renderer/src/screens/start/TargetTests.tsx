@@ -3,6 +3,7 @@ import { listFindings } from '../../../../electron/contract/place-tests.ts';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import { capitalize } from '../../../../electron/contract/wording.ts';
 import { Button } from '../../components/Buttons.tsx';
+import { CommandText } from '../../components/CommandText.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Flag } from '../../components/StatusLabels.tsx';
 import type { Query } from '../../engine-context.ts';
@@ -26,12 +27,15 @@ export function TargetTests({ query: { result, error, reload } }: TargetTestsPro
           <li key={title}>
             <span className="s13 t2">{capitalize(title)}</span>
             <ul className="place-findings">
-              {findings.map(({ about, outcome, words }) => (
-                <li key={about}>
+              {findings.map(({ outcome, words, command }) => (
+                <li key={words}>
                   <Flag tone={OUTCOME_TONES[outcome]}>
                     <span className="sr">{PLACES.outcomes[outcome]}</span>
                   </Flag>
-                  {words}
+                  <div>
+                    {words}
+                    {command !== undefined && <CommandText commands={[command]} />}
+                  </div>
                 </li>
               ))}
             </ul>

@@ -1,8 +1,10 @@
 /** Shows the pre-flight check: the cells of a system's row, and every problem with its fix. */
+import { Fragment } from 'react';
 import type { IncidentCheck, SystemCheck } from '../../../../../electron/contract/incident-check.ts';
 import type { TargetFinding } from '../../../../../electron/contract/place-tests.ts';
 import type { RebuildFinding, Site } from '../../../../../electron/contract/rebuild.ts';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
+import { CommandText } from '../../../components/CommandText.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { nameSystems } from '../../../wording.ts';
 import { OUTCOME_TONES } from '../TargetTests.tsx';
@@ -66,9 +68,10 @@ export function PreflightCells({ kind, check, hasHostKeys }: CellsProps) {
           <div key={title} className="facts">
             <span className="t3">{capitalize(title)}</span>
             {findings.map((one, index) => (
-              <Fact key={index} outcome={one.outcome}>
-                {isFailedLogin(one) ? PREFLIGHT.noAnswer : one.words}
-              </Fact>
+              <Fragment key={index}>
+                <Fact outcome={one.outcome}>{isFailedLogin(one) ? PREFLIGHT.noAnswer : one.words}</Fact>
+                {one.command !== undefined && <CommandText commands={[one.command]} />}
+              </Fragment>
             ))}
           </div>
         ))}
