@@ -40,10 +40,14 @@ export class CheckedSystem {
     });
   }
 
-  /** @param restores the backup to restore into each target */
+  /**
+   * @param restores the backup to restore into each target
+   * @param more the end of the runbook
+   */
   define(
     fields: { places?: object; snapshot?: object } & Record<string, unknown>,
     restores: Record<string, string | { backup: string; only?: string; database?: string }> = {},
+    more = '',
   ): void {
     const steps = Object.entries(restores).map(([on, backup]) => ({
       id: `restore-${on}`,
@@ -57,7 +61,7 @@ export class CheckedSystem {
       snapshot: { compose: 'shop', on: 'server', ...fields.snapshot },
     };
     const manual = { id: 'announce', kind: 'manual', budget: '1m', confirm: 'Users have been told.' };
-    writeSystem(join(this.#cli.folder, 'shop'), system, { shop: runbookText('shop', [...steps, manual]) });
+    writeSystem(join(this.#cli.folder, 'shop'), system, { shop: runbookText('shop', [...steps, manual], {}, more) });
   }
 
   get runbook(): Runbook {
@@ -86,6 +90,19 @@ export class CheckedSystem {
   async check(prerequisite: string, request?: Request): Promise<CheckResult> {
     await this.run([`snapshot-${prerequisite}`], request);
     return this.shown(prerequisite);
+  }
+
+  /** Returns the JSON of `system list`. */
+  async status(): Promise<string> {
+    const { stdout, stderr } = await this.#cli.run(
+      'system',
+      'list',
+      '--runbooks',
+      join(this.#cli.folder, 'shop'),
+      '--json',
+    );
+    if (stdout === '') throw new Error(stderr);
+    return stdout;
   }
 
   /** Returns what the readiness screen shows, without running the check. */

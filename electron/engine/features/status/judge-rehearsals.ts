@@ -16,6 +16,7 @@ const REHEARSAL_VALID_DAYS = 90;
 /** A rehearsal this far in the future was recorded with a different clock setting, so its age is unknown. */
 const AHEAD_MS = 120_000;
 
+const NO_SANDBOX = 'A full rehearsal needs a sandbox cluster. Without one, only the data is restored.';
 const WEAK_HEALTH_CHECK =
   'The health check may pass without restored data. In the system’s settings, expect a text from the data that is not in the URL. Then rehearse again.';
 const NO_HEALTH_CHECK =
@@ -107,8 +108,10 @@ export function findNotRehearsed(facts: VerdictFacts): FindingDraft | null {
     action: action === undefined ? null : actionFor(system, action),
   });
   if (sandboxObstacle != null) return because(`Only a live rebuild tests the whole recovery. ${sandboxObstacle}`);
-  if (lacksSandbox)
-    return because('A full rehearsal needs a sandbox cluster. Without one, only the data is restored.', 'add-sandbox');
+  if (lacksSandbox) {
+    const more = sandboxLack == null ? '' : ` A full rehearsal also requires: ${sandboxLack}`;
+    return because(`${NO_SANDBOX}${more}`, 'add-sandbox');
+  }
   if (sandboxLack != null) return because(`A full rehearsal requires: ${sandboxLack}`);
   if (shortages?.rehearsal != null) return because(shortages.rehearsal, 'choose-sandbox');
   return because(whyNotRehearsed(facts), 'rehearse');

@@ -24,7 +24,11 @@ import {
   withMissingBackups,
   withOldContent,
 } from './judge-backup-tests.ts';
-import { findSandboxLack, findSandboxObstacle } from '../../platforms/kubernetes/steps/sandbox-cluster.ts';
+import {
+  describeProbeImage,
+  findSandboxLack,
+  findSandboxObstacle,
+} from '../../platforms/kubernetes/steps/sandbox-cluster.ts';
 import { judgeSystem } from './judge-system.ts';
 import { sandboxOf, hasSandbox } from '../system-plan/sandbox-target.ts';
 import type { LinkedFacts } from './linked-facts.ts';
@@ -207,7 +211,7 @@ function buildRow(
     isInCluster: modelOf(settings)?.site === 'cluster',
     lacksSandbox: modelOf(settings)?.sandbox === 'namespace' && sandboxOf(definition) === null,
     sandboxObstacle: obstacleOf(inherited, facts),
-    sandboxLack: lackOf(inherited),
+    sandboxLack: lackOf(inherited, checks),
     dependsOnClock,
     lockedSystems: facts.lockedSystems,
     links,
@@ -265,8 +269,12 @@ const findLastPass = (attempts: readonly Attempt[]) => attempts.find(({ result }
 const findKitTime = (system: string, { kitTimes = [] }: SystemFacts) =>
   kitTimes.find((one) => one.system === system)?.time ?? null;
 
-const lackOf = (inherited: Runbook['system']): string | null =>
-  inherited === undefined ? null : findSandboxLack(inherited.definition);
+function lackOf(inherited: Runbook['system'], checks: readonly CheckResult[]): string | null {
+  if (inherited === undefined) return null;
+  const { definition } = inherited;
+  const lacksProbe = checks.some(({ evidence }) => evidence['lacks_probe_image'] === true);
+  return findSandboxLack(definition) ?? (lacksProbe ? describeProbeImage(definition.system) : null);
+}
 
 function obstacleOf(inherited: Runbook['system'], facts: SystemFacts): string | null {
   if (inherited === undefined || modelOf(inherited.definition.snapshot)?.sandbox !== 'namespace') return null;

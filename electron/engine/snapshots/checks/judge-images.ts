@@ -5,7 +5,7 @@ import { formatBytes, pluralize } from '../../../contract/wording.ts';
 import { formatPlatform, ImageConfig } from '../../checks/readiness/image/image.ts';
 import type { ProbeContext } from '../../checks/readiness/probe.ts';
 import { imageLabel, type ImageStore } from '../store/images.ts';
-import { CLAIM_PROGRAMS, findToolImage } from '../store/tool-image.ts';
+import { CLAIM_PROGRAMS, findToolImage, PROBE_PROGRAMS } from '../store/tool-image.ts';
 import { failed, type Statement, needsRefresh, notChecked, passed } from './statement.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { howToAddImage } from '../../../contract/setup-commands.ts';
@@ -70,6 +70,13 @@ export async function judgeToolImage(
       `No stored image has ${CLAIM_PROGRAMS.join(', ')}, so a rebuild cannot fill the volumes. ${howToAddImage(snapshot.system, 'busybox')}`,
     ),
   ];
+}
+
+/** A live rebuild does not need this image, so the check passes. The verdict names it as what a rehearsal lacks. */
+export async function judgeProbeImage(store: ImageStore, snapshot: Snapshot): Promise<Statement[]> {
+  const isNeeded = modelOf(snapshot).sandbox === 'namespace';
+  if (!isNeeded || (await findToolImage(store, snapshot, PROBE_PROGRAMS)) !== null) return [];
+  return [passed('No stored image can test the isolation of a sandbox.', { lacks_probe_image: true })];
 }
 
 function describeImages({ images, runtime }: Snapshot): string {

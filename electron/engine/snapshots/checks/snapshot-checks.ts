@@ -28,7 +28,7 @@ import { judgeContents, type Restore } from './judge-contents.ts';
 import { judgeUnread } from './judge-coverage.ts';
 import { judgeFreshness, judgeWithdrawnExclusions } from './judge-freshness.ts';
 import { judgeGitBundles } from './judge-git-bundles.ts';
-import { judgeImages, judgeToolImage } from './judge-images.ts';
+import { judgeImages, judgeProbeImage, judgeToolImage } from './judge-images.ts';
 import {
   judgeAuthorities,
   judgeDefaultCertificate,
@@ -323,8 +323,10 @@ export class SnapshotChecks implements SnapshotProber {
     const own = await judgeImages(this.#store.images, latest, host.context);
     const targets = (probe.restores ?? []).map(({ into }) => into);
     // A corrupt image would be taken for one without the programs.
-    if (own.every(({ outcome }) => outcome === 'pass'))
+    if (own.every(({ outcome }) => outcome === 'pass')) {
       own.push(...(await judgeToolImage(this.#store.images, latest, targets)));
+      own.push(...(await judgeProbeImage(this.#store.images, latest)));
+    }
     const restores = (probe.restores ?? []).filter(({ into }) => engineOfKind(into.kind)?.server !== undefined);
     const data = await this.#samples.collect({ ...probe, restores }, host.masterKey, host.context);
     const { snapshot, servers } = await findFittingSnapshot(latest, data, host);

@@ -8,6 +8,8 @@ import type { HasImages, ImageStore } from './images.ts';
 
 /** What a restore into a claim runs. */
 export const CLAIM_PROGRAMS = ['sh', 'tar', 'find', 'stat', 'sleep'];
+/** What the test of a sandbox's isolation runs. */
+export const PROBE_PROGRAMS = ['sh', 'curl|nc|bash'];
 
 const PROGRAM = /^\.?\/?(?:usr\/(?:local\/)?)?s?bin\/(\.wh\.)?([^/]+)$/u;
 

@@ -309,6 +309,10 @@ describe('the verdict', () => {
     expect(found).toMatchObject({ verdict: 'not-rehearsed', fix: { action: 'add-sandbox' } });
   });
 
+  it('names a missing image together with the missing sandbox', () => {
+    expect(judge(five(), [], { lacksSandbox: true, sandboxLack: 'An image.' }).because).toContain('An image.');
+  });
+
   it('says that a local file shows no drift', () => {
     expect(judge(five(), [run(1)], { isFromLocalFile: true }).because).toContain('drift is not checked');
   });

@@ -10,14 +10,16 @@ import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 
 useCheapScryptStandIn();
 
+const NAMESPACE = {
+  places: { cluster: { kubernetes: 'prod', namespace: 'shop' } },
+  snapshot: { compose: undefined, kubernetes: 'shop', on: 'cluster' },
+};
+
 let shop: CheckedSystem;
 
 beforeEach(() => {
   shop = new CheckedSystem();
-  shop.define({
-    places: { cluster: { kubernetes: 'prod', namespace: 'shop' } },
-    snapshot: { compose: undefined, kubernetes: 'shop', on: 'cluster' },
-  });
+  shop.define(NAMESPACE);
 });
 
 const take = async (...options: Parameters<typeof sampleKubernetesReading>) =>
@@ -54,6 +56,20 @@ it('needs an image with the programs of a restore only if a claim is to be fille
   expect(await judgeToolImage(shop.store.images, bare, claims)).toMatchObject([{ outcome: 'fail' }]);
   const minimal = await shop.snapshot(await sampleKubernetesReading({ programs: ['sh', 'tar'] }));
   expect(await judgeToolImage(shop.store.images, minimal, claims)).toMatchObject([{ outcome: 'fail' }]);
+});
+
+it.each([
+  [['sh', 'nc'], false],
+  [['sh'], true],
+])('with the programs %j, a rehearsal lacks an image for its isolation test: %s', async (programs, isLacking) => {
+  const required = { id: 'git', title: 'Git', kind: 'tool', tool: 'git', severity: 'blocker', expires: '7d' };
+  const check = `\`\`\`yaml check\n${JSON.stringify(required)}\n\`\`\`\n`;
+  shop.define({ ...NAMESPACE, not_needed: { tls: 'It is internal.' } }, {}, check);
+  await take({ programs });
+  expect((await shop.check('images')).outcome).toBe('pass');
+  await shop.run(['git', 'snapshot-backups', 'snapshot-keys', 'snapshot-config']);
+  const status = await shop.status();
+  expect(status.includes('system add shop --image'), status).toBe(isLacking);
 });
 
 it('names a new tag, an upgraded release, a rotated key and another cluster', async () => {

@@ -12,7 +12,7 @@ import { imageLabel } from '../../../snapshots/store/images.ts';
 import { incomingFolder } from '../../../snapshots/store/paths.ts';
 import { writeSkopeoFolder } from '../../../snapshots/store/registry-form.ts';
 import type { SnapshotStore } from '../../../snapshots/store/store.ts';
-import { CLAIM_PROGRAMS, findToolImage } from '../../../snapshots/store/tool-image.ts';
+import { CLAIM_PROGRAMS, findToolImage, PROBE_PROGRAMS } from '../../../snapshots/store/tool-image.ts';
 import { nulSeparated, type Runner, type TaskContext } from '../../../rebuild/task.ts';
 import { listDatabasePods } from './database-pods.ts';
 import type { Fields } from './objects.ts';
@@ -24,8 +24,6 @@ import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task
 import type { ClusterContext } from './cluster.ts';
 import { howToAddImage } from '../../../../contract/setup-commands.ts';
 
-/** What the test of a sandbox's isolation runs. */
-const PROBE_PROGRAMS = ['sh', 'curl|nc|bash'];
 export const NO_TOOL_IMAGE = {
   text: `No image in the snapshot has ${CLAIM_PROGRAMS.join(', ')}, which a restore into a claim needs.`,
   fix: howToAddImage('SYSTEM', 'busybox'),

@@ -51,6 +51,9 @@ export function findMissingImage(
   return `An image with production's version of ${family}, because the database ${lacking.database} runs outside the cluster. ${advice}`;
 }
 
+export const describeProbeImage = (system: string): string =>
+  `An image with sh and curl, nc or bash, to test the isolation of the sandbox. ${howToAddImage(system, 'busybox')}`;
+
 /** Returns what a sandbox cluster requires to replace the outside databases, or null. */
 export function findSandboxLack(system: Pick<System, 'system' | 'places' | 'snapshot'>): string | null {
   const outside = listOutsideDatabases(system);
