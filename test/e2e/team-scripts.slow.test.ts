@@ -1,13 +1,14 @@
 // @needs hosts
-/** A provisioning script and a DNS script are set in the window, whose start screen then runs the first. */
+/** A provisioning script and a DNS script are set in the window, whose start screen runs the first, and whose cutover the second. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { STORE } from '../../renderer/src/components/texts.ts';
 import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
+import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { SERVER } from '../../renderer/src/screens/start/target/texts.ts';
-import { PROVISION } from '../../renderer/src/screens/start/texts.ts';
-import { EDIT, NEW_CHECK, ROWS, SCRIPTS } from '../../renderer/src/screens/system/settings/texts.ts';
+import { CONFIRM, PROVISION } from '../../renderer/src/screens/start/texts.ts';
+import { CHECKS, EDIT, NEW_CHECK, ROWS, SCRIPTS } from '../../renderer/src/screens/system/settings/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { tabTo } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
@@ -19,19 +20,21 @@ import { ENROLL, OPERATOR_ENV, PASSPHRASE } from '../support/hosts/operator.ts';
 import { addPierServer, PIER_IMAGE } from '../support/hosts/projects/pier.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { enterToHide } from '../support/press-once.ts';
-import { answerStart } from '../support/start-run.ts';
+import { answerStart, submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 
 const SLOW = { timeout: 180_000 };
 const PICTURES = join(ROOT, 'screenshots', 'team-scripts');
 
-it('sets the scripts, and takes the new address from provisioning', { timeout: FIRST_START_MS }, async () => {
+it('sets the scripts, provisions the new server, and switches DNS', { timeout: FIRST_START_MS }, async () => {
   const lab = await startHostLab();
   onTestFinished(() => lab.close());
   const laptop = laptopFor(lab, '--all');
   onTestFinished(() => laptop.remove());
   const old = await addPierServer(lab, laptop, 'ferry');
   await laptop.run(...ENROLL);
+  const check = ['--check-page', 'http://ferry.pier.test/', '--expect', 'Timetable'];
+  await laptop.run('system', 'set', 'ferry', ...check, '--by', 'Kim');
   const opened = await launchConsole({ dataDir: laptop.data, env: { ...lab.env, ...OPERATOR_ENV } });
   const { page } = opened;
   onTestFinished(async ({ task }) => {
@@ -57,6 +60,8 @@ it('sets the scripts, and takes the new address from provisioning', { timeout: F
   const machines = join(lab.folder, 'machines');
   await press(page, button('Ferry'));
   await goToTab(page, 'settings');
+  await page.getByText(CHECKS.expects('Timetable')).first().scrollIntoViewIfNeeded();
+  await look('checks');
   await press(page, button(EDIT.buttonOf(SCRIPTS.add, ROWS.provision)));
   const script = laptop.write('provision.sh', `#!/bin/sh\ncat '${machines}' >"$TARGETS_FILE"\n`);
   await write(page, dialog.getByLabel(NEW_CHECK.script, { exact: true }), script);
@@ -89,5 +94,16 @@ it('sets the scripts, and takes the new address from provisioning', { timeout: F
   await expect.poll(() => address.inputValue(), SLOW).toContain(fresh.address);
   await address.scrollIntoViewIfNeeded();
   await look('provisioned');
+
+  await form.getByLabel(CONFIRM.fenced([old.address])).press('Space', SLOW);
+  await form.getByLabel(TEXTS.passphrase).fill(PASSPHRASE);
+  await submitStart(page);
+  await page.getByText('Confirm to switch DNS with dns.sh.').waitFor(SLOW);
+  await look('cutover');
+  await page.getByText('The script dns.sh switches the DNS records').scrollIntoViewIfNeeded();
+  await look('cutover-effects');
+  await press(page, page.getByRole('button', { name: HANDOVER.confirm }));
+  await page.locator('.outcome').waitFor(SLOW);
+  await look('end');
   expect(opened.complaints).toEqual([]);
 });

@@ -13,7 +13,7 @@ export const RESULT_LOOKS: Readonly<Record<HealthResult, StatusLabel>> = {
 export const HEALTH = {
   results: 'Results of the health checks',
   at: (time: string) => `at ${time} UTC`,
-  asClient: 'They ran as a client would, with the site’s own DNS.',
+  asClient: 'Each check ran as a client would, with the site’s own DNS.',
   showFewer: 'Show fewer',
   together: (systems: readonly string[]) =>
     `${joinWithAnd(systems.map(systemName))} share a script, so your decision applies to all of them.`,
