@@ -154,6 +154,20 @@ it('fails instead of passing off older data if the WAL before the time is corrup
   expect(proof).toMatchObject({ outcome: 'fail', summary: expect.stringContaining('ended before the target time') });
 });
 
+it('replays a base backup that a parameter names only to the incident start', async () => {
+  const bench = new RestoreBench();
+  onTestFinished(bench.cli.remove);
+  const system = {
+    backups: { database: { at: at('base'), wal: at('wal') } },
+    places: { data: { folder: bench.at('pgdata') } },
+  };
+  bench.write(system, [{ backup: 'database', on: 'data' }]);
+  const { first } = history.times;
+  const run = await bench.run('live', '--incident-start', first, '--param', 'copy_of_database=20260101');
+  expect(run.events('backup.restored'), run.why).toMatchObject([{ copy: '20260101' }]);
+  expect(run.events('rpo.measured')).toMatchObject([{ newest_at: first, newest_of: 'wal' }]);
+});
+
 describe('in a bucket with a private CA', () => {
   it('asks for the CA, and prints pgBackRest commands that read the bucket', async () => {
     const cli = laptop();

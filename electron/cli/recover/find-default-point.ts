@@ -4,7 +4,6 @@ import { describeError, EngineError } from '../../contract/errors.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 import { LATEST } from '../../contract/incident-start.ts';
 import { RECOVERY_TIME } from '../../contract/point-in-time.ts';
-import { namesBackup } from '../../contract/restore-limit.ts';
 import {
   type CopyToTest,
   listRestorePoints,
@@ -18,6 +17,7 @@ import { systemName } from '../../contract/wording.ts';
 import type { IncidentPlan } from '../../engine/features/start-incident/plan-incident.ts';
 import { proveOfferedRestorePoint } from '../../engine/features/test-and-restore/prove-offered-restore-point.ts';
 import { commonRestorePoint } from '../../engine/recovery/incident/view-conduct.ts';
+import { namesEarlierBase } from '../../engine/features/start-incident/named-base-backups.ts';
 import { interruptible } from '../interruptible.ts';
 import type { RunOptions } from '../run-options.ts';
 import type { StartDraft } from './start-draft.ts';
@@ -39,7 +39,7 @@ export async function findDefaultPoint(
   if (overrides.some(({ name }) => name === RECOVERY_TIME) && !draft.isSeveral) return;
   const tracks = plan.timeline.systems.flatMap((system) => system.tracks);
   if (overrides.length >= tracks.length) {
-    if (namesBaseBackup(draft, plan.timeline)) request.restore_point = undefined;
+    if (namesBaseBackup(draft, plan)) request.restore_point = undefined;
     return;
   }
   if (!keepsLatest(plan, options)) request.restore_point = undefined;
@@ -51,9 +51,9 @@ export async function findDefaultPoint(
 }
 
 /** The name of a base backup does not say where its WAL archive stops, so the default restore point still applies. */
-function namesBaseBackup(draft: StartDraft, { systems }: RestoreTimeline): boolean {
-  return systems.some(({ system, tracks }) =>
-    tracks.some(({ wal, param }) => wal !== null && namesBackup(draft.paramsOf(system)[param ?? ''] ?? '')),
+function namesBaseBackup(draft: StartDraft, { timeline, outage_at }: IncidentPlan): boolean {
+  return timeline.systems.some(({ system, tracks }) =>
+    tracks.some((track) => namesEarlierBase(track, draft.paramsOf(system), Date.parse(outage_at))),
   );
 }
 

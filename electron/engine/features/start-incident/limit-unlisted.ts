@@ -11,6 +11,7 @@ import {
   type TimelineTrack,
 } from '../../../contract/restore-timeline.ts';
 import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
+import { namesEarlierBase } from './named-base-backups.ts';
 
 type Values = Record<string, string>;
 
@@ -57,9 +58,13 @@ export function limitUnlisted(
   const isPast = now - limit.at > RECENT_MS;
   for (const track of tracks) {
     const { param } = track;
-    if (param === null || param in given) continue;
+    if (param === null) continue;
     // Without its coverage, a WAL archive may reach beyond the limit.
     const mayOverrun = track.wal?.coverage === null && limit.kind === 'until' && isPast && !(RECOVERY_TIME in params);
+    if (param in given) {
+      if (mayOverrun && namesEarlierBase(track, given, limit.at)) params[RECOVERY_TIME] = iso(limit.at);
+      continue;
+    }
     // A point in time must be reached, whereas the limit in place of a backup's name lets the archive end earlier.
     const needsCutoff = mayOverrun && limit.isOutage === true;
     if (mayOverrun && !needsCutoff) params[RECOVERY_TIME] = iso(limit.at);

@@ -26,6 +26,7 @@ import { readRestoreTimeline } from './restore-timeline.ts';
 import { inheritClusterParams, refuseSharedNamespace } from './cluster-plans.ts';
 import { type SelectedSystem, selectSystems, siteKeyOf, listPredecessors } from './select-systems.ts';
 import { findRestoreLimit, limitUnlisted } from './limit-unlisted.ts';
+import { keepNamedBases } from './named-base-backups.ts';
 import { paramsOfTarget } from './target-params.ts';
 import { databaseOwnersOf, SKIP_OWNED_DATABASES } from '../../platforms/kubernetes/steps/database-owners.ts';
 import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
@@ -70,7 +71,9 @@ export async function planIncident(
   const outage_at = joined?.outage_at ?? typed ?? iso(now);
   const given = (system: string): Values => request.params?.[system] ?? {};
   const named = selected.filter(({ isDependency }) => isDependency !== true);
-  const { timeline, problems } = await readTimeline(folder, request, named, listings);
+  const { timeline: whole, problems } = await readTimeline(folder, request, named, listings);
+  const isDefault = request.mode === 'live' && request.restore_point === undefined;
+  const timeline = isDefault ? keepNamedBases(whole, given, Date.parse(outage_at)) : whole;
   const tampering = tamperingOf(timeline);
   const is_attack = request.is_attack ?? (tampering !== null || joined?.is_attack === true);
   const incident = request.mode === 'live' ? { outage_at, is_attack } : undefined;

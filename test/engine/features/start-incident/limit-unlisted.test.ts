@@ -39,6 +39,14 @@ it('stops a WAL archive of unknown length at the incident start, which it need n
   expect(paramsOf(archive, 'before')).toEqual({ snapshot: 'first' });
 });
 
+it('also stops that archive after a named base backup, unless the backup is later', () => {
+  const archive = { points: [BASE], wal: { coverage: null } };
+  const later = { ...archive, points: [{ ...BASE, made_at: '2026-03-03T02:00:00Z' }] };
+  expect(paramsOf(archive, 'until', { copy: 'base' }, true)).toEqual({ snapshot: 'first', recovery_time: START });
+  expect(paramsOf(later, 'until', { copy: 'base' }, true)).toEqual({ snapshot: 'first' });
+  expect(paramsOf(archive, 'until', { copy: 'latest' }, true)).toEqual({ snapshot: 'first' });
+});
+
 it("refuses a runbook's own restore command unless the operator names the backup", () => {
   const own = { has_own_commands: true, is_partial: true };
   expect(paramsOf(own, 'before')).toMatchObject({ code: 'waiting' });

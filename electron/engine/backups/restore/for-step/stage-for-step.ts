@@ -49,8 +49,9 @@ export async function stageForStep(
   const problem = restore.rootGuard?.findProblem([]);
   if (problem != null) return unknown('refused', problem);
   const request = atNamedLocation(asked, context) ?? (isFirstDown ? asked : await withNameForPath(asked, context));
-  const limit = readTimeLimit(request, context.clock.now());
-  if (typeof limit === 'string') return unknown('refused', limit);
+  const read = readTimeLimit(request, context.clock.now());
+  if (typeof read === 'string') return unknown('refused', read);
+  const limit = read && { ...read, isCutoff: read.isCutoff || read.at === restore.incidentStartMs };
   const stageAt = (source: NamedBackup): Promise<PreparedInput | CheckVerdict> =>
     stageSource({ ...request, backup: source }, restore, limit, context).catch((thrown: unknown) =>
       explain(thrown, context),

@@ -28,6 +28,8 @@ export interface StepRestore
   databaseHost?: DatabaseHost | undefined;
   /** True if a service that the backup's first location depends on is down. */
   isFirstDown: boolean;
+  /** A WAL archive that is to be replayed to the incident start may end before it. */
+  incidentStartMs?: number | undefined;
   /** Set in a rehearsal, which must not replay the WAL that production has archived since then. */
   rehearsalStartMs?: number | undefined;
   /** In a rebuild, returns the owners that the target's files have in production, or null if they are unknown. */

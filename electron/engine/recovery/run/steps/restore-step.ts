@@ -187,6 +187,7 @@ async function stagePinned(
   const guarded: StepRestore = {
     ...restore,
     isFirstDown,
+    incidentStartMs: outageStart(context.runState),
     rehearsalStartMs: context.runState.mode === 'rehearsal' ? outageStart(context.runState) : undefined,
     namespaces: findNamespaces(context, step),
     rootGuard: guarding?.guardOfStep(context, step, order) ?? null,
