@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { installPrograms } from '../support/conda-programs.ts';
 import { BUCKET_KEYS, startBucket } from '../support/hosts/bucket.ts';
-import { archiveToBucket, PGBACKREST, pgbackrest, withSql } from '../support/hosts/database-host.ts';
+import { archiveToBucket, type DatabaseHost, PGBACKREST, pgbackrest, withSql } from '../support/hosts/database-host.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { type Laptop, laptopFor } from '../support/hosts/laptop.ts';
@@ -26,12 +26,25 @@ const FILL = `CREATE DATABASE shop; CREATE DATABASE wiki;
 CREATE TABLE pages AS SELECT 'Welcome' title;
 \\c shop
 CREATE TABLE orders (id serial PRIMARY KEY, item text); INSERT INTO orders (item) VALUES ('Kettle');`;
+const TABLESPACES = `CREATE TABLESPACE fast LOCATION '/var/lib/postgresql/fast';
+CREATE TABLESPACE spare LOCATION '/var/lib/postgresql/spare';
+ALTER TABLE orders SET TABLESPACE fast;`;
+const USE_SPARE = "CREATE TABLE notes TABLESPACE spare AS SELECT 'Written' note; TABLE notes";
+/** Stands in for a program that fails on the target. */
+const FAILING_RESTORE = `#!/bin/sh
+case " $* " in *' restore '*) echo 'ERROR: [064]: unable to write: No space left on device'; exit 64 ;; esac
+exec /usr/bin/pgbackrest "$@"`;
 const order = (item: string): string => `INSERT INTO orders (item) VALUES ('${item}')`;
 
 async function startLab(): Promise<HostLab> {
   const lab = await startHostLab();
   onTestFinished(() => lab.close());
   return lab;
+}
+
+async function fill(host: DatabaseHost): Promise<void> {
+  await host.run('install -d -o postgres /var/lib/postgresql/{fast,spare}');
+  await host.sql(FILL + TABLESPACES);
 }
 
 async function succeed(laptop: Laptop, ...words: string[]): Promise<string> {
@@ -47,11 +60,15 @@ async function add(laptop: Laptop, { url }: Host, ...backups: string[]): Promise
   await laptop.run(...ENROLL);
 }
 
-function recover(laptop: Laptop, { url }: Host, ...options: string[]): Promise<string> {
+function unattended(laptop: Laptop): string[] {
   const answers = laptop.write('answers.yaml', RECOVERY_ANSWERS);
-  const start = ['--incident-start', 'now', '--operator', 'Kim', '--answers', answers, '--verbose'];
-  return succeed(laptop, 'recover', '--all', '--to', url, ...start, ...options);
+  return ['--operator', 'Kim', '--answers', answers, '--verbose'];
 }
+
+const recoverOn = ({ url }: Host): string[] => ['recover', '--all', '--to', url, '--incident-start', 'now'];
+
+const recover = (laptop: Laptop, host: Host): Promise<string> =>
+  succeed(laptop, ...recoverOn(host), ...unattended(laptop));
 
 /** Returns a time that is more than a second from the commits around it. */
 async function markTime(): Promise<string> {
@@ -71,7 +88,7 @@ it('restores pgBackRest in a rehearsal and to a time, and takes the next backup'
   const old = withSql(host);
   await old.run(SHRINK);
   await archiveToBucket(lab, old, bucket);
-  await old.sql(FILL);
+  await fill(old);
   await pgbackrest(old, 'backup');
   await old.sql(order('Mug'), 'shop');
   await pgbackrest(old, 'backup --type=incr');
@@ -92,13 +109,23 @@ it('restores pgBackRest in a rehearsal and to a time, and takes the next backup'
   expect(rehearsed).toContain(identifier.trim());
 
   const fresh = withSql(await lab.startHost({ systemd: 'bare' }));
-  const recovered = await recover(laptop, fresh, '--restore-point', time);
+  await fresh.write('/usr/local/sbin/pgbackrest', FAILING_RESTORE);
+  await fresh.run('chmod 755 /usr/local/sbin/pgbackrest');
+  const failed = await laptop.run(...recoverOn(fresh), '--restore-point', time, ...unattended(laptop));
+  expect(failed.stdout + failed.stderr).toContain('Free up space for /var/lib/postgresql/15/main');
+  expect(failed.status).not.toBe(0);
+  expect(await fresh.sql('\\dt', 'shop')).not.toContain('orders');
+  expect(await fresh.run('ls /var/lib/postgresql/15/main')).not.toContain('blackstart');
+
+  await fresh.run('rm /usr/local/sbin/pgbackrest');
+  const recovered = await succeed(laptop, 'resume', 'last', '--retry', ...unattended(laptop));
   expect(recovered).toContain('physically, directly from the store');
   expect(recovered.match(/restored all databases physically/gu)).toHaveLength(1);
   expect(await fresh.sql(IDENTIFIER)).toBe(identifier);
   expect(await fresh.sql(ORDERS, 'shop')).toBe('Kettle Mug Teapot\n');
   expect(await fresh.sql('TABLE pages; SHOW archive_mode', 'wiki')).toBe('Welcome\noff\n');
   expect(await fresh.run('ls /var/lib/postgresql/15/main')).not.toContain('blackstart');
+  expect(await fresh.sql(USE_SPARE, 'shop')).toBe('Written\n');
   expect(await bucket.digests()).toBe(stored);
 
   await succeed(laptop, 'normal', 'release', '--all', '--yes', '--by', 'Kim');
@@ -133,8 +160,10 @@ const KINDS = [
   {
     kind: 'pg_basebackup',
     archive: `${BACKUPS}/wal`,
-    full: `${BASE_BACKUP}/2026-01-01 -Ft -z`,
-    increment: `${BASE_BACKUP}/2026-01-02 --incremental ${BACKUPS}/base/2026-01-01/backup_manifest`,
+    full: `${BASE_BACKUP}/2026-01-01 -Ft --compress=zstd`,
+    increment: `${BASE_BACKUP}/2026-01-02 --incremental ${BACKUPS}/base/2026-01-01/backup_manifest \\
+      -T /var/lib/postgresql/fast=${BACKUPS}/spaces/fast -T /var/lib/postgresql/spare=${BACKUPS}/spaces/spare
+      for link in ${BACKUPS}/base/2026-01-02/pg_tblspc/*; do ln -sfnr "$(readlink "$link")" "$link"; done`,
     collect: AWAIT_ARCHIVER,
     options: (nas: string) => ['--backups', join(nas, 'base'), '--wal', join(nas, 'wal')],
   },
@@ -156,7 +185,7 @@ it.each(KINDS)('combines the increments of $kind on the target', PATIENCE, async
   await old.run(`${SHRINK}; mkdir -p ${backups.archive}; chown -R postgres: ${BACKUPS}
     pg_conftool set summarize_wal on; pg_conftool set archive_mode on; pg_conftool set archive_timeout 15
     pg_conftool set archive_command 'install -D %p ${backups.archive}/%f'; systemctl restart postgresql@17-main`);
-  await old.sql(FILL);
+  await fill(old);
   await old.run(backups.full);
   await old.sql(order('Mug'), 'shop');
   await old.run(backups.increment);
@@ -176,6 +205,7 @@ it.each(KINDS)('combines the increments of $kind on the target', PATIENCE, async
   expect(await recover(laptop, fresh)).toContain("physically, through this laptop's relay");
   expect(await fresh.sql(IDENTIFIER)).toBe(identifier);
   expect(await fresh.sql(ORDERS, 'shop')).toBe('Kettle Mug Teapot\n');
+  expect(await fresh.sql(USE_SPARE, 'shop')).toBe('Written\n');
   await fresh.run(`install -d -o postgres ${backups.archive}`);
   await succeed(laptop, 'normal', 'release', '--all', '--yes', '--by', 'Kim');
   expect(await fresh.run(`ls ${backups.archive}`)).toMatch(/^00000002\.history\n00000002[\dA-F]{16}\n/u);
@@ -187,7 +217,7 @@ ExecStart=/bin/sleep infinity
 [Install]
 WantedBy=multi-user.target`;
 
-it("restores a systemd service's base backup physically, but never over a server's data", PATIENCE, async () => {
+it("loads only a systemd service's own database from a base backup, as a dump", PATIENCE, async () => {
   const lab = await startLab();
   const laptop = laptopFor(lab, 'shop');
   onTestFinished(laptop.remove);
@@ -203,13 +233,10 @@ it("restores a systemd service's base backup physically, but never over a server
   await runProgram(['tar', '-xf', archive, '--no-same-owner', '-C', laptop.nas]);
   await laptop.add(old, '--unit', 'shop', '--no-rehearse', '--no-nightly');
   await laptop.run(...ENROLL);
-  const identifier = await old.sql(IDENTIFIER);
   await old.destroy();
-  expect(await succeed(laptop, 'rehearse', 'shop', '--verbose')).toContain(identifier.trim());
 
-  const used = withSql(await lab.startHost({ systemd: true }));
-  await used.sql("CREATE TABLE notes AS SELECT 'Keep me' note");
-  expect(await recover(laptop, used)).toContain('its server already has data');
-  expect(await used.sql('TABLE notes')).toBe('Keep me\n');
-  expect(await used.sql(ORDERS, 'shop')).toBe('Kettle\n');
+  const fresh = withSql(await lab.startHost({ systemd: true }));
+  await recover(laptop, fresh);
+  expect(await fresh.sql(ORDERS, 'shop')).toBe('Kettle\n');
+  expect(await fresh.sql("SELECT count(*) FROM pg_database WHERE datname = 'wiki'")).toBe('0\n');
 });

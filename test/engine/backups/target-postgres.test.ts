@@ -1,18 +1,28 @@
 /** What a database host gets through the relay, and when its replay counts as the restore point. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { buffer } from 'node:stream/consumers';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { specFor } from '../../../electron/engine/backups/core/spec.ts';
+import { FolderOpener } from '../../../electron/engine/backups/sources/folder-opener.ts';
+import { findCaseOfBackup, findCaseOfStep } from '../../../electron/engine/backups/target-postgres/dump-cases.ts';
 import { REPLACE_FILES, withCommonPart } from '../../../electron/engine/backups/target-postgres/host-commands.ts';
+import { packFolders } from '../../../electron/engine/backups/target-postgres/relay-files.ts';
 import {
   placeBaseBackup,
   placePgBackRest,
   placeWal,
 } from '../../../electron/engine/backups/target-postgres/relayed-files.ts';
 import { judgeReplay } from '../../../electron/engine/backups/target-postgres/restore-data-directory.ts';
-import { TargetUnable } from '../../../electron/engine/backups/target-restore/target-commands.ts';
+import { makeBench } from '../../support/probe.ts';
+import { snappyStandIn } from '../../support/snappy.ts';
 
+const bench = makeBench();
+afterAll(() => bench.remove());
 const segment = (number: number): string => `0000000100000000${String(number).padStart(8, '0')}`;
 
 describe('the relay', () => {
@@ -64,15 +74,68 @@ describe('the relay', () => {
       ['backup_manifest', 'base.tar', 'base.tar.sha256', 'pg_wal.tar'],
       ['1/backup_manifest', '1.archives/base.tar', '1.archives/pg_wal.tar'],
     ],
+    [
+      ['16384.tar.zst', 'data.tar.snappy'],
+      ['1.archives/16384.tar.zst', '1.archives/data.tar.snappy'],
+    ],
+    [
+      ['data/PG_VERSION', '16384/PG_15_1/5/1'],
+      ['1/PG_VERSION', '1/pg_tblspc/16384/PG_15_1/5/1'],
+    ],
   ])('places the base backup %j', (names, placed) => {
     const place = placeBaseBackup(names, 1);
     expect(names.flatMap((name) => place(name) ?? [])).toEqual(placed);
   });
+});
 
-  it.each([[['base.tar', '16384.tar']], [['data/PG_VERSION', '16384/PG_15_1/5/1']], [['data.tar.snappy']]])(
-    'leaves %j to the laptop',
-    (names) => expect(() => placeBaseBackup(names, 0)).toThrow(TargetUnable),
-  );
+describe.runIf(process.platform === 'linux')('a relayed archive', () => {
+  const DECOMPRESS = join(import.meta.dirname, '../../../electron/engine/backups/target-postgres/decompress.sh');
+
+  /** Returns the folder in which a target that only has gzip receives the files. */
+  async function relay(files: Record<string, Buffer>): Promise<string> {
+    const store = mkdtempSync(join(tmpdir(), 'relay-'));
+    onTestFinished(() => rmSync(store, { recursive: true }));
+    for (const [name, content] of Object.entries(files)) writeFileSync(join(store, name), content);
+    const context = bench.context();
+    const folder = await new FolderOpener(specFor({ at: store }, 'barman'), context).open(store);
+    const place = placeBaseBackup(Object.keys(files), 0);
+    const input = await buffer(packFolders([{ folder, place }], { decompresses: ['gzip'], context }));
+    execFileSync('tar', ['-xf', '-', '-C', store], { input });
+    return join(store, '0.archives');
+  }
+
+  it('is decompressed by the laptop if the target has no program for it', async () => {
+    const small = randomBytes(1000);
+    const large = Buffer.alloc(33 * 2 ** 20, 'several parts');
+    const received = await relay({
+      'data.tar.snappy': snappyStandIn(small),
+      '16384.tar.zst': zstdCompressSync(large),
+      'pg_wal.tar.gz': gzipSync(small),
+    });
+    const read = (name: string): Buffer =>
+      execFileSync('sh', [DECOMPRESS, join(received, name)], { maxBuffer: Infinity });
+    expect(read('data.tar.snappy')).toEqual(small);
+    expect(read('16384.tar.zst').equals(large)).toBe(true);
+    expect(read('pg_wal.tar.gz')).toEqual(small);
+    expect(statSync(join(received, 'pg_wal.tar.gz')).isFile()).toBe(true);
+  });
+
+  it("is the backup's fault if it is truncated", async () => {
+    const truncated = zstdCompressSync(randomBytes(1000)).subarray(0, 500);
+    await expect(relay({ 'base.tar.zst': truncated })).rejects.toMatchObject({ fault: 'damaged' });
+  });
+});
+
+it('gives a database host a dump only if it cannot take the backup as its data directory', () => {
+  const step = { target: 'shop', backup: { database: 'shop' } };
+  const cipher = { secret: 'key' };
+  expect(findCaseOfStep(step, { engine: 'pgbackrest', cipher })).toBeNull();
+  expect(findCaseOfStep(step, { engine: 'postgres-files', cipher })).not.toBeNull();
+  expect(findCaseOfStep({ ...step, target: 'shop2' }, { engine: 'barman' })).not.toBeNull();
+  expect(findCaseOfBackup({ dumped_from: 'PostgreSQL 15', moved_to_timeline: 2 }, 15)).toBeNull();
+  expect(findCaseOfBackup({ dumped_from: 'PostgreSQL 14' }, 15)).not.toBeNull();
+  expect(findCaseOfBackup({ dumped_from: 'PostgreSQL 11' }, 11)).not.toBeNull();
+  expect(findCaseOfBackup({ dumped_from: 'PostgreSQL 15', is_live_copy: true }, 15)).not.toBeNull();
 });
 
 describe("the target's replay", () => {

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Precedes the scripts that run as postgres. Arguments: the state folder and the server's port. An obstacle is reported
-# with exit status 0, so that any other status means that the target or the link has failed.
+# with exit status 0, so that any other status means that the target or the link has failed. Its text is the cause as a
+# clause, and then the fix as a command.
 state=$1
 export PGPORT="$2" LC_ALL=C PGCLIENTENCODING=UTF8 PGOPTIONS='-c search_path=pg_catalog -c statement_timeout=0'
 export PGBACKREST_LOCK_PATH="$state/locks" PGBACKREST_SPOOL_PATH="$state/spool"
@@ -13,10 +14,11 @@ unable() {
 }
 
 # Arguments: a database, and the options of psql. As an option, a name with = would be a connection string.
+# Debian's psql is a Perl script that takes ten times as long to start as the server's own.
 query() {
   database=$1
   shift
-  PGDATABASE=$database psql -XAtqw -v ON_ERROR_STOP=1 "$@"
+  PGDATABASE=$database "${bin:+$bin/}psql" -XAtqw -v ON_ERROR_STOP=1 "$@"
 }
 
 # The data directory can be a mount point, so only a folder inside it is sure to be on its file system.
@@ -35,16 +37,31 @@ lock() {
   done
 }
 
+# Once the swap has begun, the restored tablespaces belong to the server.
+remove_work() {
+  [ -e "$work/emptied" ] || [ ! -L "$work/tablespaces" ] || rm -rf "$(readlink "$work/tablespaces")"
+  rm -rf "$work" "$state/result"
+}
+
+no_answer() {
+  unable 'its server does not answer. Start it'
+}
+
 # The swap replaces the whole data directory. That is only allowed if it has no tables, or this run has restored it.
-require_disposable() {
-  [ "$(query postgres -c 'SHOW archive_mode' 2> /dev/null)" = off ] || unable 'its server archives WAL, or does not answer'
+is_disposable() {
   [ ! -e "$state/swapped" ] || return 0
-  query postgres -c 'SELECT datname FROM pg_database WHERE datallowconn' > "$state/databases" || unable 'its server does not answer'
+  query postgres -c 'SELECT datname FROM pg_database WHERE datallowconn' > "$state/databases" || no_answer
   while IFS= read -r name; do
     tables=$(query "$name" -c "SELECT count(*) FROM pg_class c WHERE relkind IN ('r', 'p') AND oid >= 16384
-      AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND deptype = 'e')" < /dev/null)
-    [ "$tables" = 0 ] || unable 'its server already has data'
+      AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND deptype = 'e')" < /dev/null) || no_answer
+    [ "$tables" = 0 ] || return 1
   done < "$state/databases"
+}
+
+# The restored server would write to production's archive before its release.
+require_no_archiving() {
+  mode=$(query postgres -c 'SHOW archive_mode') || no_answer
+  [ "$mode" = off ] || unable 'its server archives WAL. Set archive_mode to off and restart it'
 }
 
 # Starts a server on the restored files, with the target's configuration and these options. It has no network, runs no
@@ -66,7 +83,7 @@ start_server() {
   trap exit HUP INT PIPE TERM
   until grep -qs '^ready' "$new/postmaster.pid"; do
     kill -0 "$server" 2> /dev/null || return 1
-    sleep 0.1
+    sleep 0.02
   done
 }
 
@@ -78,5 +95,10 @@ stop_server() {
 # Arguments: what has failed, and the file with its messages.
 describe_error() {
   message=$(grep -E -m 1 'ERROR|FATAL|PANIC|error:' "$2" || grep . "$2" | tail -n 1)
-  printf '%s failed: %.300s\n' "$1" "${message:-it was stopped}"
+  case $message in
+    *'No space left'* | *'quota exceeded'*) fix="Free up space for $data" ;;
+    *locale* | *LC_COLLATE* | *LC_CTYPE*) fix="Install production's locales" ;;
+    *) fix='Correct the target, or test the backup and select another restore point if it fails' ;;
+  esac
+  printf '%s failed (%.300s). %s\n' "$1" "${message:-it was stopped}" "$fix"
 }

@@ -5,12 +5,12 @@ state=/run/blackstart-postgres_$1 port=$2 script=$3
 shift 3
 cd / || exit
 if ! install -d -o postgres -m 700 "$state" 2> /dev/null; then
-  echo 'Unable: it has no account postgres, or the login is not root'
+  echo 'Unable: it has no account postgres, or the login is not root. Log in as root or with sudo'
   exit 0
 fi
 for needed in flock psql runuser setsid tar timeout; do
   command -v "$needed" > /dev/null && continue
-  echo "Unable: $needed is not installed"
+  echo "Unable: $needed is not installed. Install it"
   exit 0
 done
 

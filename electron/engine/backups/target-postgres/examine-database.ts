@@ -1,11 +1,13 @@
-/** Asks the restored server about one database. Any doubt leaves the verdict to this laptop's own restore. */
+/** Asks the restored server about one database. */
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { literal } from '../../databases/postgres/sql.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
+import { FaultError } from '../core/fault.ts';
 import { inputOf, TargetUnable } from '../target-restore/target-commands.ts';
-import type { DatabaseHost, HostCommands } from './host-commands.ts';
+import type { HostCommands } from './host-commands.ts';
+import { TEST_THE_BACKUP } from './restore-data-directory.ts';
 
 const EXAMINE = scriptFile(new URL('./examine.sh', import.meta.url));
 
@@ -22,34 +24,38 @@ const TABLES = "pg_class WHERE relkind IN ('r', 'p') AND oid >= 16384";
 const print = (key: string, value: string, from = ''): string =>
   `SELECT '${key}: ' || regexp_replace((${value})::text, '[[:cntrl:]]', '?', 'g')${from === '' ? '' : ` FROM ${from}`};`;
 
-const doubt = (text: string, name: string, from: string): string =>
-  print('Unable', `format(${literal(text)}, ${name})`, `${from} LIMIT 1`);
+/** `Unable` says nothing against the backup. `Lacking` means that its content does not meet the system file. */
+const report = (key: 'Unable' | 'Lacking', text: string, name: string, from: string): string =>
+  print(key, `format(${literal(text)}, ${name})`, `${from} LIMIT 1`);
 
-/** An index on text is only valid under the collation that it was built with. Version 15 began to record that. */
-const findOtherCollation = (major: number): string =>
-  doubt(
-    'its libraries may sort the text of %s differently than production',
-    'datname',
-    major < 15
-      ? "pg_database WHERE datallowconn AND datcollate NOT IN ('C', 'POSIX')"
-      : 'pg_database WHERE datallowconn AND datcollversion <> pg_database_collation_actual_version(oid)',
-  );
+const HALF_DROPPED = report(
+  'Unable',
+  'recovery has replayed a part of DROP DATABASE %s. Select an earlier time',
+  'datname',
+  'pg_database WHERE datconnlimit = -2',
+);
+
+const NO_ROWS = report(
+  'Lacking',
+  'the database %s has no rows',
+  'current_database()',
+  `${TABLES} HAVING sum(pg_relation_size(oid)) = 0`,
+);
 
 const OF_ANY_BACKUP = [
-  doubt('the backup has the tablespace %s', 'spcname', 'pg_tablespace WHERE oid >= 16384'),
-  doubt('recovery has replayed a part of DROP DATABASE %s', 'datname', 'pg_database WHERE datconnlimit = -2'),
-  doubt(
-    'it lacks the extension %s',
+  report(
+    'Unable',
+    'it lacks the extension %s. Install it',
     'extname',
     'pg_extension WHERE extname NOT IN (SELECT name FROM pg_available_extensions)',
   ),
-  doubt(
-    'the data file of %s is missing or empty',
+  report(
+    'Unable',
+    `the data file of %s is missing or empty. ${TEST_THE_BACKUP}`,
     'oid::regclass',
     `pg_class, pg_stat_file(pg_relation_filepath(oid), true) file WHERE relpersistence = 'p' AND relkind IN ('r', 'm', 't', 'i')
       AND (file.size IS NULL OR file.size = 0 AND relkind = 'r' AND relpages > 0 AND reltuples > 0)`,
   ),
-  doubt('%s has no rows', 'current_database()', `${TABLES} HAVING coalesce(sum(pg_relation_size(oid)), 0) = 0`),
   print('Tables', 'count(*)', TABLES),
   print('Size', 'pg_database_size(current_database())'),
   print(
@@ -69,32 +75,49 @@ const PAUSE_SUBSCRIPTIONS = [
 
 /** Stops counting at the minimum, because a table can be large. */
 function requireRows({ table, min }: NonNullable<StageRequest['backup']['rows']>[number]): string[] {
-  const names =
-    "nspname || '.' || relname, current_database() || '.' || relname, CASE nspname WHEN 'public' THEN relname END";
-  const found = `pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind IN ('r', 'p') AND ${literal(table)} IN (${names})`;
-  const tooFew = "SELECT 'Unable: a table has too few rows' FROM (SELECT FROM %s LIMIT %s) t HAVING count(*) < %2$s";
+  const names = [
+    "nspname || '.' || relname",
+    "format('%I.%I', nspname, relname)",
+    "CASE nspname WHEN 'public' THEN relname END",
+    "CASE nspname WHEN 'public' THEN quote_ident(relname) END",
+  ].flatMap((name) => [name, `current_database() || '.' || ${name}`]);
+  const found = `pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind IN ('r', 'p') AND ${literal(table)} IN (${names.join(', ')})`;
+  const tooFew = 'SELECT %L FROM (SELECT FROM %s LIMIT %s) t HAVING count(*) < %3$s';
+  const message = literal(
+    `Lacking: the table ${toDisplayName(table)} has fewer than the ${min} rows that the system file requires`,
+  );
   return [
-    doubt('the table %s was not found', literal(table), `${found} HAVING count(*) = 0`),
-    `SELECT format(${literal(tooFew)}, c.oid::regclass, ${Number(min)}) FROM ${found} \\gexec`,
+    report(
+      'Lacking',
+      'the table %s, which the system file requires, was not found',
+      literal(table),
+      `${found} HAVING count(*) = 0`,
+    ),
+    `SELECT format(${literal(tooFew)}, ${message}, c.oid::regclass, ${Number(min)}) FROM ${found} \\gexec`,
   ];
 }
 
-/** @throws TargetUnable */
+/**
+ * @param hasTargetTime True if this step has stopped the replay at a time.
+ * @throws TargetUnable, or FaultError if the database lacks required rows
+ */
 export async function examineDatabase(
   commands: HostCommands,
-  { isWholeServer, major }: Pick<DatabaseHost, 'isWholeServer'> & { major: number },
-  { target, backup }: StageRequest,
+  { target, backup: { rows = [] } }: StageRequest,
+  hasTargetTime: boolean,
 ): Promise<ExaminedDatabase> {
   const statements = [
-    ...(isWholeServer ? [] : [findOtherCollation(major)]),
+    ...(hasTargetTime ? [HALF_DROPPED] : []),
     ...OF_ANY_BACKUP,
-    ...(backup.rows ?? []).flatMap(requireRows),
+    ...(rows.length === 0 ? [NO_ROWS] : rows.flatMap(requireRows)),
     ...PAUSE_SUBSCRIPTIONS,
   ];
   const input = inputOf(Buffer.from(`${statements.join('\n')}\n`));
   const printed = await commands.ask({ title: 'Verify the restored database', script: EXAMINE, args: [target], input });
   const identifier = printed('Identifier');
-  if (identifier === undefined) throw new TargetUnable('the restored server did not answer');
+  if (identifier === undefined) throw new TargetUnable('the restored server did not answer. Check its log');
+  const lacking = printed('Lacking');
+  if (lacking !== undefined) throw new FaultError(lacking, 'wrong-content');
   const unlogged = printed('Unlogged');
   const subscriptions = printed('Subscriptions');
   return {

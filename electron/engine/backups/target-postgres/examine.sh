@@ -3,7 +3,8 @@
 # shellcheck disable=SC2154 # common.sh sets the variables.
 lock
 if [ -d "$new" ]; then
-  require_disposable
+  is_disposable || unable 'its server has received tables during the restore. Stop the program that writes to it, and drop them'
+  require_no_archiving
   start_server || unable "$(describe_error 'the start of the restored server' "$state/log")"
   export PGHOST="$state"
 fi

@@ -2,24 +2,23 @@
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { DataReceiver, ReceiverCommand, StageFacts } from '../core/data-receiver.ts';
 import type { TargetPolicy } from '../core/repository-source.ts';
-import { type Printed, readPrinted, TargetUnable } from '../target-restore/target-commands.ts';
+import { type Printed, readPrinted } from '../target-restore/target-commands.ts';
 
 const ENTER = scriptFile(new URL('./enter.sh', import.meta.url));
 const COMMON = scriptFile(new URL('./common.sh', import.meta.url));
 const SWAP = scriptFile(new URL('./swap.sh', import.meta.url));
+const PROBE = "query postgres -c '' 2> /dev/null";
 export const REPLACE_FILES = scriptFile(new URL('./replace-files.sh', import.meta.url));
 
-/** A packaged PostgreSQL server that a rebuild has started on an SSH host or in a sandbox. */
+/** The packaged PostgreSQL server of a rebuilt whole server, which has production's programs, libraries and locales. */
 export interface DatabaseHost {
   policy: TargetPolicy;
   /** The same for all steps that restore into this server, also after a resume. */
   name: string;
   unit: string;
   port: number;
-  /** True if it has production's libraries, so text sorts as it did there. */
-  isWholeServer: boolean;
-  /** Says why the run must not replace the whole data directory. */
-  obstacle: string | null;
+  /** Says who else has databases on the server, so that this backup does not own its data directory. */
+  otherOwner: string | null;
   /** The facts of another step that has restored this server physically. */
   earlierFacts: StageFacts | undefined;
 }
@@ -52,18 +51,17 @@ export class HostCommands {
    */
   async swap(request: string): Promise<string | undefined> {
     const title = 'Stop the server, swap in the restored data directory and start the server';
-    const command = { title, script: REPLACE_FILES, args: [this.#host.unit, request] };
+    const command = { title, script: REPLACE_FILES, args: [this.#host.unit, withCommonPart(PROBE), request] };
     const printed = await readPrinted((onOutput) => this.#run(SWAP, { ...command, onOutput }));
     return printed('Kept');
   }
 
   async removeWork(): Promise<void> {
-    const script = 'lock; rm -rf "$work" "$state/result"';
-    await this.ask({ title: 'Remove what the target has restored', script, args: [] });
+    await this.ask({ title: 'Remove what the target has restored', script: 'lock; remove_work', args: [] });
   }
 
   async #run(asRoot: string, { script, args, ...command }: ReceiverCommand): Promise<void> {
-    if (this.#receiver.run === undefined) throw new TargetUnable('it has no shell');
+    if (this.#receiver.run === undefined) throw new Error('a database host has no shell');
     const { name, port } = this.#host;
     const common = [name, String(port), withCommonPart(script)];
     await this.#receiver.run({ ...command, script: `${ENTER}\n${asRoot}`, args: [...common, ...args] });

@@ -5,11 +5,19 @@ lock
 if [ -e "$state/swapped" ]; then
   echo "Swapped: $(cat "$state/swapped")"
 else
-  require_disposable
   query postgres -c 'SHOW data_directory' -c "SELECT setting FROM pg_config WHERE name = 'BINDIR'" -c 'SHOW config_file' \
-    -c "SELECT current_setting('server_version_num')::int / 10000" > "$state/paths" || unable 'its server does not answer'
+    -c "SELECT current_setting('server_version_num')::int / 10000" > "$state/paths" || no_answer
   read_paths
+  if ! is_disposable; then
+    echo 'Occupied: true'
+    exit
+  fi
+  require_no_archiving
 fi
-[ "$major" -ge 12 ] || unable 'its PostgreSQL is older than 12'
 echo "Major: $major"
+printf 'Decompresses: '
+for program in gzip bzip2 xz zstd lz4; do
+  ! command -v "$program" > /dev/null || printf '%s ' "$program"
+done
+echo
 cat "$state/result" 2> /dev/null || :

@@ -1,10 +1,14 @@
 /** Opens the folders of a physical backup and of its WAL archive, wherever they are stored. */
-import { posix } from 'node:path';
+import { join, posix } from 'node:path';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
+import { isFile, isFolder } from '../../base/files/file-access.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { BackupSpec } from '../core/spec.ts';
+import { findLinkedPieces } from '../formats/postgres-files/data-files.ts';
 import { FolderOpener } from '../sources/folder-opener.ts';
+import { isReadAsRemote } from '../sources/remote/open-remote.ts';
+import { isS3Address } from '../sources/s3/s3-address.ts';
 import type { RelayedFolder } from './relay-files.ts';
 import { placeBaseBackup, placePgBackRest, placeWal } from './relayed-files.ts';
 
@@ -26,13 +30,17 @@ export async function withRelayedFolders<T>(
 ): Promise<T> {
   const opener = new FolderOpener(listed.spec, context);
   try {
-    return await work(await openFolders(listed, opener));
+    return await work(await openFolders(listed, opener, context));
   } finally {
     opener.close();
   }
 }
 
-async function openFolders(listed: ListedBackup, opener: FolderOpener): Promise<RelayedFolder[]> {
+async function openFolders(
+  listed: ListedBackup,
+  opener: FolderOpener,
+  context: BackupContext,
+): Promise<RelayedFolder[]> {
   const { backup, copy, spec, facts } = listed;
   const { stanza = '', wal_start: firstSegment = '' } = facts;
   if (spec.engine === 'pgbackrest') {
@@ -41,7 +49,11 @@ async function openFolders(listed: ListedBackup, opener: FolderOpener): Promise<
     return [{ folder: await opener.open(spec.at), place }];
   }
   const folders: RelayedFolder[] = [];
-  for (const [number, at] of locateChain(listed).entries()) folders.push(await openBaseBackup(at, number, opener));
+  for (const [number, at] of locateChain(listed).entries()) {
+    folders.push(await openBaseBackup(at, number, opener));
+    if (spec.engine === 'barman' || isReadAsRemote(at) || isS3Address(at)) continue;
+    folders.push(...(await openLinkedFolders(context.resolve(at), number, opener)));
+  }
   const archive = spec.engine === 'barman' ? `${spec.at}/wals` : spec.wal;
   if (archive === undefined || firstSegment === '') return folders;
   return [...folders, { folder: await opener.open(archive), place: placeWal(firstSegment) }];
@@ -63,4 +75,13 @@ async function openBaseBackup(at: string, number: number, opener: FolderOpener):
   const folder = await opener.open(at);
   const names = folder.files.map(({ name }) => name);
   return { folder, place: placeBaseBackup(names, number) };
+}
+
+/** A plain pg_basebackup backup has links to its tablespaces, and perhaps to its WAL. */
+async function openLinkedFolders(path: string, number: number, opener: FolderOpener): Promise<RelayedFolder[]> {
+  const pieces = isFolder(path) ? findLinkedPieces(path, isFile(join(path, 'backup_manifest'))) : [];
+  const folders: RelayedFolder[] = [];
+  for (const piece of pieces)
+    folders.push({ folder: await opener.open(piece.path), place: (name) => `${number}/${piece.into}${name}` });
+  return folders;
 }

@@ -1,21 +1,32 @@
 /** Sends files from a store to the target as one tar archive. The target gets no access to the store. */
+import { posix } from 'node:path';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { BackupContext } from '../core/context.ts';
 import { FaultError } from '../core/fault.ts';
+import { ByteSource } from '../layers/byte-source.ts';
+import { COMPRESSION_HEAD_BYTES, detectCompression, skippableFrameLength } from '../layers/compression.ts';
+import { ContentFault } from '../layers/content-fault.ts';
+import { openContent } from '../layers/open-content.ts';
 import { changedWhileRead } from '../sources/stored-file.ts';
 import type { FolderMember, StoredFolder } from '../sources/stored-folder.ts';
-import { TargetUnable } from '../target-restore/target-commands.ts';
 import { tarHeaders, tarPadding } from '../transfer/write-tar.ts';
 import type { HostCommands } from './host-commands.ts';
-import type { PlaceFile } from './relayed-files.ts';
+import { mayBeCompressed, type PlaceFile } from './relayed-files.ts';
 
 const RECEIVE = scriptFile(new URL('./receive.sh', import.meta.url));
 const SMALL_BYTES = 2 ** 20;
 const BATCH_FILES = 64;
+const PART_BYTES = 32 * 2 ** 20;
 
 export interface RelayedFolder {
   folder: StoredFolder;
   place: PlaceFile;
+}
+
+interface Relay {
+  /** The compressions for which the target has a program. */
+  decompresses: readonly string[];
+  context: BackupContext;
 }
 
 const listWanted = ({ folder, place }: RelayedFolder): FolderMember[] =>
@@ -24,51 +35,104 @@ const listWanted = ({ folder, place }: RelayedFolder): FolderMember[] =>
 export const sizeOfRelayed = (folders: readonly RelayedFolder[]): number =>
   folders.flatMap(listWanted).reduce((sum, { size }) => sum + size, 0);
 
-async function* packFolder(relayed: RelayedFolder, context: BackupContext): AsyncGenerator<Buffer> {
+const headersOf = (name: string, size: number): Buffer =>
+  tarHeaders({
+    uid: 0,
+    gid: 0,
+    mode: 0o600,
+    flag: '0',
+    mtime: 0,
+    target: Buffer.alloc(0),
+    name: Buffer.from(name),
+    size,
+  });
+
+/** A tar entry starts with its size, which is only known at the end. So the content becomes a folder of parts. */
+async function* packInParts(name: string, content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const source = new ByteSource(content);
+  try {
+    for (let number = 0; ; number += 1) {
+      const part = await source.peek(PART_BYTES);
+      yield headersOf(`${name}/${String(number).padStart(9, '0')}`, part.length);
+      yield part;
+      yield tarPadding(part.length);
+      if (part.length < PART_BYTES) return;
+      await source.skip(PART_BYTES);
+    }
+  } finally {
+    await source.close();
+  }
+}
+
+async function* readWhole(file: FolderMember, chunks: AsyncIterable<Buffer> | Buffer[]): AsyncGenerator<Buffer> {
+  let size = 0;
+  for await (const chunk of chunks) {
+    size += chunk.length;
+    if (size <= file.size) yield chunk;
+  }
+  if (size !== file.size) throw changedWhileRead(file.name);
+}
+
+/** This laptop removes a compression for which the target has no program. */
+async function* packFile(name: string, size: number, source: ByteSource, relay: Relay): AsyncGenerator<Buffer> {
+  const head = mayBeCompressed(name) ? await source.peek(COMPRESSION_HEAD_BYTES) : Buffer.alloc(0);
+  const compression = detectCompression(head);
+  const isReadable = compression === null ? skippableFrameLength(head) === 0 : relay.decompresses.includes(compression);
+  if (isReadable) {
+    yield headersOf(name, size);
+    yield* source.rest();
+    yield tarPadding(size);
+    return;
+  }
+  const onDisk = (): Promise<string> => Promise.reject(new Error(`${name} is only available as a stream`));
+  try {
+    const { content } = await openContent({ name, size, mtimeMs: 0, open: () => source.rest(), onDisk }, relay.context);
+    yield* packInParts(name, content);
+  } catch (thrown) {
+    if (!(thrown instanceof ContentFault)) throw thrown;
+    // The replay may stop before a corrupt WAL segment. Otherwise it ends early, and that is reported.
+    if (!name.startsWith('wal/')) throw new FaultError(`${posix.basename(name)} is corrupt or truncated`);
+  }
+}
+
+async function* packFolder(relayed: RelayedFolder, relay: Relay): AsyncGenerator<Buffer> {
   const { folder, place } = relayed;
   const wanted = listWanted(relayed);
-  const common = { uid: 0, gid: 0, mode: 0o600, flag: '0', mtime: 0, target: Buffer.alloc(0) };
   for (let first = 0; first < wanted.length; first += BATCH_FILES) {
     const batch = wanted.slice(first, first + BATCH_FILES);
     const small = batch.filter(({ size }) => size > 0 && size <= SMALL_BYTES);
-    const contents = small.length === 0 ? undefined : await folder.readSmall(small, context);
+    const contents = small.length === 0 ? undefined : await folder.readSmall(small, relay.context);
     for (const file of batch) {
-      yield tarHeaders({ ...common, name: Buffer.from(place(file.name) ?? ''), size: file.size });
-      if (file.size === 0) continue;
-      const content = contents?.get(file);
-      let sent = 0;
-      for await (const chunk of content === undefined ? folder.read(file, context) : [content]) {
-        sent += chunk.length;
-        if (sent <= file.size) yield chunk;
-      }
-      if (sent !== file.size) throw changedWhileRead(file.name);
-      yield tarPadding(file.size);
+      const content = file.size === 0 ? Buffer.alloc(0) : contents?.get(file);
+      const chunks = readWhole(file, content === undefined ? folder.read(file, relay.context) : [content]);
+      yield* packFile(place(file.name) ?? '', file.size, new ByteSource(chunks), relay);
     }
   }
 }
 
-/** @throws TargetUnable */
+/** Yields one tar archive. */
+export async function* packFolders(
+  folders: readonly RelayedFolder[],
+  { decompresses, context }: Relay,
+): AsyncGenerator<Buffer> {
+  const total = sizeOfRelayed(folders);
+  const quiet = { decompresses, context: { ...context, progress: () => {} } };
+  let sent = 0;
+  for (const folder of folders)
+    for await (const chunk of packFolder(folder, quiet)) {
+      sent += chunk.length;
+      context.progress('relaying the backup', Math.min(sent, total), total, 'bytes');
+      yield chunk;
+    }
+  yield Buffer.alloc(1024);
+}
+
+/** @throws TargetUnable, or the fault of a file that is corrupt in its store */
 export async function relayFiles(
   folders: readonly RelayedFolder[],
   commands: HostCommands,
-  context: BackupContext,
+  relay: Relay,
 ): Promise<void> {
-  const total = sizeOfRelayed(folders);
-  const quiet = { ...context, progress: () => {} };
-  async function* stream(): AsyncGenerator<Buffer> {
-    let sent = 0;
-    for (const folder of folders)
-      for await (const chunk of packFolder(folder, quiet)) {
-        sent += chunk.length;
-        context.progress('relaying the backup', Math.min(sent, total), total, 'bytes');
-        yield chunk;
-      }
-    yield Buffer.alloc(1024);
-  }
-  const input = { stream: stream(), isSelfChecking: true };
-  try {
-    await commands.ask({ title: 'Relay the base backup and its WAL to the target', script: RECEIVE, args: [], input });
-  } catch (thrown) {
-    throw thrown instanceof FaultError ? new TargetUnable(thrown.detail) : thrown;
-  }
+  const input = { stream: packFolders(folders, relay), isSelfChecking: true };
+  await commands.ask({ title: 'Relay the base backup and its WAL to the target', script: RECEIVE, args: [], input });
 }

@@ -1,12 +1,14 @@
 /** Selects the files that the target needs for one restore point, and names them there. No side effects. */
 import { posix } from 'node:path';
 import { segmentOf, walFileOf } from '../contents/postgres-files/wal-names.ts';
-import { TargetUnable } from '../target-restore/target-commands.ts';
 
 /** Returns the path of a file on the target, or null if it is not needed. */
 export type PlaceFile = (name: string) => string | null;
 
-const ARCHIVE = /^(?:base|data|pg_wal)(?:_\d{4})?\.tar(?:\.(?:gz|zstd?|lz4|bz2|xz))?$/u;
+const ARCHIVE = /^(?:base|data|pg_wal|\d+)(?:_\d{4})?\.tar(?:\.(?:gz|zstd?|lz4|bz2|xz|snappy))?$/u;
+
+/** The target passes these files through `decompress.sh`. */
+export const mayBeCompressed = (placed: string): boolean => /^(?:wal|\d+\.archives)\//u.test(placed);
 
 /** The histories of all timelines are needed, or the new server could reuse the number of one. */
 function isNeededWal(path: string, firstSegment: string): boolean {
@@ -43,22 +45,16 @@ export const placeWal =
     isNeededWal(name, firstSegment) ? `wal/${walFileOf(posix.basename(name)) ?? ''}` : null;
 
 /**
- * @param names All files in the folder of a base backup. Barman may keep the backup in its subfolder `data`.
+ * @param names All files in the folder of a base backup. Barman may keep the backup in its subfolder `data`, and each
+ * tablespace next to that.
  * @param number Its position in the chain of increments.
- * @throws TargetUnable
  */
 export function placeBaseBackup(names: readonly string[], number: number): PlaceFile {
   const top = names.some((name) => name.startsWith('data/')) ? 'data/' : '';
-  const inner = (name: string): string | null => (name.startsWith(top) ? name.slice(top.length) : null);
-  const all = names.flatMap((name) => inner(name) ?? []);
-  if (names.some((name) => /^(?:data\/)?(?:pg_tblspc\/)?\d+(?:\/|\.tar|_\d{4}\.tar)/u.test(name)))
-    throw new TargetUnable('the backup has tablespaces');
-  const isPlain = all.includes('PG_VERSION');
-  if (!isPlain && !all.some((name) => ARCHIVE.test(name) && !name.startsWith('pg_wal')))
-    throw new TargetUnable('it cannot unpack this backup');
+  const isPlain = names.includes(`${top}PG_VERSION`);
   return (name) => {
-    const path = inner(name);
-    if (path === null) return null;
+    if (!name.startsWith(top)) return /^\d+\//u.test(name) ? `${number}/pg_tblspc/${name}` : null;
+    const path = name.slice(top.length);
     if (isPlain || path === 'backup_manifest') return `${number}/${path}`;
     return ARCHIVE.test(path) ? `${number}.archives/${path}` : null;
   };

@@ -4,8 +4,9 @@
 
 # Arguments: the archive and the folder. A link is removed before the next archive could write through it.
 extract() {
+  mkdir -p "$2"
   { sh "$state/decompress.sh" "$1" || : > "$work/undecompressed"; } | tar -x -i -f - -C "$2" &&
-    [ ! -e "$work/undecompressed" ] && find "$2" -type l -delete && rm -- "$1"
+    [ ! -e "$work/undecompressed" ] && find "$2" -type l -delete && rm -r -- "$1"
 }
 
 # Arguments: the number of increments, the script that decompresses a file, and the folders that a server requires.
@@ -13,15 +14,17 @@ restore_files() {
   increments=$1 required=$3
   printf '%s\n' "$2" > "$state/decompress.sh"
   export RELAYED="$work/store"
-  echo "[ -f \"\$RELAYED/wal/\$1\" ] && exec sh $state/decompress.sh \"\$RELAYED/wal/\$1\" > \"\$2\"" > "$state/fetch-wal.sh"
+  echo "[ -e \"\$RELAYED/wal/\$1\" ] && exec sh $state/decompress.sh \"\$RELAYED/wal/\$1\" > \"\$2\"" > "$state/fetch-wal.sh"
   set --
   for number in $(seq 0 "$increments"); do
     backup=$work/store/$number
     mkdir -p "$backup/pg_wal"
     for archive in "$backup.archives"/*; do
-      case ${archive##*/} in
+      file=${archive##*/}
+      case $file in
         '*') ;;
         pg_wal.tar*) run tar extract "$archive" "$backup/pg_wal" ;;
+        [0-9]*) run tar extract "$archive" "$backup/pg_tblspc/${file%%[._]*}" ;;
         *) run tar extract "$archive" "$backup" ;;
       esac
     done

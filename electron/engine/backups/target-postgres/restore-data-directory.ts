@@ -33,7 +33,11 @@ export interface Replay {
   lastCommitAt: string | undefined;
   /** False if the replay of an older backup has ended before the archive does. */
   isComplete: boolean;
+  /** The folder with the tablespaces, if the backup has any. */
+  tablespaces: string | undefined;
 }
+
+export const TEST_THE_BACKUP = 'Test the backup, and select another restore point if it fails';
 
 function stopSettingOf(facts: BackupFacts): string {
   const stop = stopOf(facts);
@@ -48,47 +52,55 @@ const idOf = ({ spec, copy, facts }: ListedBackup): string =>
  * PostgreSQL ends a recovery without a target at the first segment that is missing or corrupt, and reports no error. It
  * has replayed the last segment only if it then asked for a later one.
  * @param isLatest Backup programs expire the WAL between older backups, so only the latest must reach the end.
- * @returns a clause with the reason if the target's result is not the restore point
+ * @returns the reason and the fix if the target's result is not the restore point
  */
 export function judgeReplay(printed: Printed, facts: BackupFacts, isLatest: boolean): Replay | string {
   const { target_time: target, wal_end: last } = facts;
   const route = printed('Route') === 'direct' ? 'direct' : 'relay';
   const commitMs = Date.parse(printed('Commit') ?? '');
   const lastCommitAt = Number.isNaN(commitMs) ? undefined : iso(commitMs);
-  if (target !== undefined && printed('Stopped') === undefined) return 'the replay ended before the target time';
-  if (target !== undefined && commitMs > Date.parse(target)) return 'the replay went past the target time';
+  if (target !== undefined && printed('Stopped') === undefined)
+    return `the replay ended before the target time. ${TEST_THE_BACKUP}`;
+  if (target !== undefined && commitMs > Date.parse(target))
+    return 'the replay went past the target time. Select an earlier time';
   const isComplete = target !== undefined || last === undefined || (printed('Requested') ?? '') > last;
-  if (!isComplete && isLatest) return `the replay ended before the last WAL segment, ${last}`;
-  return { route, lastCommitAt, isComplete };
+  if (!isComplete && isLatest) return `the replay ended before the last WAL segment, ${last}. ${TEST_THE_BACKUP}`;
+  return { route, lastCommitAt, isComplete, tablespaces: printed('Tablespaces') };
 }
 
 function judge(printed: Printed, restore: DirectoryRestore): Replay | string {
   const { backup, copy, facts } = restore;
-  if (printed('Point') !== idOf(restore)) return printed('Failure') ?? 'the restore was stopped';
+  if (printed('Point') !== idOf(restore))
+    return printed('Failure') ?? 'the restore was stopped. Check that the target has enough memory';
   return judgeReplay(printed, facts, copy === backup.copies[0]);
 }
 
 /**
  * @param before What the target has printed about an earlier attempt.
+ * @returns null, before any work, if the target has no access to the repository and may not get its passphrase
  * @throws TargetUnable
  */
 export async function restoreDataDirectory(
   restore: DirectoryRestore,
   before: Printed,
   context: BackupContext,
-): Promise<Replay> {
+): Promise<Replay | null> {
+  const { spec, host, commands } = restore;
   const earlier = judge(before, restore);
   if (typeof earlier !== 'string') return earlier;
+  const passphrase =
+    spec.cipher && requireSecret(context, spec.cipher.secret, 'the repository cannot be decrypted').bytes();
+  const mayRelay = async (): Promise<boolean> => passphrase === undefined || host.policy.mayReceive(passphrase);
   if (await readsStoreItself(restore)) {
     await makeRoom(restore, 0);
-    const direct = await runRestore(restore, 'direct', null, context);
+    const direct = await runRestore(restore, 'direct', undefined, context);
     if (typeof direct !== 'string') return direct;
+    if (!(await mayRelay())) throw new TargetUnable(direct);
     context.progress(`relaying the store, because ${context.redactor.text(direct)}`);
-  }
-  const passphrase = await obtainPassphrase(restore, context);
+  } else if (!(await mayRelay())) return null;
   await withRelayedFolders(restore, context, async (folders) => {
     await makeRoom(restore, sizeOfRelayed(folders));
-    await relayFiles(folders, restore.commands, context);
+    await relayFiles(folders, commands, { decompresses: (before('Decompresses') ?? '').split(' '), context });
   });
   const relayed = await runRestore(restore, 'relay', passphrase, context);
   if (typeof relayed === 'string') throw new TargetUnable(relayed);
@@ -105,13 +117,6 @@ async function readsStoreItself({ spec, copy, facts, host, commands }: Directory
     args: [facts.stanza ?? '', copy.name, String(isAttack), String(isLive && !isAttack)],
   });
   return printed('Direct') !== undefined;
-}
-
-async function obtainPassphrase({ spec, host }: DirectoryRestore, context: BackupContext): Promise<Uint8Array | null> {
-  if (spec.cipher === undefined) return null;
-  const passphrase = requireSecret(context, spec.cipher.secret, 'the repository cannot be decrypted').bytes();
-  if (await host.policy.mayReceive(passphrase)) return passphrase;
-  throw new TargetUnable("it may not have the repository's passphrase. To allow that, use --fetch-on-target");
 }
 
 /** pgBackRest keeps its relayed repository until the end. Other backups are unpacked in place. */
@@ -131,7 +136,7 @@ function formatPartOf(restore: DirectoryRestore): { script: string; args: string
 async function runRestore(
   restore: DirectoryRestore,
   route: Replay['route'],
-  passphrase: Uint8Array | null,
+  passphrase: Uint8Array | undefined,
   { progress }: BackupContext,
 ): Promise<Replay | string> {
   const { facts, copy, commands } = restore;

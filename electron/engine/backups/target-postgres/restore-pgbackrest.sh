@@ -15,5 +15,5 @@ END
   processes=$(nproc)
   mkdir "$new"
   run pgbackrest sh "$state/pgbackrest.sh" --set="$2" --process-max=$((processes < 16 ? processes : 16)) \
-    --target-timeline="$timeline" --no-link-all --tablespace-map-all="$work/tablespaces" restore
+    --target-timeline="$timeline" --no-link-all --tablespace-map-all="$tablespaces" restore
 }

@@ -20,12 +20,27 @@ run() {
   "$@" > "$state/errors" 2>&1 || fail "$(describe_error "$name" "$state/errors")"
 }
 
+# Production's paths would come from the backup, and only root could create most of them.
+tablespaces=$data.tablespaces_$(date -u +%Y%m%d_%H%M%S)
+[ -w "${data%/*}" ] || tablespaces=$HOME/${tablespaces##*/}
+ln -s "$tablespaces" "$work/tablespaces"
+
+# PostgreSQL requires links in pg_tblspc.
+move_tablespaces() {
+  for folder in "$new"/pg_tblspc/*; do
+    if [ -L "$folder" ] || [ ! -d "$folder" ]; then continue; fi
+    run mkdir mkdir -p "$tablespaces"
+    run mv mv -T -- "$folder" "$tablespaces/${folder##*/}"
+    run ln ln -s "$tablespaces/${folder##*/}" "$folder"
+  done
+}
+
 restore_files "$@"
-if [ -n "$(ls -A "$new/pg_tblspc")" ] || [ -s "$new/tablespace_map" ]; then fail 'the backup has tablespaces'; fi
-[ -z "$(find "$new" -type l)" ] || fail 'the backup has symbolic links'
+[ -z "$(find "$new" -type l ! -lname "$tablespaces/*")" ] || fail 'the backup has symbolic links. Select another restore point'
+move_tablespaces
 
 # The backup's configuration is never used, nor the state of the old server's processes and standbys.
-cd "$new" || fail 'the backup has no data directory'
+cd "$new" || fail 'the backup has no data directory. Select another restore point'
 rm -rf -- ./*.conf conf.d ./*.signal postmaster.* tablespace_map backup_manifest pg_replslot/* blackstart-restore
 for file in "$data"/*.conf "$data"/conf.d "$data"/*.crt "$data"/*.key; do
   [ ! -e "$file" ] || run cp cp -a -- "$file" .
@@ -42,10 +57,19 @@ export FETCHED_WAL="$work/fetched" WALDUMP="$bin/pg_waldump" FETCH_WAL="$state/f
 set -- -c restore_command="sh $state/restore-wal.sh %f %p" -c recovery_target_timeline="$timeline" -c recovery_min_apply_delay=0
 [ -z "$stop" ] || set -- "$@" -c "$stop" -c recovery_target_action=promote
 if ! start_server "$@"; then
-  ! grep -qx 'the WAL creates a tablespace' "$state/log" || fail 'the WAL creates a tablespace'
+  ! grep -qx 'the WAL creates a tablespace' "$state/log" ||
+    fail 'the WAL creates a tablespace. Select a later base backup, or a time before that'
   fail "$(describe_error 'the replay' "$state/log")"
 fi
+oids=$(PGHOST=$state query postgres -c 'SELECT oid FROM pg_tablespace WHERE oid >= 16384')
 stop_server || fail "$(describe_error 'the shutdown' "$state/log")"
+
+# The relay only sends files, so it leaves out an empty tablespace.
+for oid in $oids; do
+  catalog=$("$bin/pg_controldata" "$new" | sed -n 's/^Catalog version number: *//p')
+  run mkdir mkdir -p "$new/pg_tblspc/$oid/PG_${major}_$catalog"
+done
+move_tablespaces
 if [ "$is_checksummed" != true ] && "$bin/pg_controldata" "$new" | grep -q '^Data page checksum version: *[1-9]'; then
   run pg_checksums "$bin/pg_checksums" --check -D "$new"
 fi
@@ -56,6 +80,7 @@ history=$(find "$new/pg_wal" -maxdepth 1 -name '*.history' | sort | tail -n 1)
 rm -rf "${work:?}/store" "$work/fetched"
 {
   echo "Route: $route"
+  [ -z "$oids" ] || echo "Tablespaces: $tablespaces"
   ! grep -qE '^LOG: +recovery stopping (before|after) ' "$state/log" || echo 'Stopped: true'
   sed -n 's/^recovery asks for \([0-9A-F]\{24\}\)$/Requested: \1/p' "$state/log" | sort | tail -n 1
   sed -n 's/^LOG: *last completed transaction was at log time \([0-9-]*\) \([0-9:.]*\)+00$/Commit: \1T\2Z/p' "$state/log"

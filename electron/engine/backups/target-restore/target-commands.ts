@@ -14,7 +14,7 @@ const RUN_PERL = '{ cd "$work/ready" && gzip -d | perl -e "$1"; } | gzip -1';
 const REMOVAL = 'Remove what the target has restored';
 const SUCCESS = 'y'.charCodeAt(0);
 
-/** The backup must pass through the laptop, which alone may call it faulty. The message is a clause that says why. */
+/** The target cannot do the work, which never makes the backup faulty. The message starts with a clause that says why. */
 export class TargetUnable extends Error {
   override readonly name = 'TargetUnable';
 }

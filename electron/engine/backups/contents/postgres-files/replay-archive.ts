@@ -39,8 +39,7 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
   const began = context.clock.uptime();
   reading.begin('restored');
   if (path.movedTo !== undefined && recovery.isNewest) {
-    const advice = 'Take a new backup now. To recover from an earlier backup, specify a time';
-    reading.fail('restored', recovery.by, faultCorrupt(`${describeMove(path.movedTo)}. ${advice}`));
+    reading.fail('restored', recovery.by, faultCorrupt(describeStrandedBackup(path.movedTo)));
     return null;
   }
   let restored: StartedDataFiles;
@@ -86,6 +85,9 @@ function factsOfReplay({ lastCommitMs, stoppedAtLsn }: StartedDataFiles, target?
 
 const describeMove = (timeline: number): string =>
   `the WAL archive continues on timeline ${timeline}, which branched off before this backup ended`;
+
+export const describeStrandedBackup = (timeline: number): string =>
+  `${describeMove(timeline)}. Take a new backup now. To recover from an earlier backup, specify a time`;
 
 export function warnOfTimelines({
   timeline,

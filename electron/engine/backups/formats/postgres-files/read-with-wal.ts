@@ -16,7 +16,7 @@ import type { EarlierBase } from './find-increments.ts';
 import { recoverWithWal } from './recover-with-wal.ts';
 import { describeBaseBackup, withSeparateArchive } from './separate-archive.ts';
 
-const WITHOUT_ARCHIVE = 'the WAL archive does not reach back to this backup, so only its own WAL was replayed';
+export const WITHOUT_ARCHIVE = 'the WAL archive does not reach back to this backup, so only its own WAL was replayed';
 
 /** Returns a warning if the backup must be read without the archive. */
 export async function readWithWal(

@@ -79,8 +79,10 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   const step = { order, backup, copy, spec, host, receiver };
   const physical = await withStoredCredentials(spec, context, (withKeys) => stagePhysically(step, withKeys));
   if (typeof physical !== 'string') return physical;
+  context.progress(`replaying the backup on this laptop for a dump, because ${physical}`);
   const input = await stageThroughLaptop(choice, spec, context);
-  return 'outcome' in input ? input : { ...input, notes: [physical, ...input.notes] };
+  const note = `The database was loaded as a dump, without the backup's system identifier, because ${physical}.`;
+  return 'outcome' in input ? input : { ...input, notes: [note, ...input.notes] };
 }
 
 async function stageThroughLaptop(

@@ -7,19 +7,31 @@ import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { PHYSICAL_FORM, type StageRequest } from '../../../../contract/stage-request.ts';
 import { iso, toSentence } from '../../../../contract/wording.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
+import { toDisplayName } from '../../contents/count-tables.ts';
 import { describeRecovery } from '../../contents/postgres-files/recovery-target.ts';
-import { warnOfTimelines } from '../../contents/postgres-files/replay-archive.ts';
+import { describeStrandedBackup, warnOfTimelines } from '../../contents/postgres-files/replay-archive.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { DataReceiver, StageFacts } from '../../core/data-receiver.ts';
-import { isUnusable } from '../../core/fault.ts';
-import type { CheckVerdict } from '../../core/outcome.ts';
+import { backupFailed, describeFault, FaultError, isUnusable } from '../../core/fault.ts';
+import { type CheckVerdict, unknown } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
+import { WITHOUT_ARCHIVE } from '../../formats/postgres-files/read-with-wal.ts';
 import { judgeNode } from '../../judge/judge-node.ts';
 import { openForRestore } from '../../open/open-for-restore.ts';
+import {
+  findCaseOfBackup,
+  findCaseOfStep,
+  HAS_OTHER_DATA,
+  PASSPHRASE_WITHHELD,
+} from '../../target-postgres/dump-cases.ts';
 import { type ExaminedDatabase, examineDatabase } from '../../target-postgres/examine-database.ts';
 import { type DatabaseHost, HostCommands } from '../../target-postgres/host-commands.ts';
 import type { ListedBackup } from '../../target-postgres/open-relayed.ts';
-import { type Replay, restoreDataDirectory } from '../../target-postgres/restore-data-directory.ts';
+import {
+  type DirectoryRestore,
+  type Replay,
+  restoreDataDirectory,
+} from '../../target-postgres/restore-data-directory.ts';
 import { takeTurn } from '../../target-restore/restore-folders.ts';
 import { type Printed, TargetUnable } from '../../target-restore/target-commands.ts';
 import type { PreparedInput } from '../prepared-input.ts';
@@ -37,37 +49,29 @@ interface PhysicalStep extends Omit<ListedBackup, 'facts'> {
 export const isPhysical = ({ engine }: BackupSpec): boolean =>
   engine === 'pgbackrest' || engine === 'barman' || engine === 'postgres-files';
 
-/** Returns a sentence with the reason if the backup must pass through this laptop, which alone may call it corrupt. */
+/**
+ * No failure leads to a dump, because the server would get a new system identifier.
+ * @returns a clause with the reason if this is one of the cases in `dump-cases.ts`
+ */
 export async function stagePhysically(
   step: PhysicalStep,
   context: BackupContext,
 ): Promise<PreparedInput | CheckVerdict | string> {
-  const { host, receiver } = step;
+  const { order, spec, copy, host, receiver } = step;
+  const dumpCase = host.otherOwner ?? findCaseOfStep(order, spec);
+  if (dumpCase !== null) return dumpCase;
   const commands = new HostCommands(receiver, host);
-  const stage = async (): Promise<PreparedInput | CheckVerdict | string> => {
-    const obstacle = host.obstacle ?? findObstacle(step);
-    if (obstacle !== null) return obstacle;
-    try {
-      return await restoreAndVerify(step, commands, context);
-    } catch (thrown) {
-      if (!(thrown instanceof TargetUnable)) throw thrown;
-      await commands.removeWork().catch((again: unknown) => {
-        if (!(again instanceof TargetUnable)) throw again;
-      });
-      return thrown.message;
-    }
-  };
-  const staged = await takeTurn(host.name, stage, context.signal);
-  if (typeof staged !== 'string') return staged;
-  const reason = context.redactor.text(staged);
-  context.progress(`replaying the backup on this laptop, because the target cannot restore it: ${reason}`);
-  return `The database was loaded as a dump, because the target could not restore the backup physically: ${toSentence(reason)}`;
-}
-
-function findObstacle({ order, spec }: PhysicalStep): string | null {
-  const { only = '.', database = order.target } = order.backup;
-  if (only !== '.' || database !== order.target) return 'the step selects a part of the backup';
-  return spec.engine !== 'pgbackrest' && spec.cipher !== undefined ? 'the backup is encrypted' : null;
+  try {
+    return await takeTurn(host.name, () => restoreAndVerify(step, commands, context), context.signal);
+  } catch (thrown) {
+    if (thrown instanceof TargetUnable)
+      return unknown(
+        'target-unable',
+        `The target could not restore ${copy.name}: ${thrown.message}. Then retry the step.`,
+      );
+    if (thrown instanceof FaultError) return backupFailed(thrown.fault, describeFault(copy.name, thrown.detail), {});
+    throw thrown;
+  }
 }
 
 /** The archive can grow between two steps, so they are matched by what they ask for. */
@@ -78,24 +82,44 @@ async function restoreAndVerify(
   step: PhysicalStep,
   commands: HostCommands,
   context: BackupContext,
-): Promise<PreparedInput | CheckVerdict> {
-  const { order, host } = step;
+): Promise<PreparedInput | CheckVerdict | string> {
+  const { order, backup, copy, spec, host } = step;
   const before = await commands.ask({ title: 'Inspect the database server', script: INSPECT, args: [] });
-  const server = { ...host, major: Number(before('Major')) };
+  if (before('Occupied') !== undefined) return HAS_OTHER_DATA;
   if (host.earlierFacts !== undefined) {
-    if (before('Swapped') !== requestOf(order)) throw new TargetUnable('its server has another restore point');
+    if (before('Swapped') !== requestOf(order)) return 'the server already has the data of another restore point';
     const notes = ['An earlier step has restored this database with the whole server.'];
-    return withDatabase({ facts: host.earlierFacts, notes }, await examineDatabase(commands, server, order));
+    return withDatabase({ facts: host.earlierFacts, notes }, await examineDatabase(commands, order, false));
   }
-  const listed = await listBackup(step.spec, context);
+  const listed = await listBackup(spec, context);
   if (isUnusable(listed) || listed.outcome === 'unknown') return listed;
   const facts = listed.evidence;
-  requireRestorable(step, facts, before);
-  const replay = await restoreDataDirectory({ ...step, facts, commands }, before, context);
-  const database = await examineDatabase(commands, server, order);
+  const dumpCase = findCaseOfBackup(facts, Number(before('Major')));
+  if (dumpCase !== null) return dumpCase;
+  // As in a restore test, only an older backup of a repository may lead to a timeline that production has left.
+  const mustReachEnd = copy === backup.copies[0] || spec.engine === 'postgres-files';
+  if (facts.moved_to_timeline !== undefined && mustReachEnd)
+    throw new FaultError(describeStrandedBackup(facts.moved_to_timeline));
+  const replay = await restoreOrCleanUp({ ...step, facts, commands }, before, context);
+  if (replay === null) return PASSPHRASE_WITHHELD;
+  // If this fails, the restored files stay, so that a retry need not restore them again.
+  const database = await examineDatabase(commands, order, facts.target_time !== undefined);
   const kept = await commands.swap(requestOf(order));
   if (kept !== undefined) database.caveats.push(`The data directory of the previous restore point is kept in ${kept}.`);
   return withDatabase(describeRestore(step, facts, replay), database);
+}
+
+async function restoreOrCleanUp(
+  restore: DirectoryRestore,
+  before: Printed,
+  context: BackupContext,
+): Promise<Replay | null> {
+  try {
+    return await restoreDataDirectory(restore, before, context);
+  } catch (thrown) {
+    if (thrown instanceof TargetUnable || thrown instanceof FaultError) await restore.commands.removeWork();
+    throw thrown;
+  }
 }
 
 /** This level reads the catalogue and a few WAL segments, and selects the timeline and where recovery stops. */
@@ -106,19 +130,8 @@ async function listBackup(spec: BackupSpec, context: BackupContext): Promise<Che
   return judgeNode(node, { isCheck: true });
 }
 
-function requireRestorable({ spec }: PhysicalStep, facts: BackupFacts, before: Printed): void {
-  const { dumped_from: source = 'unknown', is_live_copy: isLiveCopy, wal_start: firstSegment } = facts;
-  if (source !== `PostgreSQL ${before('Major') ?? ''}`)
-    throw new TargetUnable(`its server has another major version than the backup (${source})`);
-  if (facts.moved_to_timeline !== undefined) throw new TargetUnable("the backup does not reach production's timeline");
-  if (isLiveCopy === true) throw new TargetUnable('the files were copied from a running server');
-  if (spec.wal !== undefined && firstSegment === undefined)
-    throw new TargetUnable('the WAL archive does not reach back to the backup');
-  if (facts.target_time !== undefined && firstSegment === undefined) throw new TargetUnable('the backup has no WAL');
-}
-
 function describeRestore({ spec, copy }: PhysicalStep, listed: BackupFacts, replay: Replay): PreparedInput {
-  const { route, lastCommitAt, isComplete } = replay;
+  const { route, lastCommitAt, isComplete, tablespaces } = replay;
   const madeAt = listed.made_at ?? copy.made_at;
   const hasArchive = listed.wal_end !== undefined;
   const reached = listed.target_time ?? iso(Math.max(Date.parse(madeAt), Date.parse(lastCommitAt ?? madeAt)));
@@ -134,9 +147,14 @@ function describeRestore({ spec, copy }: PhysicalStep, listed: BackupFacts, repl
   const how = route === 'direct' ? 'directly from the store' : "through this laptop's relay";
   const commit = lastCommitAt === undefined ? {} : { last_commit_at: lastCommitAt };
   const recovery = hasArchive ? describeRecovery({ ...listed, ...commit, recovered_to: reached }) : [];
-  const { timeline = null, rival_timeline: rival } = listed;
-  const warnings = [warnOfTimelines({ timeline, rival }).warning ?? [], isComplete ? [] : ENDS_EARLY].flat();
-  const notes = [`The target has restored all databases physically, ${how}.`, ...recovery];
+  const { timeline = null, rival_timeline: rival, moved_to_timeline: movedTo } = listed;
+  const warnings = [
+    warnOfTimelines({ timeline, rival, movedTo }).warning ?? [],
+    isComplete ? [] : ENDS_EARLY,
+    spec.engine === 'postgres-files' && spec.wal !== undefined && !hasArchive ? WITHOUT_ARCHIVE : [],
+  ].flat();
+  const moved = tablespaces === undefined ? [] : [`The tablespaces are in ${toDisplayName(tablespaces)}.`];
+  const notes = [`The target has restored all databases physically, ${how}.`, ...recovery, ...moved];
   return { facts, notes, caveats: warnings.map(toSentence) };
 }
 

@@ -17,7 +17,10 @@ import type { StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
 import { targetPolicyOf } from './target-policy.ts';
 
-/** Returns undefined unless the step restores into a packaged PostgreSQL server on a rebuilt host. */
+/**
+ * Returns undefined unless the step restores into the packaged PostgreSQL server of a rebuilt whole server. A single
+ * service only owns some databases, and its target has its own build of PostgreSQL, locales and backup programs.
+ */
 export function findDatabaseHost(
   context: RunContext,
   step: StepState,
@@ -35,8 +38,8 @@ export function findDatabaseHost(
   const serverOf = ({ plan }: StepState): DatabaseServer | undefined =>
     findServer(snapshot, system, plan.block.at?.name ?? '');
   const server = serverOf(step);
-  const model = modelOf(snapshot);
-  if (server === undefined || model.hasContainers || engineOfUnit(server.id) === undefined) return undefined;
+  if (server === undefined || modelOf(snapshot).isWholeServer !== true || engineOfUnit(server.id) === undefined)
+    return undefined;
   const others = runState.order.filter(
     (one) =>
       one.plan.scope === scope && one.plan.path !== path && stageRequestOf(one.plan.block) && serverOf(one) === server,
@@ -47,9 +50,8 @@ export function findDatabaseHost(
     name: hash('sha256', JSON.stringify([context.id, scope, server.id])).slice(0, 12),
     unit: server.id,
     port: server.port,
-    isWholeServer: model.isWholeServer === true,
-    obstacle: hasOtherBackup
-      ? 'the databases of its server have different backups'
+    otherOwner: hasOtherBackup
+      ? 'the databases of the server have different backups'
       : findOtherUser(catalog, snapshot, server),
     earlierFacts: others.map(physicalFactsOf).find((facts) => facts !== undefined),
   };
