@@ -22,6 +22,8 @@ function readCpuSeconds(): number {
 
 export class CpuMeter {
   readonly #samples: { at: number; seconds: number }[] = [];
+  /** Reading the process table is not part of the measured work. */
+  #ownSeconds = 0;
 
   constructor() {
     this.#sample();
@@ -37,6 +39,9 @@ export class CpuMeter {
   }
 
   #sample(): void {
-    this.#samples.push({ at: Date.now(), seconds: readCpuSeconds() });
+    const before = process.threadCpuUsage();
+    this.#samples.push({ at: Date.now(), seconds: readCpuSeconds() - this.#ownSeconds });
+    const { user, system } = process.threadCpuUsage(before);
+    this.#ownSeconds += (user + system) / 1e6;
   }
 }
