@@ -72,7 +72,7 @@ const server: ServerEngine<DatabaseTarget<'mysql'>> = {
   packaged: PACKAGED_MYSQL,
   remote: {
     images: /(?:mariadb|mysql|percona)[\w-]*(?:[:@]|$)/u,
-    exampleImage: 'mariadb:11',
+    exampleImage: 'mariadb:VERSION',
     passwordVariables: ['MARIADB_ROOT_PASSWORD', 'MYSQL_ROOT_PASSWORD'],
     inPod(live, image) {
       const client = image.includes('mariadb') ? 'mariadb' : 'mysql';

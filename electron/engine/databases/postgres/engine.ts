@@ -64,7 +64,7 @@ const server: ServerEngine<DatabaseTarget<'postgres'>> = {
   packaged: PACKAGED_POSTGRES,
   remote: {
     images: /(?:postgres|postgis|pgvector|timescaledb)[\w-]*(?:[:@]|$)/u,
-    exampleImage: 'postgres:17',
+    exampleImage: 'postgres:VERSION',
     passwordVariables: ['POSTGRES_PASSWORD'],
     inPod: (live) => ({ postgres: live.postgres, user: 'postgres', owner: live.owner, password_from_env: true }),
     listenAdvice: 'Set listen_addresses, allow the pods in pg_hba.conf, and restart it.',

@@ -103,6 +103,17 @@ function waitedFor(one: PathNode, nodes: readonly PathNode[], placed: ReadonlyMa
   return before.length === 0 ? null : before.reduce((latest, next) => (next.to > latest.to ? next : latest)).other;
 }
 
+function describeWait({ begun, after }: PathNode, before: PathNode | null): string {
+  if (before !== null) {
+    const name = systemName(before.system);
+    return begun === null ? `it cannot start until ${name} is recovered` : `it waited for ${name}`;
+  }
+  if (begun === null) return 'it does not wait for another system';
+  // A system can start as soon as the services that it needs are running.
+  if (after.length > 0) return 'it overlapped with the recovery of its dependencies';
+  return 'it did not wait for another system';
+}
+
 function partOf(
   one: PathNode,
   before: PathNode | null,
@@ -113,10 +124,6 @@ function partOf(
   const ready = before === null ? outage : (placed.get(before.runbook)?.to ?? outage);
   const idle = Math.max(0, from - ready);
   const begun = one.begun !== null;
-  const waited =
-    before === null
-      ? `it ${begun ? 'did' : 'does'} not wait for another system`
-      : `it ${begun ? 'waited' : 'cannot start'} ${begun ? 'for' : 'until'} ${systemName(before.system)}${begun ? '' : ' is recovered'}`;
   const idleWords =
     idle < IDLE_THRESHOLD_MS
       ? ''
@@ -132,6 +139,6 @@ function partOf(
     to: iso(to ?? from),
     measured,
     idle_s: Math.round(idle / 1000),
-    why: `${role}: ${waited}${idleWords}.`,
+    why: `${role}: ${describeWait(one, before)}${idleWords}.`,
   };
 }

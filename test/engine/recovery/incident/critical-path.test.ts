@@ -65,7 +65,7 @@ describe('the critical path', () => {
     );
     expect(parts.map(({ runbook }) => runbook)).toEqual(['shop']);
     expect(parts[0]?.why).toBe(
-      `${TEXTS.lastSystemBack}: it did not wait for another system, and started 30 min after the incident start.`,
+      `${TEXTS.lastSystemBack}: it overlapped with the recovery of its dependencies, and started 30 min after the incident start.`,
     );
   });
 
