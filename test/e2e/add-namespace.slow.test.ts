@@ -28,6 +28,7 @@ let lab: HostLab;
 let prod: Cluster;
 let endpoint: string;
 let nas: string;
+let databaseImage: string;
 
 const shellEnv = () => ({ ...prod.env, ...BUCKET_KEYS, BLACKSTART_CREDENTIALS: 'vault', NO_PROXY: '*', no_proxy: '*' });
 
@@ -41,6 +42,8 @@ beforeAll(async () => {
   ]);
   [endpoint, nas] = [(await outside).bucket.endpoint, join(lab.folder, 'nas')];
   await shop.backUp(nas);
+  await shop.registry.push('postgres');
+  databaseImage = `${shop.registry.address}/library/postgres:15`;
 }, FIRST_START_MS);
 
 afterAll(() => lab.close());
@@ -77,7 +80,7 @@ it(
     const { shown, status } = await kim.end();
     expect(status, shown).toBe(0);
     expect(shown).toContain('must contain "Storm lantern"');
-    expect(shown).toContain('Shop: Not rehearsed');
+    expect(shown).toMatch(/Shop: Not rehearsed[^]*sandbox cluster[^]*system\s+add\s+shop\s+--image/u);
     const nightly = await cli.run('prove', '--all', '--dry-run', ...common);
     expect(nightly.status, nightly.stdout + nightly.stderr).toBe(0);
   },
@@ -117,6 +120,12 @@ it('adds it in the window, and checks a new cluster in the start form', { timeou
   await button(DATA.use).click();
   await button(DATA.actionFor(DATA.change, 'uploads')).waitFor(SLOW);
   await look('proposal');
+  const lack = page.getByText('A full rehearsal requires: An image');
+  await lack.scrollIntoViewIfNeeded();
+  await look('lack');
+  await page.getByLabel(SETTINGS.images.label).fill(databaseImage);
+  await lack.waitFor({ state: 'detached' });
+  await look('images');
   // It would install a scheduled job on this machine.
   await page.getByRole('region', { name: NIGHTLY.title }).getByRole('checkbox').uncheck();
 
@@ -128,6 +137,7 @@ it('adds it in the window, and checks a new cluster in the start form', { timeou
   await look('added');
   expect.soft(await page.locator('h1').textContent()).toBe(ADDED.headline('Shop', 'Not rehearsed'));
   expect.soft(await page.innerText('main')).toContain(WITHOUT_SANDBOX);
+  expect.soft(await page.innerText('main')).not.toContain('--image');
   await button(ADDED.open).click();
   await button('View images').waitFor();
   await look('system');

@@ -1,6 +1,8 @@
 // @needs hosts, postgres
 /** Adopts Kravn and Ampora for their lab deployments at a terminal, destroys production, and recovers both. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { openValue } from '../support/open-value.ts';
@@ -107,6 +109,35 @@ function rebuiltSite(system: System) {
     openValue(await sql(query), Buffer.from(await inPod('bash', '-c', 'echo "${!0}"', variable))).toString();
   return { sql, decrypt, browse: openBrowser(lab, hostName, dr.host.address) };
 }
+
+it("checks Kravn's data without the template", SLOW, async () => {
+  const laptop = laptopFor(lab, 'kravn', prod.env);
+  onTestFinished(laptop.remove);
+  cpSync(laptops.kravn.nas, laptop.nas, { recursive: true });
+  const { stdout } = await laptop.add({ url: `kubernetes://prod/${KRAVN.namespace}` }, '--no-nightly', '--no-rehearse');
+  expect((await laptop.status()).prerequisites, stdout).toMatchObject({
+    backups: { state: 'ok' },
+    keys: { state: 'ok' },
+  });
+
+  const inServer = ['-n', KRAVN.namespace, 'exec', 'postgres-0', '--'];
+  const sql = (text: string, database = 'gateway') =>
+    prod.kubectl([...inServer, 'psql', '-U', 'gateway', database, '-c', text]);
+  await prod.kubectl([
+    ...inServer,
+    'sh',
+    '-c',
+    'createdb -U gateway forged && pg_dump -U gateway | psql -qU gateway forged',
+  ]);
+  await sql("UPDATE audit_log SET action = 'forged' WHERE id = (SELECT min(id) FROM audit_log)", 'forged');
+  await prod.kubectl([...inServer, 'pg_dump', '-U', 'gateway', '-Fc', 'forged'], {
+    outputFile: join(laptop.nas, 'kravn.dump'),
+  });
+  await sql('DROP DATABASE forged');
+  const tested = await laptop.run('prove', '--all');
+  expect(tested.stdout, tested.stderr).toMatch(/hash chain/iu);
+  expect((await laptop.status()).verdict).toBe('not-ready');
+});
 
 it('adopts Kravn with five answers, and a sandbox then makes it Ready', SLOW, async () => {
   await adopt('kravn', 'nas');
