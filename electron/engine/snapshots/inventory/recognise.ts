@@ -2,6 +2,7 @@
 import { ENGINES, SERVER_ENGINES } from '../../databases/registry.ts';
 import { VARIABLE } from '../compose-file/variables.ts';
 import { baseNameOf } from '../../applications/detect.ts';
+import { parseKeywords } from '../checks/data/database-address.ts';
 
 const DATABASES = SERVER_ENGINES.map(({ family, server }) => ({ family, ...server.detect }));
 const OTHER_DATABASE =
@@ -102,6 +103,8 @@ export function databaseNamedBy(name: string, value: string): { family: string; 
   const [, scheme, host = ''] =
     /^(?:jdbc:)?(postgres|mysql|mariadb|mongodb)[\w+]*:\/\/(?:.*@)?([^:/?]*)/u.exec(value) ?? [];
   if (scheme !== undefined) return { family: familyOf(scheme) ?? '', host };
+  const address = parseKeywords(value);
+  if (address !== null && address.family !== '') return { family: address.family, host: address.host ?? '' };
   const [, word] =
     /(?:^|_)(DB|DATABASE|PG|POSTGRES(?:QL|DB)?|MYSQL|MARIADB|MONGO(?:DB)?)_{0,2}HOST(?:NAME)?$/iu.exec(name) ?? [];
   return word === undefined || value === ''

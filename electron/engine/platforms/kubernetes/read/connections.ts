@@ -1,5 +1,10 @@
 /** Finds the databases that a container connects to, in its variables and in the files that it mounts. */
-import { type DatabaseAddress, parseDatabaseAddress } from '../../../snapshots/checks/data/database-address.ts';
+import {
+  type DatabaseAddress,
+  FAMILY_OF_PORT,
+  parseDatabaseAddress,
+  parseKeywords,
+} from '../../../snapshots/checks/data/database-address.ts';
 import { databaseNamedBy, familyOf } from '../../../snapshots/inventory/recognise.ts';
 import type { Container } from './pod-settings.ts';
 import { hasPlaceholder, settingsInFile, withoutComments } from '../../links/file-settings.ts';
@@ -16,7 +21,6 @@ const ADDRESS_SUFFIX = /(?:HOST(?:NAME)?|ADDR(?:ESS)?|ENDPOINT|SERVER)$/iu;
 /** An Aurora reader endpoint has no data of its own. */
 const RDS_ENDPOINT = /^([\w-]+\.(?!cluster-ro-)[\w-]+\.[\w-]+\.rds\.amazonaws\.com)(?::\d+)?$/u;
 const URL_IN_TEXT = /(?:jdbc:)?(?:postgres(?:ql)?|mysql2?|mariadb)(?:\+\w+)?:\/\/[^\s"'`]+/gu;
-const FAMILY_OF_PORT: Readonly<Record<string, string>> = { 5432: 'PostgreSQL', 6432: 'PostgreSQL', 3306: 'MySQL' };
 const TYPE_WORDS = ['connection', 'type', 'db_type', 'engine', 'driver', 'adapter'];
 const MAX_HOSTS_IN_FILE = 100;
 const MAX_VALUE_LENGTH = 4096;
@@ -83,6 +87,14 @@ function readGroupsInFile(path: string, text: string): DatabaseAddress[] {
   });
 }
 
+/** A mounted entry of a Secret consists of the connection string alone. */
+function readKeywordsInFile(path: string, text: string): DatabaseAddress[] {
+  const values = new Set([text.trim(), ...settingsInFile(path, text).values()]);
+  return [...values]
+    .filter((value) => value.length <= MAX_VALUE_LENGTH && !hasPlaceholder(value))
+    .flatMap((value) => parseKeywords(value) ?? []);
+}
+
 export function connectionsOf({ environment, files }: Pick<Container, 'environment' | 'files'>): Connection[] {
   const ofVariables = [...environment].flatMap(([setting, text]) => {
     const value = text.trim().slice(0, MAX_VALUE_LENGTH);
@@ -91,7 +103,11 @@ export function connectionsOf({ environment, files }: Pick<Container, 'environme
   });
   const ofFiles = [...files].flatMap(([setting, text]) => {
     const urls = (withoutComments(text).match(URL_IN_TEXT) ?? []).filter((url) => !hasPlaceholder(url));
-    const addresses = [...urls.flatMap((url) => parseDatabaseAddress(url) ?? []), ...readGroupsInFile(setting, text)];
+    const addresses = [
+      ...urls.flatMap((url) => parseDatabaseAddress(url) ?? []),
+      ...readKeywordsInFile(setting, text),
+      ...readGroupsInFile(setting, text),
+    ];
     return addresses.map((address) => ({ ...address, setting }));
   });
   return [...ofVariables, ...ofFiles];

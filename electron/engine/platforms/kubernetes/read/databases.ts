@@ -179,6 +179,8 @@ function connectClients(servers: Server[], scope: DatabaseScope): { gaps: Snapsh
     const { family, setting } = connection;
     const found = locate(connection, servers, scope);
     if (found === 'other') return [];
+    // Its address is still reported as a data store.
+    if (found === 'indirect' && connection.mayBeOtherEngine === true) return [];
     const pooled = found === 'indirect' ? findBehindPooler(client, all, scope) : null;
     if (pooled !== null) {
       needs.push(needOfClient(client, pooled));

@@ -44,6 +44,8 @@ describe('settings in a mounted file', () => {
       'test:\n  adapter: mysql2\n  host: ci\nproduction:\n  adapter: mysql2\n  host: sql.example.com\n  database: app',
     ],
     ['a.json', JSON.stringify({ db: { host: 'sql.example.com', port: 5432, name: 'app' } }, null, 2)],
+    ['appsettings.json', JSON.stringify({ ConnectionStrings: { App: 'Host=sql.example.com;Database=app' } }, null, 2)],
+    ['ConnectionStrings__App', 'Host=sql.example.com;Database=app\n'],
     ['config.php', "  'dbtype' => 'pgsql',\n  'dbhost' => 'sql.example.com',\n  'dbname' => 'app',"],
   ])('name a database in %s', async (name, text) => {
     const { data } = await read('git', mounting({ [name]: text }));
@@ -63,6 +65,8 @@ describe('an outside database', () => {
     { DATABASE_HOST: host, PGUSER: 'app' },
     { DATABASE_HOST: host, PGUSER: 'web', PGDATABASE: 'app' },
     { GHOST_DATABASE_HOST: host, GHOST_DATABASE_PORT_NUMBER: '3306', GHOST_DATABASE_NAME: 'app' },
+    { ConnectionStrings__App: `Host=${host};Port=5432;Database=app;Username=web;Password=made-up` },
+    { ConnectionStrings__App: `Server=${host};Port=3306;Database=app;Uid=web;Pwd=made-up` },
     { RDS_HOSTNAME: host, RDS_PORT: '5432', RDS_DB_NAME: 'app' },
     { DB_ADDR: `${host}:5432`, DB_DATABASE: 'app', READER: host.replace('abc', 'cluster-ro-abc') },
   ])('is recognised from %j', async (all) => {
@@ -75,6 +79,13 @@ describe('an outside database', () => {
   ])('leaves Backups unchecked if only %j names it', async (all) => {
     expect((await read('git', [client(all)])).gaps).toEqual([expect.stringContaining('backups unknown')]);
   });
+});
+
+it('takes the engine of a connection string from its server, and otherwise does not guess', async () => {
+  const inside = await read('git', [...POSTGRES, client({ CONN: 'Server=postgres;Database=app' })]);
+  expect(inside).toMatchObject({ data: [{ id: 'database:deployment/postgres/app' }], gaps: [] });
+  const outside = await read('git', [client({ CONN: 'Server=sql.example.com;Database=app' })]);
+  expect(outside).toMatchObject({ data: [], gaps: [] });
 });
 
 describe('another namespace', () => {
