@@ -16,6 +16,8 @@ export const ProposedTemplate = z.object({
   values: z.array(TemplateValue),
   /** What becomes of each runbook of the example. */
   runbooks: z.array(z.string()),
+  /** What the example assumes about the encrypted values. */
+  assumptions: z.array(z.string()).optional(),
   /** Why the system does not fit, then the fix. */
   problem: z.string().nullable(),
 });

@@ -15,7 +15,7 @@ export function describeTemplate(terminal: Terminal, { template }: SystemProposa
       ? terminal.paint('amber', `${value.name}: ${value.found.join(' or ') || 'not found'}`)
       : `${value.name}: ${templateValueOf(value, settings.template_values) || 'none, so its steps are left out'}`,
   );
-  return [template.title, ...template.runbooks, ...values];
+  return [template.title, ...template.runbooks, ...(template.assumptions ?? []), ...values];
 }
 
 export async function askTemplateValues(dialog: Dialog, draft: Draft, which: 'all' | 'open'): Promise<void> {

@@ -42,6 +42,13 @@ export function proposeTemplateCheck(example: ExampleTemplate | undefined, readi
   return { ...NO_CHECK, check: 'page', url: `${origin}${wanted.path}`, text: wanted.contains ?? '' };
 }
 
+function describeAssumedCipher({ system }: ExampleTemplate): string[] {
+  const answer = system.definition.stored_data?.encrypted?.answer;
+  if (answer?.kind !== 'aead') return [];
+  const prefix = answer.prefix ? ` with the prefix ${answer.prefix}` : '';
+  return [`Encrypted values are assumed to be ${answer.alg}${prefix} (master_key.answer in the system file).`];
+}
+
 export function proposeTemplate(request: FitRequest, system: string): ProposedTemplate {
   const { example } = request;
   return {
@@ -53,6 +60,7 @@ export function proposeTemplate(request: FitRequest, system: string): ProposedTe
         ? `${id} is not adopted. ${rule}`
         : `${id} becomes ${adoptedIdOf(example, system, id)}.`;
     }),
+    assumptions: describeAssumedCipher(example),
     problem: findMisfit(request),
   };
 }

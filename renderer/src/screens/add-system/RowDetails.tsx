@@ -115,7 +115,7 @@ function TemplateCard({ proposal: { template }, settings, edit }: FormProps) {
       <div className="body stack loose">
         {template.problem !== null && <Notice tone="amber">{template.problem}</Notice>}
         <div className="stack tight">
-          {template.runbooks.map((line) => (
+          {[...template.runbooks, ...(template.assumptions ?? [])].map((line) => (
             <p key={line} className="s13 t2 anywhere">
               {line}
             </p>

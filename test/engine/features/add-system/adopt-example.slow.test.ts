@@ -68,6 +68,16 @@ it("runs Kravn's audit chain and key test before it starts, and in every restore
   }
 });
 
+it("finds Ampora's database in an Npgsql connection string, and shows the assumed cipher", async () => {
+  const secret = liveSecret('ampora-secrets', {
+    ConnectionStrings__Fleet: 'Host=192.0.2.11;Port=5432;Database=fleet;Username=fleet;Password=made-up-password',
+    MASTER_KEY: 'made-up-master-key-of-the-fleet',
+  });
+  const adoption = proposeAdoption('ampora', await scan('ampora', secret));
+  expect(adoption).toMatchObject({ problem: null, assumptions: [expect.stringContaining('prefix enc:v1:')] });
+  expect(adoption.plan().rebuild.system?.definition.places).toMatchObject({ db: { postgres: 'fleet' } });
+});
+
 it("takes Kravn's MySQL steps for a MySQL database", async () => {
   const url = liveSecret('gateway-database', { DATABASE_URL: 'mysql://app:made-up-password@mysql.bank.test/app' });
   const settings = { exclude: { 'database:statefulset/postgres/gateway': 'Unused' } };

@@ -151,6 +151,23 @@ describe('the master key', () => {
     expect((await shop.check('keys')).outcome).toBe('fail');
   });
 
+  it.each([
+    { answer: { kind: 'aead', alg: 'aes-256-gcm', encoding: 'base64url', prefix: 'enc:v1:', key: { kdf: 'sha256' } } },
+    { query: 'SELECT payment FROM orders WHERE id < 0' },
+  ])('is not checked if the data has nothing that %j can decrypt', async (described) => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    define({ secret: 'APP_KEY', ...described });
+    backUp([]);
+    expect((await shop.check('keys')).outcome).toBe('pass');
+    backUp(['own.format.1']);
+    expect(await shop.check('keys')).toMatchObject({
+      outcome: 'unknown',
+      summary: expect.stringMatching(/^Nothing was decrypted.*master_key\.query.*--not-needed master-key=/u),
+    });
+    define({ none: 'Payments are not encrypted.' });
+    expect((await shop.check('keys')).outcome).toBe('pass');
+  });
+
   it('runs a custom command on the query results', async () => {
     await shop.snapshot(await withKey(OLD), hoursAgo(30));
     const run = ['sh', '-c', 'grep -qxF "for $(cat "$0")" samples', '{{secret_file}}'];

@@ -72,6 +72,8 @@ export async function executeCheckStep(context: RunContext, execution: StepExecu
       output: evidenceOf(context, probed),
       captures: data.ok ? { ...capturesOf(probe, probed), ...captured.values } : {},
       ...faultOf(probed),
+      // The step succeeds with a warning, so it must say what it could not verify.
+      ...(probe.kind === 'snapshot' && probed.outcome === 'warn' && { said: probed.summary.slice(0, 1000) }),
     });
   });
 }

@@ -25,6 +25,8 @@ export interface EncryptedValues {
   columns: ColumnValues[];
   /** Set if an application file names the encrypted columns of this database. */
   described?: 'empty' | 'filled';
+  /** Set if the system file has a query or a cipher for the key, and the database has rows. */
+  expectsValues?: true;
   /** Why no values could be read, as a clause. It quotes no data. */
   error?: string;
 }
@@ -89,17 +91,37 @@ export async function sampleEncryptedValues(
   key?: Pick<Extract<MasterKey, { secret: string }>, 'query' | 'answer'>,
 ): Promise<EncryptedValues> {
   const sql = key?.query;
-  const prefix = prefixOf(key?.answer);
   try {
-    if (sql !== undefined) return { columns: await askForValues(query, sql) };
-    if (prefix === undefined) return await searchColumns(dialect, query);
-    const values = await findByPrefix(prefix, undefined, dialect, query);
-    return { columns: groupByScheme(`values with ${prefix}`, values.slice(0, MAX_QUERIED)) };
+    const found = await selectValues(dialect, query, sql, prefixOf(key?.answer));
+    if ((sql ?? key?.answer) === undefined) return found;
+    const hasData = found.columns.length > 0 || (await hasRows(dialect, query));
+    return hasData ? { ...found, expectsValues: true } : found;
   } catch (thrown) {
     if (!(thrown instanceof QueryFailed)) throw thrown;
     const what = sql === undefined ? 'the search for encrypted values' : QUERY_COLUMN;
     return { columns: [], error: `${what} failed: ${queryFaultWithoutValues(thrown)}` };
   }
+}
+
+async function selectValues(
+  dialect: SqlDialect,
+  query: RestoredQuery,
+  sql: string | undefined,
+  prefix: string | undefined,
+): Promise<EncryptedValues> {
+  if (sql !== undefined) return { columns: await askForValues(query, sql) };
+  if (prefix === undefined) return searchColumns(dialect, query);
+  const values = await findByPrefix(prefix, undefined, dialect, query);
+  return { columns: groupByScheme(`values with ${prefix}`, values.slice(0, MAX_QUERIED)) };
+}
+
+async function hasRows(dialect: SqlDialect, query: RestoredQuery): Promise<boolean> {
+  const tables = await listColumns(dialect, query);
+  for (const table of tables.keys()) {
+    const answer = await query(`SELECT 1 FROM ${dialect.quote(table)} LIMIT 1`);
+    if (answer.trim() !== '') return true;
+  }
+  return false;
 }
 
 async function askForValues(query: RestoredQuery, sql: string): Promise<ColumnValues[]> {

@@ -163,6 +163,12 @@ function judgeUntested(name: string | undefined, trial: Trial): Statement {
   // Only the columns that an application file names can show that the key is not in use.
   if (name !== undefined && encrypted.some(({ described }) => described === 'empty'))
     return passed(`The master key ${name} ${keyPlace}. Nothing in ${subject} is encrypted with it yet.`);
+  // The cipher may be a template's assumption, so finding none of its values does not show that nothing is encrypted.
+  if (name !== undefined && encrypted.some(({ expectsValues }) => expectsValues))
+    return notChecked(
+      'no-proof',
+      `Nothing was decrypted with the master key ${name}, because no value in ${subject} has the expected format. In the system file, select encrypted values with master_key.query, and describe their cipher in master_key.answer. ${howToSkip(trial)}`,
+    );
   const undated = (doubtful ?? []).filter((secret) => (name === undefined ? !isLogin(secret) : secret.name === name));
   const hasOpaqueValues = encrypted.some(({ columns }) => columns.length > 0);
   const changed = undated.filter(({ hasSignOfChange }) => hasSignOfChange || hasOpaqueValues);
