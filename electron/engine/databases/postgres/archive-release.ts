@@ -51,7 +51,8 @@ export function planArchiveRelease({ port, command, configurations, isSameServer
   // pgBackRest only takes a backup on the host of its repository.
   if (configurations.some((text) => /^repo1-host\s*=/mu.test(text))) {
     const upgrade = isSameServer ? '' : 'run pgbackrest stanza-upgrade, and ';
-    const actionItem = `On the repository host, ${upgrade}take a full backup once WAL archiving is released`;
+    const connect = "point pg1-host at the new server, and put that server's SSH host key in known_hosts";
+    const actionItem = `On the repository host, ${connect}. Then ${upgrade}take a full backup once WAL archiving is released`;
     return { commands: [run('check')], actionItem };
   }
   // The older backups stay until the next scheduled one expires them, because the incident may still need them.

@@ -4,7 +4,7 @@ import type { CheckResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import type { ReadinessChecks } from '../../checks/readiness/readiness.ts';
-import { timeOfMark, toMark } from '../../recovery/point-selection/proof-marks.ts';
+import { madeAtOfMark, timeOfMark, toMark } from '../../recovery/point-selection/proof-marks.ts';
 
 export interface FirstNewBackup {
   state: 'verified' | 'failed' | 'waiting' | 'not-needed';
@@ -26,22 +26,32 @@ export function findFirstNewBackup(
 ): FirstNewBackup {
   const checks = runbooks.flatMap((runbook) => readiness.view(runbook).checks).filter(({ kind }) => kind === 'backup');
   if (checks.length === 0) return { state: 'not-needed', text: 'The system has no backups.' };
-  const results = checks.map((check) => judgeCheck(check, sinceMs));
+  const results = checks.map((check) => judgeNewBackup(check, sinceMs));
   const open = results.find(({ state }) => state === 'failed') ?? results.find(({ state }) => state === 'waiting');
   return open ?? { state: 'verified', text: 'A backup of the new site is verified.' };
 }
 
-function judgeCheck({ outcome, summary, evidence, checked_at: at }: CheckResult, sinceMs: number): FirstNewBackup {
+export function judgeNewBackup(
+  { outcome, summary, evidence, checked_at: at }: Pick<CheckResult, 'outcome' | 'summary' | 'evidence' | 'checked_at'>,
+  sinceMs: number,
+): FirstNewBackup {
   if (at === null || Date.parse(at) < sinceMs || outcome === 'overridden') return NOT_TESTED;
   const { level, earlier_host: earlierHost } = factsOf(evidence);
   if (outcome === 'unknown' || earlierHost !== undefined) return { state: 'waiting', text: summary };
-  const madeMs = timeOfMark(toMark(evidence, { at, outcome, summary, check: null }));
-  if (madeMs < sinceMs - PRECISION_MS)
+  const mark = toMark(evidence, { at, outcome, summary, check: null });
+  if (timeOfMark(mark) < sinceMs - PRECISION_MS)
     return {
       state: 'waiting',
       text: 'The latest backup is from before the rebuild. Run the backup job on the new site.',
     };
   if (outcome === 'fail') return { state: 'failed', text: summary };
+  // New WAL only shows that archiving works. The backup job is separate, and may still name the lost host.
+  const madeMs = madeAtOfMark(mark);
+  if (madeMs < sinceMs - PRECISION_MS)
+    return {
+      state: 'waiting',
+      text: 'The new site archives WAL, but the latest base backup is from before the rebuild. Take a base backup of the new site.',
+    };
   const dump = findOldestPart(evidence);
   if (dump !== undefined && Date.parse(dump.made_at) < sinceMs - PRECISION_MS)
     return {

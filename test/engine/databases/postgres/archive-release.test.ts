@@ -27,7 +27,7 @@ it('leaves the backup to a person if the repository has its own host', () => {
     configurations: ['[global]\nrepo1-host=vault\n'],
   });
   expect(commands).toEqual([`${PROGRAM} check`]);
-  expect(actionItem).not.toBeNull();
+  expect(actionItem).toMatch(/pg1-host.*known_hosts.*full backup/u);
 });
 
 it('waits for one segment of any other command, and does not repeat that command', () => {
