@@ -1,5 +1,5 @@
 /** Works through "Return to normal" for a system whose server is this machine. The host tests release over SSH. */
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { EXIT } from '../../electron/contract/exit-codes.ts';
 import { isOpenDifference } from '../../electron/contract/production-comparison.ts';
@@ -90,6 +90,15 @@ it('does not take a backup from before the rebuild for the first new one', async
   backUp('files-2.tar', new Date());
   const { status, stdout } = await verify();
   expect(status, stdout).toBe(0);
+});
+
+it('tests the latest backup again once the item is done', async () => {
+  const corrupt = cli.write('files-2b.tar', 'not an archive');
+  const { status, stderr } = await cli.run('normal', 'verify', '--runbooks', at('books'));
+  rmSync(corrupt);
+  expect([status, stderr]).toEqual([EXIT.bad, expect.stringContaining('did not pass')]);
+  expect(await states()).toMatchObject({ backup: 'done' });
+  expect(await cli.run('normal', 'verify', '--runbooks', at('books'))).toMatchObject({ status: 0 });
 });
 
 it('leaves the status when all is done, and starts again after another rebuild', async () => {

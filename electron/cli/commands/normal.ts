@@ -218,8 +218,11 @@ function verifyCommand(): CliCommand {
       const { incident } = requireList(folder.journal, options);
       if (options.backUp === true) await backUp(session, incident, options);
       const onSystem = (system: string): void => session.terminal.progress(`Testing the backups of ${system}…`);
-      await untilInterrupted((signal) => verifyNewBackups(folder, { incident, signal, onSystem }));
-      return report(session, folder, incident, ['backup']);
+      const failed = await untilInterrupted((signal) => verifyNewBackups(folder, { incident, signal, onSystem }));
+      const status = report(session, folder, incident, ['backup']);
+      for (const line of new Set(failed.map(({ title, summary }) => `${title} did not pass: ${summary}`)))
+        session.terminal.progress(line);
+      return failed.length > 0 ? EXIT.bad : status;
     });
 }
 
@@ -304,7 +307,7 @@ function confirmCommand(): CliCommand {
     });
 }
 
-const untilInterrupted = (work: (signal: AbortSignal) => Promise<void>): Promise<void> =>
+const untilInterrupted = <T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> =>
   interruptible(STOP_SIGNALS, work);
 
 function requireList(journal: SiteJournal, { incident }: Options): ReturnToNormal {

@@ -1,7 +1,7 @@
 import { escrowSourcesOf } from '../../contract/front-matter.ts';
 import type { CheckResult, ReadinessReport } from '../../contract/readiness.ts';
 import { EngineError } from '../../contract/errors.ts';
-import { formatElapsed, formatEstimate, pluralize, formatBytes } from '../../contract/wording.ts';
+import { formatElapsed, formatEstimate, pluralize, formatBytes, systemName } from '../../contract/wording.ts';
 import { valuesFor, runReadinessChecks } from '../../engine/data-folder/open/run-readiness-checks.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import type { Runbook } from '../../contract/runbook.ts';
@@ -39,6 +39,10 @@ import { FAILED_BACKUP, isFailedBackup } from '../../contract/failed-backup.ts';
 import { describeAlarm, findAlarm } from '../../contract/comparison.ts';
 import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
 import { compareClockIfDue } from '../../engine/features/refresh/compare-clock.ts';
+import { checkOtherBackups, withOtherBackups } from '../../engine/features/status/check-other-backups.ts';
+import { readFindings } from '../../engine/features/status/collect-home.ts';
+import { describeFinding, isOpen, worstFirst } from '../../contract/findings.ts';
+import { VERDICT_LABELS } from '../../contract/prerequisites.ts';
 
 interface Options {
   param?: Record<string, string>;
@@ -68,15 +72,30 @@ export function readyCommand(): CliCommand {
       const report = await interruptible(['SIGINT'], (signal) => runChecks(session, wanted, options, signal));
       if (session.terminal.json) session.terminal.document(report);
       else printReadiness(session.terminal, report);
-      warnOfSuspicion(session, report);
+      const system = systemOf(session, report);
+      warnOfSuspicion(session, system);
+      if (!session.terminal.json && isReadyToRun(report.state)) await warnOfVerdict(session, system);
       return isReadyToRun(report.state) ? EXIT.good : EXIT.bad;
     });
 }
 
+function systemOf(session: Session, { runbook }: ReadinessReport): string {
+  const runbooks = session.writer().library.runbooks();
+  return runbooks.find(({ front }) => front.id === runbook.id)?.front.system ?? '';
+}
+
+/** A warning does not block a run, but it can decide the verdict that `status` shows. */
+async function warnOfVerdict(session: Session, system: string): Promise<void> {
+  const findings = await readFindings(session.folderOptions);
+  const [worst] = worstFirst(findings.filter((finding) => finding.systems.includes(system) && isOpen(finding)));
+  if (worst?.level !== 'at-risk' && worst?.level !== 'not-ready') return;
+  const verdict = `${systemName(system)}: ${VERDICT_LABELS[worst.level]}`;
+  session.terminal.progress(`The runbook can run, but the status is “${verdict}”. ${describeFinding(worst)}`);
+}
+
 /** The checks only judge the runbook's own backups, so they can pass on a host that was attacked. */
-function warnOfSuspicion(session: Session, { runbook }: ReadinessReport): void {
+function warnOfSuspicion(session: Session, system: string): void {
   const folder = session.writer();
-  const system = folder.library.runbooks().find(({ front }) => front.id === runbook.id)?.front.system ?? '';
   const suspicion = findSuspicion(folder.suspicions().get(system) ?? [], Infinity);
   if (suspicion !== undefined && suspicion.system !== system)
     session.terminal.progress(`Its latest backups are suspect. ${describeSuspicion(suspicion)}`);
@@ -91,7 +110,8 @@ async function runChecks(
   const answers: Answers = file === undefined ? {} : parseAnswers(session.readText(file), file);
   const hostKeys = readNamedKeys(acceptHostKey, by, answers);
   const folder = session.writer();
-  const { runbook } = folder.library.find(await chooseRunbook(session, folder.library, wanted));
+  const name = await chooseRunbook(session, folder.library, wanted);
+  const { runbook } = folder.library.find(name);
   const secrets = createSecretStore();
   try {
     const params = readGivenParams(session, runbook, 'live', param);
@@ -103,6 +123,9 @@ async function runChecks(
     await loadSecrets(session, folder, withCalledSecrets(plan), answers, secrets);
     for (const [check, said] of attestationsOf(plan, answers)) folder.readiness.attest(runbook, check, said, params);
     await compareClockIfDue(folder, runbook, chosen);
+    // The parameters are those of one runbook, so the others would test the default locations.
+    const isWholeSystem = name !== wanted && named.length === 0 && Object.keys(params).length === 0;
+    const others = isWholeSystem ? await checkOtherBackups(folder, runbook, { secrets, signal }) : [];
     const runOnly = async (ids: string[]) =>
       (await runReadinessChecks(folder, runbook, { ...request, only: ids })).checks;
     const checks = await acceptNamedKeys(folder.journal, hostKeys, await runOnly(chosen), runOnly);
@@ -116,7 +139,7 @@ async function runChecks(
       folder.readiness.override(runbook, check, said, params);
     const find = (id: string): Runbook => folder.library.find(id).runbook;
     const missing_programs = findMissingPrograms(runbook, { ...session.folderOptions, find });
-    const report = folder.readiness.view(runbook, params);
+    const report = withOtherBackups(folder.readiness.view(runbook, params), others);
     const warnings = report.warnings.concat(findWindowProblem(findWindowContext(session.io.env)) ?? []);
     const unset = valuesFor(folder, runbook, params).questions.filter(
       ({ required, value }) => required && value === null,

@@ -29,9 +29,9 @@ export function normalHandlers(folder: DataFolder, publisher: EventPublisher, ta
   };
   const asTask = (subject: string, title: string, work: (task: Task) => Promise<void>) =>
     changing(() => tasks.run({ kind: 'normal', subject, title, stages: [] }, work));
-  const verify = (incident: string, task: Task): Promise<void> => {
+  const verify = async (incident: string, task: Task): Promise<void> => {
     const onSystem = (system: string): void => task.report({ stage: `Test the backups of ${systemName(system)}` });
-    return verifyNewBackups(folder, { incident, signal: task.signal, onSystem });
+    await verifyNewBackups(folder, { incident, signal: task.signal, onSystem });
   };
   return {
     'normal.secrets': ({ incident, systems }) => listStolenSecrets(folder, incident, systems),

@@ -1,9 +1,10 @@
 /** Refreshes the systems of an incident from their new site, and tests its backups. The list shows the results. */
+import type { CheckResult } from '../../../contract/readiness.ts';
 import { withSharedReads } from '../../backups/core/shared-reads.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
-import { KEY_ITEM, type NewSite } from '../../recovery/incident/new-sites.ts';
+import { KEY_ITEM, type NewSite, readNewSites } from '../../recovery/incident/new-sites.ts';
 import { lacksKey } from '../../recovery/incident/normal-list.ts';
 import { recordEvidence, recordProtection } from '../nightly/record-protection.ts';
 import { refreshSystem } from '../refresh/refresh-system.ts';
@@ -55,10 +56,17 @@ export async function refreshNewSite(
   recordProtection(folder);
 }
 
-export async function verifyNewBackups(folder: DataFolder, { incident, signal, onSystem }: SiteRequest): Promise<void> {
-  const { sites } = findItem(folder, incident, 'backup');
+/** If the item is already done, the backups are tested again. It stays done, so the tests that did not pass are returned. */
+export async function verifyNewBackups(
+  folder: DataFolder,
+  { incident, signal, onSystem }: SiteRequest,
+): Promise<CheckResult[]> {
+  const { item, sites: open } = findItem(folder, incident, 'backup');
+  const isRepeated = item.state === 'done';
+  const ofIncident = readNewSites(folder.journal).filter((site) => site.incident === incident && site.has_backups);
+  const files = listFiles(folder, isRepeated ? ofIncident : open);
   await withSharedReads(folder.dataDir, async (reads) => {
-    for (const { definition, runbooks } of listFiles(folder, sites)) {
+    for (const { definition, runbooks } of files) {
       onSystem?.(definition.system);
       const all = listChecksToRun(runbooks, (runbook) => folder.readiness.view(runbook));
       // The snapshot checks compare the backup with production.
@@ -69,4 +77,9 @@ export async function verifyNewBackups(folder: DataFolder, { incident, signal, o
     }
   });
   recordProtection(folder);
+  if (!isRepeated) return [];
+  const reports = files.flatMap(({ runbooks }) => runbooks.map((runbook) => folder.readiness.view(runbook)));
+  return reports
+    .flatMap(({ checks }) => checks)
+    .filter(({ kind, outcome }) => kind === 'backup' && (outcome === 'fail' || outcome === 'unknown'));
 }
