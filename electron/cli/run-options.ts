@@ -64,7 +64,7 @@ export function withRunOptions(command: CliCommand, mode: Mode): CliCommand {
       .option('--kubeconfig <file>', 'kubeconfig of the new cluster (default: the one in the system file)');
   if (mode !== 'tabletop')
     command
-      .option(...TIME_OPTION)
+      .option(TIME_OPTION[0], `for one system: ${TIME_OPTION[1]}`)
       .option('--snapshot <id>', 'rebuild from this snapshot, or "latest" (default: the one for the restore point)')
       .option(
         '--fetch-on-target',

@@ -101,6 +101,8 @@ export const ONLY_IF_NEEDED = ['snapshot_changed', 'target_occupied', 'lacks_bas
 /** Why a step is left out, keyed by its condition. */
 export const WHY_NOT_NEEDED: ReadonlyMap<string, string> = new Map([
   ['is_live', 'Only needed in a live recovery'],
+  // A rehearsal without a throwaway host puts this in place of the conditions that only a live run captures.
+  ['false', 'Only needed in a live recovery'],
   ['snapshot_changed', 'Only needed in a live recovery from a snapshot with unreviewed changes'],
   ['target_occupied', 'Not needed: the target does not hold this system'],
   ['lacks_baseline', 'Only needed in a live recovery that cannot be compared with production'],

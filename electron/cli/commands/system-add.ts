@@ -29,6 +29,8 @@ import { provePaths } from '../prove/prove-paths.ts';
 import { splitList } from '../../contract/system-answers.ts';
 import { findExisting } from '../../engine/features/add-system/scan-production.ts';
 import { placeSystem, systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
+import { ensureSnapshotKey } from '../../engine/features/refresh/snapshot-key.ts';
+import { actorName } from '../escrow-input.ts';
 import { resolveServerPart } from '../../engine/data-folder/open/server-parts.ts';
 
 export function systemAddCommand(): CliCommand {
@@ -76,6 +78,8 @@ async function addSystems(context: AddContext, name: string, signal: AbortSignal
   let added: AddedServer | undefined;
   try {
     draft = new ServerDraft(session, options, await scanSource(context, name), withProgress);
+    // A locked credential store must be reported before the restore tests, which can take hours.
+    if (options.yes === true) await ensureSnapshotKey(session.writer(), actorName(options.by));
     await fillDraft(context, draft);
     added = await confirmAndAdd(context, draft, signal);
     const proposal = toProposalJson(draft);
