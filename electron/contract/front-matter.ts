@@ -23,6 +23,10 @@ const paramCommon = {
   prompt: z.string().optional(),
   pattern: z.string().max(1024).optional(),
   confirm: z.boolean().optional(),
+  /** It is asked for when the first step that uses it is about to run, because an earlier step may reveal it. */
+  at_step: z.boolean().optional(),
+  /** Shown as a hint, and never used as the value. */
+  example: Value.optional(),
   leading_dash: z.boolean().optional(),
   rehearsal: Value.optional(),
   tabletop: Value.optional(),

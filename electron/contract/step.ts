@@ -67,6 +67,10 @@ const common = {
   proven_by: z.string().optional(),
   approve: Approval.optional(),
   point_of_no_return: z.boolean().optional(),
+  /** The command is not known to be read-only, so a live recovery waits for one click. */
+  confirm_first: z.boolean().optional(),
+  /** The run is only verified if this step passes. */
+  is_health_check: z.boolean().optional(),
   needs_alive: z.array(Id).optional(),
   alternate: z
     .strictObject({

@@ -1,9 +1,12 @@
 /** Formats and escapes arbitrary text for use in a runbook file. */
 import { Document, isScalar, visit } from 'yaml';
+import { escapeMarkdown, formatFence } from '../../../contract/editor/markdown-text.ts';
 import { escapeInvisible } from '../../../contract/escape-invisible.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { BlockType } from '../../../contract/runbook.ts';
 import { Id } from '../../../contract/scalars.ts';
+
+export { escapeMarkdown, formatFence };
 
 export interface Author {
   owner: string;
@@ -23,11 +26,6 @@ export function formatYaml(value: object, { isOneLine = false } = {}): string {
     },
   });
   return document.toString({ lineWidth: 0, singleQuote: true, flowCollectionPadding: false }).trimEnd();
-}
-
-export function formatFence(info: string, text: string): string {
-  const marks = '`'.repeat((text.match(/`+/gu) ?? []).reduce((most, run) => Math.max(most, run.length + 1), 3));
-  return `${marks}${info}\n${text}\n${marks}`;
 }
 
 export function formatBlock(type: BlockType, value: object): string {
@@ -51,10 +49,6 @@ export function withAuthor(text: string, { owner, now }: Author): string {
 
 export function escapeTemplate(text: string): string {
   return text.replaceAll('{{', '{{{{');
-}
-
-export function escapeMarkdown(text: string): string {
-  return text.replace(/[\\`*[\]<~#]|&(?=\w+;)|(?<![A-Za-z\d])_|_(?![A-Za-z\d])/gu, '\\$&');
 }
 
 /** Collapses the text to one line and truncates it at a word boundary. */

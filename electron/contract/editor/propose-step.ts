@@ -1,0 +1,88 @@
+/** Proposes the form of a step from its passages. The import and the editor's "Make a step" share this. */
+import type { Passage, StepForm, StepItem } from './draft.ts';
+import { cellsOf, inlineCommandsOf, isCode, plainTextOf, withoutListMarker } from './passages.ts';
+import { findStatedTime } from './stated-time.ts';
+
+const LONGEST_TITLE = 100;
+const ACTION_COLUMN = /action|task|activit|procedure|instruction|description|what|step/iu;
+const OWNER_COLUMN = /owner|\bwho\b|responsib|\brole|assign|\bteam|\bby\b|\blead/iu;
+const TIME_COLUMN = /time|duration|\beta\b|estimate|minutes/iu;
+const COMMAND_COLUMN = /command/iu;
+/** These are the common words of commands that replace or remove data, also behind a wrapper. The user has the last word. */
+const IRREVERSIBLE =
+  /(?<![\w/.=])(?:delete|destroy|drop(?:db)?|truncate|terminate|purge|wipe|promote|failover|(?:pg_|mongo)?restore|rm|mkfs)(?![\w/.=])/iu;
+
+export const EMPTY_FORM: StepForm = {
+  kind: 'manual',
+  owner: '',
+  planned: null,
+  restoresService: false,
+  command: '',
+  host: '',
+  rehearsal: '',
+  isIrreversible: false,
+  audience: '',
+  answers: [],
+  backup: '',
+  target: '',
+};
+
+export const seemsIrreversible = (command: string): boolean => IRREVERSIBLE.test(command.replace(/(?:^|\s)#.*/gu, ''));
+
+/** Returns the first sentence, shortened at a word. */
+export function titleFrom(text: string): string {
+  const [first = ''] = text.trim().split(/(?<=\p{L}{3})[.!]\s|\n\n/u);
+  const line = first.replace(/\s+/gu, ' ').replace(/^\d+[.)] /u, '');
+  const short = line.length <= LONGEST_TITLE ? line : `${line.slice(0, LONGEST_TITLE).replace(/ \S*$/u, '')}…`;
+  return short.replace(/[\s:.]+$/u, '').toWellFormed();
+}
+
+/** Returns null for a table without a column of actions. A column that only numbers the steps has none. */
+export function findAction(row: Passage): string | null {
+  const cells = cellsOf(row).filter(({ column, text }) => ACTION_COLUMN.test(column) && /\p{L}{3}/u.test(text));
+  return cells[0]?.text ?? null;
+}
+
+function readRow(row: Passage): Partial<StepItem> {
+  const cells = cellsOf(row);
+  const action = findAction(row) ?? cells.toSorted((a, b) => b.text.length - a.text.length)[0]?.text ?? '';
+  const cellIn = (name: RegExp): string =>
+    cells.find(({ column, text }) => name.test(column) && text !== action)?.text ?? '';
+  const command = cellIn(COMMAND_COLUMN);
+  return {
+    title: titleFrom(action),
+    owner: cellIn(OWNER_COLUMN).slice(0, 200),
+    planned: findStatedTime(cellIn(TIME_COLUMN)),
+    ...(/\p{L}/u.test(command) && asCommand(command)),
+  };
+}
+
+const asCommand = (command: string) =>
+  ({ kind: 'command', command, isIrreversible: seemsIrreversible(command) }) as const;
+
+/** Returns the code of the passages, or else the commands in their sentences. */
+export function commandIn(passages: readonly Passage[]): string {
+  const code = passages.filter(isCode).map(plainTextOf);
+  const lines = code.length > 0 ? code : passages.flatMap(inlineCommandsOf);
+  return lines.join('\n').replace(/^\$ /gmu, '');
+}
+
+/** A step with a code block is a command. Any other is a manual step. */
+export function proposeStep(key: string, given: readonly Passage[], title?: string): StepItem {
+  const passages = given.length === 1 ? given.map(withoutListMarker) : [...given];
+  const lead = passages.find((passage) => !isCode(passage));
+  const command = passages.some(isCode) ? commandIn(passages) : '';
+  const words = title ?? (lead === undefined ? command.split('\n')[0] : plainTextOf(lead).split(/:\n/u)[0]) ?? '';
+  const [, bracketed = ''] = /\(([^()]{1,30})\)/u.exec(words) ?? [];
+  const step: StepItem = {
+    ...EMPTY_FORM,
+    type: 'step',
+    key,
+    title: title ?? (titleFrom(words) || 'Step'),
+    planned: findStatedTime(bracketed),
+    passages,
+    stored: null,
+    ...(command !== '' && asCommand(command)),
+  };
+  return title === undefined && lead?.head !== undefined ? { ...step, ...readRow(lead) } : step;
+}
