@@ -38,6 +38,12 @@ import { printMap } from './print-map.ts';
 import { viewHealth } from '../engine/features/status/system-health.ts';
 import { formatSystemHealth } from './health-text.ts';
 import { printStorage } from './print-storage.ts';
+import {
+  describeLastRehearsal,
+  describeNextRehearsal,
+  describeRehearsals,
+  isShownAsPlan,
+} from '../contract/plan-only.ts';
 
 const COLOURS: Readonly<Record<SystemVerdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
@@ -83,11 +89,13 @@ export function printPrerequisites(
 }
 
 export function printRow(terminal: Terminal, row: SystemRow, listed: readonly Finding[] = []): void {
-  const { recovery_time: time, lost_s: lost } = row;
+  const { recovery_time: time, lost_s: lost, plan_only: plan } = row;
   const isListed =
     row.verdict !== 'down' && listed.some((finding) => isOpen(finding) && finding.systems.includes(row.system));
-  terminal.line(`${systemName(row.system)}: ${paintAnswer(terminal, row)}.${isListed ? '' : ` ${row.because}`}`);
-  printPrerequisites(terminal, row.prerequisites, isListed ? row.findings : []);
+  const because = isListed || isShownAsPlan(row) ? '' : ` ${row.because}`;
+  terminal.line(`${systemName(row.system)}: ${paintAnswer(terminal, row)}.${because}`);
+  if (plan === undefined) printPrerequisites(terminal, row.prerequisites, isListed ? row.findings : []);
+  else terminal.line(`  ${describeLastRehearsal(plan)}`, `  ${describeNextRehearsal(plan)}`);
   const isOver = time !== null && isWithinRto(time) === false;
   terminal.line(
     `  Recovery time: ${formatRecoveryTime(time)}${objective(isOver ? 'exceeds the RTO of' : 'RTO', row.rto_s)}`,
@@ -128,9 +136,15 @@ function toCells(row: SystemRow): string[] {
   ];
 }
 
-function printTable({ terminal, command }: Output, systems: readonly SystemRow[]): void {
-  const [worst] = systems;
-  if (worst === undefined) return;
+function printPlans(terminal: Terminal, systems: readonly SystemRow[]): void {
+  const cells = systems.flatMap(({ system, answer, plan_only: plan }) =>
+    plan === undefined ? [] : [[systemName(system), answer, describeRehearsals(plan)]],
+  );
+  if (cells.length > 0) terminal.line('', ...formatColumns(cells).map((line) => `  ${line}`));
+}
+
+function printTable(terminal: Terminal, systems: readonly SystemRow[]): void {
+  if (systems.length === 0) return;
   const titles = ['System', 'Status', ...Object.values(PREREQUISITE_LABELS), 'Recovery time', 'Data loss'];
   const [head = '', ...lines] = formatColumns([titles, ...systems.map(toCells)]);
   const sites = Map.groupBy(systems, ({ site }) => site);
@@ -139,6 +153,14 @@ function printTable({ terminal, command }: Output, systems: readonly SystemRow[]
     if (site !== null || sites.size > 1) terminal.line(terminal.paint('bold', site ?? 'Other systems'));
     for (const row of rows) terminal.line(`  ${paintState(terminal, row.verdict, lines[systems.indexOf(row)] ?? '')}`);
   }
+}
+
+function printRows({ terminal, command }: Output, systems: readonly SystemRow[]): void {
+  const [worst] = systems;
+  if (worst === undefined) return;
+  const withPrerequisites = systems.filter(({ plan_only }) => plan_only === undefined);
+  printTable(terminal, withPrerequisites);
+  printPlans(terminal, systems);
   terminal.line('', `For the details of a system, run: ${command(['status', worst.system])}`);
 }
 
@@ -306,7 +328,7 @@ export function printSystems({ terminal, command }: Output, home: JudgedHome, fo
   printInvalidRunbooks({ terminal, command }, home.invalid_runbooks);
   printFindings({ terminal, command }, home.all_findings.filter(isToDo), { ...home, title: 'To do' });
   printMap(terminal, home.map);
-  printTable({ terminal, command }, systems);
+  printRows({ terminal, command }, systems);
   for (const { cluster, requirements } of clusters)
     printRequirements(terminal, `cluster in place of ${cluster}`, requirements);
   printKitStatus({ terminal, command }, home.kit_status);

@@ -16,6 +16,7 @@ import { DiskSpace } from './disk-space.ts';
 import { NightlyServerStatus } from './nightly-server.ts';
 import { RecoveryMap } from './recovery-map.ts';
 import { Finding } from './findings.ts';
+import { PlanOnly } from './plan-only.ts';
 
 const DrillResult = z.object({
   run: z.string().nullable(),
@@ -47,6 +48,8 @@ export const SystemRow = z.object({
   findings: z.array(Finding),
   verdict: SystemVerdict,
   prerequisites: Prerequisites,
+  /** Set if the system is only a plan. Its rehearsals are then shown in place of the prerequisites. */
+  plan_only: PlanOnly.optional(),
   /** Null if the system is ready or down. */
   fix: Fix.nullable(),
   /** The verdict as text. `because` gives the reason in one or two sentences. */

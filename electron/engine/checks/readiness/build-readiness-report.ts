@@ -18,6 +18,7 @@ import { type ClockStatus, RIGHT_CLOCK } from '../../audit-log/journal/judge-clo
 import { withClockStatus } from './with-clock-status.ts';
 import { warnOfClock } from '../../../contract/wrong-clock.ts';
 import { withSandboxData } from './sandbox-restores.ts';
+import { isOnlyPlan } from '../../../contract/plan-only.ts';
 
 /** A result this far in the future was recorded with a different clock setting, so its age is unknown. */
 const AHEAD_MS = 120_000;
@@ -207,7 +208,8 @@ function warningsOf({ runbook, checks }: CheckPlan, now: number): string[] {
     warnings.push('The runbook is a draft. Add an RTO, an RPO and contacts, then remove "draft: true".');
   else if (front.targets?.rto === undefined)
     warnings.push('The runbook has no RTO (recovery time objective). Add one, for example “targets: { rto: 4h }”.');
-  if (!checks.some(({ block }) => block.severity === 'blocker'))
+  const blocks = checks.map(({ block }) => block);
+  if (!blocks.some(({ severity }) => severity === 'blocker') && !isOnlyPlan(runbook.system, blocks))
     warnings.push(
       'The runbook has no required check to verify that a recovery would work. Add one with “severity: blocker”.',
     );

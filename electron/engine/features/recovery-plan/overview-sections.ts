@@ -17,6 +17,7 @@ import { renderBackups } from './backups-section.ts';
 import { renderMap } from './map-drawing.ts';
 import { listReplacements } from '../../../contract/recovery-map.ts';
 import { renderScripts } from './scripts-section.ts';
+import { describeRehearsals } from '../../../contract/plan-only.ts';
 
 const RECOVERIES: Readonly<Record<SourceKind, string>> = {
   compose: 'Rebuild the Compose project on an empty host',
@@ -96,7 +97,8 @@ function renderObjectives({ systems, rows }: PlanFacts): Element[] {
     const row = rows.get(id);
     const rto = formatObjective(row?.rto_s);
     const rpo = formatObjective(row?.rpo_s);
-    return [title, row?.answer ?? 'Not checked', rto, describeRecoveryTime(row), rpo, describeDataLoss(row)];
+    const status = row?.plan_only === undefined ? row?.answer : `${row.answer}. ${describeRehearsals(row.plan_only)}`;
+    return [title, status ?? 'Not checked', rto, describeRecoveryTime(row), rpo, describeDataLoss(row)];
   });
   return [
     h(

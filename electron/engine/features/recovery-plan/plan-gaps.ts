@@ -145,7 +145,9 @@ function listObjectiveGaps({ title }: PlannedSystem, row: SystemRow): OwnGap[] {
   const unset = [row.rto_s === null ? 'RTO' : [], row.rpo_s === null ? 'RPO' : []].flat();
   return [
     ...gapIf(
-      (time === null || !isComplete(time)) && findings.every(({ code }) => code !== 'not-rehearsed'),
+      (time === null || !isComplete(time)) &&
+        row.plan_only === undefined &&
+        findings.every(({ code }) => code !== 'not-rehearsed'),
       'not-rehearsed',
       `The recovery of ${title} has never been rehearsed${time === null ? '' : ' in full'}, so its recovery time is unknown.`,
       `To rehearse it, run: blackstart rehearse ${runbook}`,

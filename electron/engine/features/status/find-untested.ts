@@ -24,6 +24,14 @@ export function findUntested(facts: VerdictFacts, prerequisites: Prerequisites):
   return findWrongClock(facts) ?? findUntestable(facts) ?? findUnchecked(facts, prerequisites);
 }
 
+/** A plan may have no required check at all. */
+export function findOpenBlockers({ system, required, checks }: VerdictFacts): FindingDraft | null {
+  const lacksResult = checks.some(
+    ({ severity, outcome, expired }) => severity === 'blocker' && (outcome === 'unknown' || expired),
+  );
+  return lacksResult ? untested(required.summary, actionFor(system, 'check')) : null;
+}
+
 function findWrongClock({ dependsOnClock }: VerdictFacts): FindingDraft | null {
   if (dependsOnClock !== true) return null;
   const text = "Its results cannot be judged while this laptop's clock may be wrong. A recovery is still possible.";

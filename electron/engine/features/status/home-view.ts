@@ -26,6 +26,7 @@ import {
   withoutInputs,
 } from './system-row.ts';
 import { findingsFor } from '../../../contract/findings.ts';
+import { isShownAsPlan } from '../../../contract/plan-only.ts';
 
 export interface HomeFacts extends SystemFacts {
   examples: { hidden: boolean; runbooks: readonly Runbook[] };
@@ -241,6 +242,10 @@ function systemsHeadline(systems: readonly SystemRow[], isFresh: boolean): Headl
     const down = systems.flatMap(({ system, verdict }) => (verdict === 'down' ? systemName(system) : []));
     return { headline: `${nameOrCount(down)} ${down.length === 1 ? 'is' : 'are'} down`, detail: worst.because };
   }
+  if (systems.every(isShownAsPlan))
+    return systems.length === 1
+      ? { headline: `${name} has a recovery plan`, detail: worst.because }
+      : { headline: `${systems.length} systems have a recovery plan`, detail: 'Their backups are not tested.' };
   const ready = systems.filter(({ verdict }) => verdict === 'ready').length;
   // The findings follow the headline, so it gives no reason.
   if (ready < systems.length)

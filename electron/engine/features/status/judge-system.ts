@@ -16,10 +16,12 @@ import { describeFinding, type Finding, isOpen, mergeFindings, worstFirst } from
 import { applyAcceptances } from '../../findings/acceptances.ts';
 import { actionFor, createFinding, type FindingDraft } from '../../findings/create-finding.ts';
 import { findingsOfCheck } from '../../findings/of-check.ts';
-import { findUnloaded, findUntested } from './find-untested.ts';
+import { findOpenBlockers, findUnloaded, findUntested } from './find-untested.ts';
 import { describeReady, findNotRehearsed, listRehearsalFindings } from './judge-rehearsals.ts';
 import type { VerdictFacts } from './verdict-facts.ts';
 import { listOutsideFindings } from '../../snapshots/links/outside-findings.ts';
+import { describeRehearsals, PLAN_ONLY } from '../../../contract/plan-only.ts';
+import { findPlanGap } from './judge-plan.ts';
 
 export type Judgement = Pick<SystemRow, 'findings' | 'prerequisites' | 'verdict' | 'answer' | 'because' | 'fix'>;
 
@@ -51,10 +53,15 @@ function decide(
   worst: Finding | undefined,
   prerequisites: Prerequisites,
 ): Omit<Judgement, 'findings' | 'prerequisites'> {
-  const { down, backups, snapshot, isRehearsedElsewhere } = facts;
+  const { down, backups, snapshot, isRehearsedElsewhere, plan } = facts;
   if (down !== null) {
     const alarm = (backups.ransomware ?? backups.suspicion) === undefined ? '' : prerequisites.backups.summary;
     return { verdict: 'down', answer: down.answer, because: `${down.because} ${alarm}`.trim(), fix: null };
+  }
+  if (plan !== undefined && worst?.level !== 'not-ready' && worst?.level !== 'at-risk') {
+    // A rehearsal of a plan tests none of its backups, so it never makes the system Ready.
+    const because = `Its backups are not tested. ${describeRehearsals(plan)}`;
+    return { verdict: 'not-checked', answer: PLAN_ONLY, because, fix: worst?.action ?? null };
   }
   const verdict = worst === undefined || worst.level === 'note' ? 'ready' : worst.level;
   const label = verdict === 'not-rehearsed' && isRehearsedElsewhere ? 'Not rehearsed here' : VERDICT_LABELS[verdict];
@@ -99,7 +106,7 @@ function listKnown(facts: VerdictFacts): Finding[] {
 
 /** One finding replaces those of all checks without a result. A failure must be fixed before anything is tested. */
 function withNextTest(facts: VerdictFacts, known: readonly Finding[], prerequisites: Prerequisites): Finding[] {
-  const { system, lockedSystems = [], dependencies = [], links, rpoSeconds } = facts;
+  const { system, lockedSystems = [], dependencies = [], links, rpoSeconds, plan } = facts;
   const found = known.filter(
     ({ level, prerequisite }) =>
       level !== 'not-checked' || prerequisite === undefined || prerequisites[prerequisite].state === 'warning',
@@ -113,6 +120,15 @@ function withNextTest(facts: VerdictFacts, known: readonly Finding[], prerequisi
     ]);
   }
   if (found.some((finding) => finding.level === 'not-ready' && isOpen(finding))) return found;
+  if (plan !== undefined) {
+    const ofPlan = toFindings(
+      facts,
+      findPlanGap(system, plan),
+      findOpenBlockers(facts),
+      findFailedDependency(dependencies),
+    );
+    return worstFirst([...found, ...ofPlan]);
+  }
   const differs = found.some((finding) => ['rebuild-differs', 'not-started'].includes(finding.code) && isOpen(finding));
   const next =
     findUntested(facts, prerequisites) ??

@@ -57,6 +57,8 @@ import { acceptancesFor, findServerShare, limitToShare, type ServerShare, usesBa
 import type { VerdictFacts } from './verdict-facts.ts';
 import { findNeverMeasured } from '../../findings/never-measured.ts';
 import { lostServerOf } from '../../../contract/lost-server.ts';
+import { isOnlyPlan } from '../../../contract/plan-only.ts';
+import { viewPlan } from './judge-plan.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -165,7 +167,7 @@ function buildRow(
   const attempts = listAttempts(runs, nightly, settings !== undefined, runbooks, acceptances, facts.settledRebuilds);
   const kitTime = findKitTime(system, facts);
   const measured = chooseRecoveryTime(runs, settings === undefined ? [] : attempts, kitTime);
-  const time = measured === null ? null : { ...measured, rto_s: objectives.rto_s };
+  const time = withRto(measured, objectives.rto_s);
   const down = findDowntime(system, incidents, now);
   const downSince = down?.since ?? null;
   const series = listSystemBackups(runbooks, marks)
@@ -184,7 +186,10 @@ function buildRow(
   const checks = distinctChecks(reports);
   const ownLoss = listOwnLosses(series.length === 0 ? [] : [backups.lostSeconds], settings, checks, now);
   const { figures, shortages } = judgeCapacity({ runbooks, checks, time, rto_s: objectives.rto_s }, facts);
+  const schedule = facts.drills.filter(({ runbook }) => ids.includes(runbook));
+  const plan = isOnlyPlan(inherited, checks) ? viewPlan(runs, schedule) : undefined;
   const verdictFacts: VerdictFacts = {
+    plan,
     stored: [
       ...facts.storedFindings(system, runbooks),
       ...findExceededRto(system, figures),
@@ -228,7 +233,8 @@ function buildRow(
     site: siteOfSystem(runbooks),
     rehearsed_at: findLastPass(attempts),
     last_drill: drill,
-    next_due: nextDue(ids, facts.drills),
+    next_due: nextDue(schedule),
+    plan_only: plan,
     ...figures,
     lost_s: dependsOnClock ? null : withDatabaseLoss(ownLoss, dependencies, links?.covered),
     ...objectives,
@@ -247,6 +253,8 @@ function buildRow(
   };
   return withPublishedResults(row, facts.nightlyServer, { runbooks, testedAt: findLastTest(checks), now });
 }
+
+const withRto = (time: SystemRow['recovery_time'], rto_s: number | null) => time && { ...time, rto_s };
 
 /** Any check counts for a system without backups. */
 function findLastTest(checks: readonly CheckResult[]): string {
@@ -371,8 +379,8 @@ export function lastExercise(runbooks: readonly Runbook[], runs: readonly RunSum
   };
 }
 
-function nextDue(ids: readonly string[], drills: readonly ScheduledExercise[]): SystemRow['next_due'] {
-  const next = drills.filter(({ runbook }) => ids.includes(runbook)).sort((a, b) => compareCodeUnits(a.at, b.at))[0];
+function nextDue(schedule: readonly ScheduledExercise[]): SystemRow['next_due'] {
+  const [next] = schedule.toSorted((a, b) => compareCodeUnits(a.at, b.at));
   return next === undefined
     ? null
     : { title: next.title, at: next.at, overdue_days: next.overdue_days, runbook: next.runbook };

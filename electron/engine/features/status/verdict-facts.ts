@@ -9,6 +9,7 @@ import type { RequiredChecks } from './system-checks.ts';
 import type { ComparisonReader } from './rebuild-comparison.ts';
 import type { Shortages } from './judge-capacity.ts';
 import type { Finding } from '../../../contract/findings.ts';
+import type { PlanOnly } from '../../../contract/plan-only.ts';
 
 export interface VerdictFacts extends PrerequisiteFacts {
   stored?: readonly Finding[];
@@ -17,6 +18,8 @@ export interface VerdictFacts extends PrerequisiteFacts {
   required: RequiredChecks;
   /** Undefined if the system has no snapshots. */
   snapshot: SnapshotFacts | undefined;
+  /** Set if the system is only a plan. */
+  plan?: PlanOnly | undefined;
   isFromLocalFile: boolean;
   hasHealthCheck: boolean;
   isInCluster?: boolean;

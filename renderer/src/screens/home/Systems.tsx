@@ -8,27 +8,30 @@ import {
   isWithinRto,
 } from '../../../../electron/contract/recovery-time.ts';
 import { formatMeasured } from '../../../../electron/contract/wording.ts';
-import { ScreenLink } from '../../components/Buttons.tsx';
+import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { TableHead } from '../../components/Table.tsx';
 import { VERDICT_LOOKS } from '../../components/texts.ts';
 import { useNow } from '../../use-now.ts';
-import { formatMinutes, systemName } from '../../wording.ts';
+import { formatMinutes, formatShortDay, systemName } from '../../wording.ts';
 import { MarkUpButton } from './MarkUpButton.tsx';
 import { PREREQUISITE_LOOKS, SYSTEMS } from './texts.ts';
+import { describeRehearsals, type PlanOnly } from '../../../../electron/contract/plan-only.ts';
+import { useNavigation } from '../../app/navigation.ts';
 
 export function Systems({ label, systems }: { label: string; systems: readonly SystemRow[] }) {
   const hasSites = systems.some(({ site }) => site !== null);
+  const hasOnlyPlans = systems.every(({ plan_only }) => plan_only !== undefined);
   return (
     <section className="card scroll-x" aria-label={label}>
       <table className="table sys">
-        <TableHead columns={SYSTEMS.columns} />
+        <TableHead columns={hasOnlyPlans ? SYSTEMS.planColumns : SYSTEMS.columns} />
         {[...Map.groupBy(systems, ({ site }) => site)].map(([site, rows]) => (
           <tbody key={site}>
             {hasSites && <SiteRow site={site} rows={rows} />}
             {rows.map((row) => (
-              <Row key={row.system} row={row} />
+              <Row key={row.system} row={row} planSpan={hasOnlyPlans ? 1 : Prerequisite.options.length} />
             ))}
           </tbody>
         ))}
@@ -49,7 +52,8 @@ function SiteRow({ site, rows }: { site: string | null; rows: readonly SystemRow
   );
 }
 
-function Row({ row }: { row: SystemRow }) {
+/** @param planSpan The number of columns that the rehearsals of a plan fill. */
+function Row({ row, planSpan }: { row: SystemRow; planSpan: number }) {
   return (
     <tr>
       <td>
@@ -63,19 +67,43 @@ function Row({ row }: { row: SystemRow }) {
           {row.is_left_down === true && <MarkUpButton row={row} />}
         </div>
       </td>
-      {Prerequisite.options.map((prerequisite) => {
-        const { state, summary } = row.prerequisites[prerequisite];
-        const { word, ...look } = PREREQUISITE_LOOKS[state];
-        return (
-          <td key={prerequisite} className="t3" title={`${word}: ${summary}`}>
-            {state === 'not-needed' ? SYSTEMS.none : <Glyph {...look} />}
-            <span className="sr">{word}</span>
-          </td>
-        );
-      })}
+      {row.plan_only === undefined ? (
+        <PrerequisiteCells row={row} />
+      ) : (
+        <RehearsalCell row={row} plan={row.plan_only} span={planSpan} />
+      )}
       <RecoveryTimeCell row={row} />
       <DataLossCell row={row} />
     </tr>
+  );
+}
+
+function PrerequisiteCells({ row }: { row: SystemRow }) {
+  return Prerequisite.options.map((prerequisite) => {
+    const { state, summary } = row.prerequisites[prerequisite];
+    const { word, ...look } = PREREQUISITE_LOOKS[state];
+    return (
+      <td key={prerequisite} className="t3" title={`${word}: ${summary}`}>
+        {state === 'not-needed' ? SYSTEMS.none : <Glyph {...look} />}
+        <span className="sr">{word}</span>
+      </td>
+    );
+  });
+}
+
+function RehearsalCell({ row, plan, span }: { row: SystemRow; plan: PlanOnly; span: number }) {
+  const now = useNow();
+  const { start } = useNavigation();
+  const runbook = plan.next_rehearsal?.runbook ?? row.main_runbook;
+  return (
+    <td colSpan={span}>
+      <div className="row">
+        <span className="grow t2">{describeRehearsals(plan, (at) => formatShortDay(at, now))}</span>
+        <Button label={SYSTEMS.rehearseNamed(row.system)} onPress={() => start({ runbook, mode: 'rehearsal' })}>
+          {SYSTEMS.rehearse}
+        </Button>
+      </div>
+    </td>
   );
 }
 

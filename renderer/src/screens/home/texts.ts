@@ -111,6 +111,9 @@ export const EXAMPLES = {
 export const SYSTEMS = {
   label: 'Systems',
   columns: ['System', 'Status', ...Object.values(PREREQUISITE_LABELS), 'Recovery time', { numeric: 'Data loss' }],
+  planColumns: ['System', 'Status', 'Rehearsals', 'Recovery time', { numeric: 'Data loss' }],
+  rehearse: 'Rehearse…',
+  rehearseNamed: (system: string) => `Rehearse ${systemName(system)}`,
   site: (site: string | null) => (site === null ? 'Other systems' : (parseClusterAddress(site)?.context ?? site)),
   /** @param times Oldest first. A site counts as rehearsed when its least recent system was. */
   rehearsed: (times: readonly string[], total: number, now: number): string => {

@@ -95,7 +95,9 @@ function labelOf({ state, checks }: ReadinessReport, others: readonly CheckResul
   return READINESS_LABELS[others.length > 0 ? 'NEEDS_VERIFICATION' : state];
 }
 
-export function ChecksHead({ readiness, runbook, runbooks, params, held, onRunbook, onParams }: ChecksProps) {
+/** A plan without checks only has its warnings. */
+export function ChecksHead(props: ChecksProps & { isPlan: boolean }) {
+  const { readiness, runbook, runbooks, params, held, onRunbook, onParams, isPlan } = props;
   const { report, elsewhere } = readiness;
   const [isChangingValues, setChangingValues] = useState(false);
   const stale = report?.checks.filter(isStale) ?? [];
@@ -106,33 +108,36 @@ export function ChecksHead({ readiness, runbook, runbooks, params, held, onRunbo
   if (report === null) return null;
   const others = elsewhere.map(({ check }) => check);
   const isBusy = readiness.running.size > 0;
+  const hasHeading = !isPlan || report.checks.length + others.length > 0;
   return (
     <>
-      <div className="row wrap checks-head">
-        <h2 className="s16">{READINESS.title}</h2>
-        <StatusWord state={labelOf(report, others)} badge />
-        <p className="t2 grow">{summariseChecks({ checks: [...report.checks, ...others] })}</p>
-        {runbooks.length > 1 && (
-          <select
-            className="input slim"
-            aria-label={READINESS.runbook}
-            value={runbook}
-            onChange={(event) => onRunbook(event.target.value)}
-          >
-            {runbooks.map(({ id, title }) => (
-              <option key={id} value={id}>
-                {title}
-              </option>
-            ))}
-          </select>
-        )}
-        {!isBusy && <Button onPress={() => setChangingValues(true)}>{READINESS.changeValues}</Button>}
-        {!isBusy && stale.length > 0 && stale.length < report.checks.length && (
-          <Button letter="E" onPress={onlyStale}>
-            {READINESS.checkWhatExpired}
-          </Button>
-        )}
-      </div>
+      {hasHeading && (
+        <div className="row wrap checks-head">
+          <h2 className="s16">{READINESS.title}</h2>
+          <StatusWord state={labelOf(report, others)} badge />
+          <p className="t2 grow">{summariseChecks({ checks: [...report.checks, ...others] })}</p>
+          {runbooks.length > 1 && (
+            <select
+              className="input slim"
+              aria-label={READINESS.runbook}
+              value={runbook}
+              onChange={(event) => onRunbook(event.target.value)}
+            >
+              {runbooks.map(({ id, title }) => (
+                <option key={id} value={id}>
+                  {title}
+                </option>
+              ))}
+            </select>
+          )}
+          {!isBusy && <Button onPress={() => setChangingValues(true)}>{READINESS.changeValues}</Button>}
+          {!isBusy && stale.length > 0 && stale.length < report.checks.length && (
+            <Button letter="E" onPress={onlyStale}>
+              {READINESS.checkWhatExpired}
+            </Button>
+          )}
+        </div>
+      )}
       {runbooks.map(({ id, title }) => {
         const count = elsewhere.filter((one) => one.runbook === id).length;
         return count === 0 ? null : (

@@ -10,7 +10,7 @@ import { CheckAllButton } from '../readiness/Checks.tsx';
 import type { ReadinessQuery } from '../readiness/use-readiness.ts';
 import type { PrerequisiteActions } from './use-prerequisites.ts';
 import { lastFailedProof } from './BackupNights.tsx';
-import { CARDS, SNAPSHOT, SYSTEM } from './texts.ts';
+import { CARDS, PLAN_ONLY, SNAPSHOT, SYSTEM } from './texts.ts';
 import { MarkUpButton } from '../home/MarkUpButton.tsx';
 import { EXAMPLES } from '../home/texts.ts';
 import { COMPARISON } from '../comparison/texts.ts';
@@ -20,6 +20,7 @@ import { useNavigation } from '../../app/navigation.ts';
 import { MoreMenu } from '../../components/MoreMenu.tsx';
 import { withPairsMerged } from '../start/recovery-pair.ts';
 import { PICKER } from '../start/texts.ts';
+import { isShownAsPlan } from '../../../../electron/contract/plan-only.ts';
 
 function AddSnapshotButton({ view }: { view: SystemView | null }) {
   if (view?.row.source !== null || view.fixed !== null || !view.has_system_file) return null;
@@ -42,7 +43,8 @@ export function OverviewHead({ system, runbooks, row, view, readiness, actions, 
   const { report } = readiness;
   const failed = view === null ? null : lastFailedProof(view.backups);
   const name = systemName(system);
-  const action = row?.fix?.action;
+  const isPlan = row?.plan_only !== undefined;
+  const action = isPlan ? 'rehearse' : row?.fix?.action;
   const fix = action === 'rehearse' || action === 'refresh' || action === 'compare' ? action : null;
   return (
     <PageHead
@@ -57,7 +59,9 @@ export function OverviewHead({ system, runbooks, row, view, readiness, actions, 
       <AddSnapshotButton view={view} />
       {row?.source == null && <UseTemplateButton system={system} />}
       {row !== undefined && <RecoverButton row={row} runbooks={runbooks} />}
-      {report !== null && <CheckAllButton readiness={readiness} report={report} isPrimary={fix === null} />}
+      {report !== null && (!isPlan || report.checks.length > 0) && (
+        <CheckAllButton readiness={readiness} report={report} isPrimary={fix === null} />
+      )}
       {fix === 'rehearse' && <PrimaryButton id={`rehearse ${system}`} label={CARDS.rehearse} onPress={onRehearse} />}
       {fix === 'compare' && (
         <PrimaryButton id={`compare ${system}`} label={COMPARISON.review} onPress={() => onTab('comparison')} />
@@ -75,7 +79,9 @@ export function OverviewHead({ system, runbooks, row, view, readiness, actions, 
 }
 
 /** The findings are listed right below, so only the rest of the reason is shown. */
-function describeVerdict({ because, findings }: SystemRow, view: SystemView | null): string | undefined {
+function describeVerdict(row: SystemRow, view: SystemView | null): string | undefined {
+  if (isShownAsPlan(row)) return PLAN_ONLY.detail;
+  const { because, findings } = row;
   const rest = findings.reduce((text, finding) => text.replace(describeFinding(finding), ''), because);
   return `${view?.storage?.headline ?? ''} ${rest.trim()}`.trim() || undefined;
 }

@@ -1,11 +1,18 @@
-/** Cards for a system's recovery time, keys and disk space. */
+/** Cards for a system's rehearsals, recovery time, keys and disk space. */
 import type { ReactNode } from 'react';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { useNow } from '../../use-now.ts';
-import { CARDS, DISK_SPACE } from './texts.ts';
+import { CARDS, DISK_SPACE, PLAN_ONLY } from './texts.ts';
 import { isLinkTooSlow } from '../../../../electron/contract/transfer-forecast.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
+import {
+  describeLastRehearsal,
+  describeNextRehearsal,
+  type PlanOnly,
+} from '../../../../electron/contract/plan-only.ts';
+import { Card } from '../../components/Card.tsx';
+import { formatShortDay } from '../../wording.ts';
 
 export function SmallCard({ title, children }: { title: string; children: ReactNode }) {
   return (
@@ -31,8 +38,27 @@ export function RecoveryTimeCard({ row }: Pick<SystemView, 'row'>) {
       {transfer !== undefined && (
         <p className={isLinkTooSlow(transfer) ? 'tx c-red' : undefined}>{CARDS.transfer(transfer)}</p>
       )}
-      <p>{CARDS.lastTried(row, now)}</p>
+      {row.plan_only === undefined && <p>{CARDS.lastTried(row, now)}</p>}
     </SmallCard>
+  );
+}
+
+export function RehearsalsCard({ plan }: { plan: PlanOnly }) {
+  const now = useNow();
+  const formatDay = (at: string): string => formatShortDay(at, now);
+  const run = plan.last_rehearsal?.run;
+  const report = run !== undefined && (
+    <Button look="quiet" to={{ screen: 'report', run }}>
+      {PLAN_ONLY.report}
+    </Button>
+  );
+  return (
+    <Card title={PLAN_ONLY.title} action={report}>
+      <div className="body stack tight">
+        <p className="med">{describeNextRehearsal(plan, formatDay)}</p>
+        <p className="t2">{describeLastRehearsal(plan, formatDay)}</p>
+      </div>
+    </Card>
   );
 }
 

@@ -8,7 +8,7 @@ import { useNow } from '../../use-now.ts';
 import { PaperAloneCard } from './PaperAloneCard.tsx';
 import { Prerequisites } from './Prerequisites.tsx';
 import { SnapshotDialog, type SnapshotPart } from './SnapshotDialog.tsx';
-import { DiskSpaceCard, KeysCard, RecoveryTimeCard, SmallCard } from './SystemCards.tsx';
+import { DiskSpaceCard, KeysCard, RecoveryTimeCard, RehearsalsCard, SmallCard } from './SystemCards.tsx';
 import { SNAPSHOT } from './texts.ts';
 import type { PrerequisiteActions } from './use-prerequisites.ts';
 import { describeRefresh } from '../../../../electron/contract/snapshot-changes.ts';
@@ -91,7 +91,10 @@ interface OverviewProps {
 /** What the storage table cannot show comes before it if it stops a recovery. */
 function FindingsAndStorage({ view, actions, onChanged }: Pick<OverviewProps, 'view' | 'actions' | 'onChanged'>) {
   const { row, storage } = view;
-  const findings = row.findings.filter(({ id }) => storage?.findings.includes(id) !== true);
+  const findings = row.findings
+    .filter(({ id }) => storage?.findings.includes(id) !== true)
+    // The card of a plan's rehearsals says the same.
+    .filter(({ code }) => row.plan_only === undefined || code !== 'not-rehearsed');
   const card = <FindingsCard findings={findings} fixes={actions.fixes} onChanged={onChanged} />;
   if (storage === undefined) return card;
   const isUrgent = findings.some((finding) => finding.level === 'not-ready' && isOpen(finding));
@@ -110,15 +113,17 @@ export function SystemOverview({ view, checks: given, isAssessed, actions, onCha
   const [shown, setShown] = useState<SnapshotPart | null>(null);
   const keys = useQuery('system.paper-alone', isAssessed ? { system: view.row.system } : null);
   useReloadOnHomeChange(keys);
+  const plan = view.row.plan_only;
   return (
     <div className="system-overview">
       <div className="system-main">
         <div className="stack" role="status">
           <RefreshStatus {...actions} />
         </div>
+        {plan !== undefined && <RehearsalsCard plan={plan} />}
         {isAssessed && <FindingsAndStorage view={view} actions={actions} onChanged={onChanged} />}
-        <ChecksHead {...checks} />
-        {isAssessed ? (
+        <ChecksHead {...checks} isPlan={plan !== undefined} />
+        {isAssessed && plan === undefined ? (
           <Prerequisites view={view} checks={checks} onCheck={actions.check.run} onShow={setShown} />
         ) : (
           <AllChecks {...checks} />

@@ -104,7 +104,8 @@ function System({ route, home, all, owner }: SystemProps) {
   const readiness = useReadiness(isUsable ? runbook : null, params, listOpenChecks(row, view));
   const { report } = readiness;
   const actions = usePrerequisites(view, runbook, readiness);
-  const rehearse = (): void => start({ runbook: row?.main_runbook ?? runbook, mode: 'rehearsal' });
+  const rehearsed = row?.plan_only?.next_rehearsal?.runbook ?? row?.main_runbook ?? runbook;
+  const rehearse = (): void => start({ runbook: rehearsed, mode: 'rehearsal' });
   const reload = (): void => {
     query.reload();
     readiness.query.reload();

@@ -13,6 +13,7 @@ import { summarizeComparisons } from '../../../../electron/contract/comparison-v
 import { effectOf, type ProductionComparison } from '../../../../electron/contract/production-comparison.ts';
 import { describeTransfer, type TransferForecast } from '../../../../electron/contract/transfer-forecast.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
+import { isShownAsPlan } from '../../../../electron/contract/plan-only.ts';
 
 export const PAPER = {
   title: PAPER_ALONE,
@@ -59,7 +60,9 @@ export const SYSTEM = {
   runs: { title: 'Exercises and recoveries', more: 'Show more' },
   noRuns: 'No exercise or recovery of this system has run on this laptop.',
   settings: 'Changes are saved to the system file and signed. They need no access to production.',
-  headline: (name: string, { verdict, answer, ransomware }: SystemRow): string => {
+  headline: (name: string, row: SystemRow): string => {
+    const { verdict, answer, ransomware } = row;
+    if (isShownAsPlan(row)) return `${name}: plan only`;
     if (verdict === 'down') return `${name} is ${answer.replace('Down', 'down')}`;
     if (ransomware !== undefined) return `${RANSOMWARE} in the backups of ${name}`;
     return verdict === 'data-only' ? `${name}: data only` : `${name} is ${VERDICT_LABELS[verdict].toLowerCase()}`;
@@ -93,6 +96,12 @@ export const PREREQUISITES = {
     config: 'Verify config',
   },
   show: { certificates: 'View certificate', images: 'View images', files: 'View files' },
+};
+
+export const PLAN_ONLY = {
+  detail: 'Blackstart has its runbooks, but tests none of its backups.',
+  title: 'Rehearsals',
+  report: 'View report',
 };
 
 export const SNAPSHOT = {

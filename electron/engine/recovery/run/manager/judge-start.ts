@@ -27,6 +27,7 @@ import {
 import { allSpecs, canIsolateRehearsal } from './scratch-resources.ts';
 import { sizesOfRun } from './run-sizes.ts';
 import { isRebuild } from '../../../../contract/step.ts';
+import { isOnlyPlan } from '../../../../contract/plan-only.ts';
 
 export interface StartJudgement {
   state: ReadinessState;
@@ -37,6 +38,8 @@ export interface StartJudgement {
   shortage: string | null;
   /** See `StartOutlook.is_untested`. */
   isUntested: boolean;
+  /** The runbook is only a plan, and has no check that could speak against the start. */
+  isUncheckedPlan: boolean;
   /** The supplied parameters plus the resolved restore points. */
   params: Record<string, string>;
 }
@@ -70,10 +73,19 @@ export async function judgeStart(
     sizes,
     shortage,
     isUntested: mode === 'live' && shortage === null && isSelfVerifying && isOnlyUntested(report, checked, offers),
+    isUncheckedPlan: shortage === null && isUncheckedPlan(runbook, report),
     report,
     offers,
     params: { ...params, ...pinnedValues(offers) },
   };
+}
+
+/** A step stops by itself at a missing program, so it does not matter if nobody has looked for the programs yet. */
+function isUncheckedPlan({ system }: Runbook, report: ReadinessReport | undefined): boolean {
+  if (report?.state !== 'NEEDS_VERIFICATION' || !isOnlyPlan(system, report.checks)) return false;
+  return report.checks
+    .filter(({ severity }) => severity === 'blocker')
+    .every(({ kind, outcome, checked_at }) => kind === 'tool' && (checked_at === null || outcome === 'pass'));
 }
 
 /** Returns the first thing that keeps the run from being ready, or null. */

@@ -15,13 +15,14 @@ export async function previewStart(
   listings?: RestorePointListings,
 ): Promise<StartPreparation & StartOutlook> {
   const { runbook } = deps.findRunbook(request.id);
-  const { state, report, offers, shortage, isUntested } = await judgeStart(deps, sources, runbook, request, listings);
+  const judgement = await judgeStart(deps, sources, runbook, request, listings);
+  const { state, report, offers, shortage, isUntested, isUncheckedPlan } = judgement;
   const outage =
     request.mode === 'live'
       ? findOutageToJoin(deps.journal, { runbook, outage_at: undefined }, incidentStates())
       : undefined;
   const prepared = prepareStart(sources, request, state);
-  const needsNoReason = isUntested && prepared.short_of.length === 0;
+  const needsNoReason = (isUntested || isUncheckedPlan) && prepared.short_of.length === 0;
   return {
     ...prepared,
     needs: prepared.needs.filter((need) => need !== 'not-ready' || !needsNoReason),
@@ -29,7 +30,7 @@ export async function previewStart(
     ...(startsUnisolatedServer(deps, sources, runbook, request) ? { is_unisolated: true } : {}),
     doubt: shortage ?? describeDoubt({ report, offers }),
     unchecked: shortage === null ? findUnchecked(report) : undefined,
-    is_untested: needsNoReason,
+    is_untested: isUntested && needsNoReason,
     outage:
       outage === undefined
         ? null

@@ -44,7 +44,7 @@ export const describeUnchecked = ({ checks }: NonNullable<StartOutlook['unchecke
 export function validateStart(
   request: StartRequest,
   { runbook, signature }: FoundRunbook,
-  { state: readiness, report, offers, shortage, isUntested }: StartJudgement,
+  { state: readiness, report, offers, shortage, isUntested, isUncheckedPlan }: StartJudgement,
   deps: Pick<RunManagerDeps, 'people' | 'journal' | 'dataDir' | 'clock'>,
 ): UnderstaffedRole[] {
   refuseUnreviewed(runbook);
@@ -58,9 +58,10 @@ export function validateStart(
   const tooFew = findUnderstaffedRoles(runbook, people.list(), person?.id ?? null);
   // An incident that an earlier release has planned may have the standard text as its reason.
   const hasReason = isGiven(request.proceed_not_ready) && request.proceed_not_ready !== UNTESTED_REASON;
-  const unready = isUntested
-    ? null
-    : (unprovenCopy(readiness, offers) ?? notReady(readiness, findUnchecked(report), request.id));
+  const unready =
+    isUntested || isUncheckedPlan
+      ? null
+      : (unprovenCopy(readiness, offers) ?? notReady(readiness, findUnchecked(report), request.id));
   const obstacles = [
     lateCopy(offers),
     named === undefined ? noOperator(people.list()) : null,

@@ -1,0 +1,66 @@
+/** A system that is only a plan has runbooks, but no snapshot and no backup that Blackstart could test. */
+import { z } from 'zod';
+import { prerequisiteOf, type SystemVerdict } from './prerequisites.ts';
+import type { Runbook } from './runbook.ts';
+import { formatMeasured } from './wording.ts';
+
+export const PLAN_ONLY = 'Plan only';
+
+const LastRehearsal = z.object({
+  run: z.string(),
+  at: z.string(),
+  /** `late` means that it missed the RTO or the RPO. */
+  result: z.enum(['completed', 'late', 'incomplete', 'failed']),
+  seconds: z.number().nullable(),
+});
+export type LastRehearsal = z.infer<typeof LastRehearsal>;
+
+export const PlanOnly = z.object({
+  last_rehearsal: LastRehearsal.nullable(),
+  /** Null if no rehearsal is scheduled. */
+  next_rehearsal: z.object({ at: z.string(), overdue_days: z.int(), runbook: z.string() }).nullable(),
+});
+export type PlanOnly = z.infer<typeof PlanOnly>;
+
+/** A statement or a check about any prerequisite makes all five count. */
+export function isOnlyPlan(system: Runbook['system'], checks: readonly { id: string; kind: string }[]): boolean {
+  if (system === undefined) return false;
+  const { snapshot, backups = {}, not_needed: notNeeded = {} } = system.definition;
+  const isDeclared = snapshot !== undefined || Object.keys({ ...backups, ...notNeeded }).length > 0;
+  return !isDeclared && checks.every((check) => prerequisiteOf(check) === undefined);
+}
+
+const RESULTS: Readonly<Record<LastRehearsal['result'], string>> = {
+  completed: 'completed',
+  late: 'missed an objective',
+  incomplete: 'incomplete',
+  failed: 'failed',
+};
+
+type FormatDay = (instant: string) => string;
+
+const formatIsoDay: FormatDay = (instant) => instant.slice(0, 10);
+
+export function describeLastRehearsal({ last_rehearsal: last }: PlanOnly, formatDay = formatIsoDay): string {
+  if (last === null) return 'Never rehearsed on this laptop.';
+  const isTimed = last.result === 'completed' && last.seconds !== null;
+  const time = isTimed ? ` in ${formatMeasured(last.seconds ?? 0, null)}` : '';
+  return `Last rehearsal on ${formatDay(last.at)}: ${RESULTS[last.result]}${time}.`;
+}
+
+export function describeNextRehearsal({ next_rehearsal: next }: PlanOnly, formatDay = formatIsoDay): string {
+  if (next === null) return 'No rehearsal is scheduled.';
+  return `The next rehearsal ${next.overdue_days > 0 ? 'was' : 'is'} due on ${formatDay(next.at)}.`;
+}
+
+export const describeRehearsals = (plan: PlanOnly, formatDay = formatIsoDay): string =>
+  `${describeLastRehearsal(plan, formatDay)} ${describeNextRehearsal(plan, formatDay)}`;
+
+/** False if something worse, such as an incident, is the system's status. */
+export const isShownAsPlan = ({
+  plan_only,
+  verdict,
+}: {
+  plan_only?: PlanOnly | undefined;
+  verdict: SystemVerdict;
+}): boolean => plan_only !== undefined && verdict === 'not-checked';

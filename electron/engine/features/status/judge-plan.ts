@@ -1,0 +1,45 @@
+/** Judges a system that is only a plan by its rehearsals. No side effects. */
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import type { ScheduledExercise } from '../../../contract/drill.ts';
+import {
+  describeLastRehearsal,
+  describeRehearsals,
+  type LastRehearsal,
+  type PlanOnly,
+} from '../../../contract/plan-only.ts';
+import { hasFailedResult, isComplete } from '../../../contract/recovery-time.ts';
+import type { RunSummary } from '../../../contract/run/summary.ts';
+import { actionFor, type FindingDraft } from '../../findings/create-finding.ts';
+
+/** Returns null for a run that is still open, or that was aborted before anything had failed. */
+function resultOf({ state, coverage, rto, rpo, finished_at }: RunSummary): LastRehearsal['result'] | null {
+  if (coverage === undefined || finished_at === null) return null;
+  if (coverage.failed_step !== null || hasFailedResult(coverage) || (coverage.health?.failed ?? 0) > 0) return 'failed';
+  if (state !== 'succeeded') return null;
+  if (rto.met === false || rpo.met === false) return 'late';
+  return isComplete(coverage) && (coverage.health?.unknown ?? 0) === 0 ? 'completed' : 'incomplete';
+}
+
+/** @param runs The runs of this system. The same holds for `schedule`. */
+export function viewPlan(runs: readonly RunSummary[], schedule: readonly ScheduledExercise[]): PlanOnly {
+  const rehearsals = runs.flatMap((run) => {
+    const result = run.mode === 'rehearsal' ? resultOf(run) : null;
+    return result === null ? [] : { run: run.id, at: run.finished_at ?? '', result, seconds: run.rto.achieved_s };
+  });
+  const [next] = schedule
+    .filter(({ kind }) => kind === 'rehearsal' || kind === 'restore-test')
+    .toSorted((a, b) => compareCodeUnits(a.at, b.at));
+  return {
+    last_rehearsal: rehearsals.toSorted((a, b) => compareCodeUnits(a.at, b.at)).at(-1) ?? null,
+    next_rehearsal: next === undefined ? null : { at: next.at, overdue_days: next.overdue_days, runbook: next.runbook },
+  };
+}
+
+export function findPlanGap(system: string, plan: PlanOnly): FindingDraft | null {
+  const { last_rehearsal: last, next_rehearsal: next } = plan;
+  const about = { subject: 'Rehearsal', action: actionFor(system, 'rehearse') };
+  if (last?.result === 'failed' || last?.result === 'late')
+    return { ...about, code: 'rehearsal-failed', level: 'at-risk', text: describeLastRehearsal(plan), since: last.at };
+  if (last?.result === 'completed' && (next?.overdue_days ?? 0) === 0) return null;
+  return { ...about, code: 'not-rehearsed', level: 'not-rehearsed', text: describeRehearsals(plan) };
+}
