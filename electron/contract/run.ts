@@ -177,6 +177,10 @@ export const StepView = RunStepDocument.extend({
   prose: z.string(), // Markdown with templates resolved
   needs: z.array(StepPath),
   point_of_no_return: z.boolean(),
+  /** In this run, its command waits for one confirmation. */
+  confirm_first: z.literal(true).optional(),
+  /** Its `at_step` parameters that have a value. The command may only get them through its environment. */
+  entered: z.array(z.object({ label: z.string(), value: z.string() })).optional(),
   waiting_for: WaitingFor.nullable(),
   waiting_since: z.string().nullable(),
   /**
@@ -285,6 +289,13 @@ export const StepView = RunStepDocument.extend({
         channels: z.array(z.string()),
         unknown: z.array(z.string()).optional(),
         of: z.array(ChannelView).optional(),
+      }),
+      z.object({
+        kind: z.literal('parameter'),
+        name: z.string(), // `CALL/NAME` in a called runbook
+        label: z.string(),
+        example: z.string().nullable(),
+        choices: z.array(z.string()),
       }),
       z.object({ kind: z.literal('attest'), statement: z.string() }),
       HostKey.extend({ kind: z.literal('host-key') }),
@@ -414,6 +425,7 @@ export const RunCommand = z.discriminatedUnion('do', [
     checklist: z.array(z.boolean()).optional(),
     evidence: z.array(z.string()).optional(),
   }),
+  z.object({ do: z.literal('enter'), step: StepPath, name: z.string(), value: z.string().max(1024) }),
   z.object({ do: z.literal('decide'), step: StepPath, option: Id }),
   z.object({ do: z.literal('approve'), step: StepPath, person: z.string(), passphrase: z.string() }),
   z.object({ do: z.literal('refuse'), step: StepPath, person: z.string(), passphrase: z.string(), reason: z.string() }),

@@ -21,6 +21,8 @@ export const WaitingFor = z.enum([
   'message',
   'third-party',
   'host-key',
+  'parameter',
+  'confirm-first',
 ]);
 export type WaitingFor = z.infer<typeof WaitingFor>;
 

@@ -16,6 +16,7 @@ import { askToStart, stepHeading } from './start-stage.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { describeHostKey, hostKeyAdvice } from '../../contract/host-key.ts';
 import { splitStatement } from '../../contract/run/confirm-statement.ts';
+import { askParameter, askToConfirmFirst } from './before-command.ts';
 
 const OTHERS = '? for more options';
 
@@ -25,6 +26,10 @@ export async function askForm(at: TerminalPrompt, view: RunView, step: StepView)
       return start(at, view, step);
     case 'point-of-no-return':
       return noReturn(at, step);
+    case 'parameter':
+      return askParameter(at, step);
+    case 'confirm-first':
+      return askToConfirmFirst(at, step);
     case 'approval':
       showCommands(at, step);
       return askApproval(at, view, step);

@@ -39,12 +39,13 @@ export function indent(text: string, by = '  '): string {
  */
 export function showCommands(
   { questions, isBrief }: Pick<TerminalPrompt, 'questions' | 'isBrief'>,
-  step: Pick<StepView, 'rows' | 'commands' | 'place'>,
+  step: Pick<StepView, 'rows' | 'commands' | 'place' | 'entered'>,
   by = '    ',
 ): void {
   if (isBrief === true) return;
   const comment = (text: string): void => questions.print(indent(text, `${by}# `));
   if (step.place !== undefined) comment(`On ${step.place}`);
+  for (const { label, value } of step.entered ?? []) comment(`${label}: ${value}`);
   const actions = actionsShown(step);
   for (const { name, commands } of step.rows?.filter(({ done }) => !done) ?? [{ ...step, name: '' }]) {
     if (actions.length > 0) comment(name);
@@ -58,7 +59,7 @@ export function showCommands(
  */
 export function showCommandPreview(
   at: Pick<TerminalPrompt, 'questions'>,
-  step: Pick<StepView, 'rows' | 'commands' | 'place'>,
+  step: Pick<StepView, 'rows' | 'commands' | 'place' | 'entered'>,
 ): void {
   const first = actionsShown(step).find(({ commands }) => commands.length > 0);
   if (first === undefined || (step.rows?.length ?? 0) <= 3) return showCommands(at, step);

@@ -235,6 +235,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
   }),
   // The operator started the step. `agreed` is the digest of a command that later rehearsals may run unconfined.
   defineEvent('step.released', { ...step, typed_id: z.boolean(), agreed: z.string().optional() }),
+  // The operator gave the value of an `at_step` parameter. `name` is `CALL/NAME` in a called runbook.
+  defineEvent('step.entered', { ...step, name: z.string(), value: z.string(), by: z.string() }),
   defineEvent('step.intent', {
     ...step,
     attempt: z.int(),

@@ -102,7 +102,7 @@ export function openSteps({ steps }: Pick<RunLine, 'steps'>): StepView[] {
 export function needsPerson(step: StepView): boolean {
   if (step.simulated) return false;
   const asks = step.asks !== null && step.asks.kind !== 'secret';
-  return asks || step.approvals_needed !== null || cannotBeUndone(step);
+  return asks || step.approvals_needed !== null || cannotBeUndone(step) || step.confirm_first === true;
 }
 
 export function cannotBeUndone({ point_of_no_return, destructive }: StepView): boolean {

@@ -19,6 +19,7 @@ import { addReview, describeOldSite, rebuildSteps } from './rebuild-steps.ts';
 import { addRestore } from './restore-steps.ts';
 import { NoPrintedCommand, StepList, inPhase, type Phase, type PrintedStep, printedStep } from './printed-step.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { NOT_READ_ONLY } from '../../../contract/run/command-prompts.ts';
 
 /** These conditions of a rebuild have a fixed value without Blackstart, whose check refuses an occupied target. */
 const FIXED_CONDITIONS = new Map([
@@ -100,6 +101,7 @@ function translate(procedure: Procedure, step: Step, isCopy: boolean): PrintedSt
   try {
     const list = new StepList(title, { ...head, text: [...text] });
     if (written?.kind === 'rebuild') return rebuildSteps(procedure, list, step, written.do);
+    for (const { name, meaning, example } of values.blanksOf(block)) list.ask(name, meaning, example);
     dryRunClaimPods(procedure, list, step);
     if (isRebuild) addSiteFacts(procedure, list, step);
     if (!isSharedConfirmation(procedure, step)) addWork(procedure, list, step, isCopy);
@@ -136,6 +138,7 @@ function describeRules(procedure: Procedure, block: StepBlock): string[] {
       ? []
       : [`Get the approval of ${approval.quorum} of these first: ${approval.by.join(', ')}.`]),
     ...(isFinal === true ? ['POINT OF NO RETURN: check the target before you run this.'] : []),
+    ...(isFinal !== true && block.confirm_first === true ? [NOT_READ_ONLY] : []),
     ...(teardown === true ? ['Do this even if an earlier step has failed.'] : []),
     ...(onFail?.goto === undefined ? [] : [`If it fails, continue at ${titleOf(procedure, onFail.goto)}.`]),
   ];

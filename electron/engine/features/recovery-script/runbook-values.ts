@@ -2,9 +2,15 @@
 import { basename } from 'node:path';
 import type { Param } from '../../../contract/front-matter.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { capturesOf } from '../../../contract/step.ts';
+import { capturesOf, type StepBlock } from '../../../contract/step.ts';
 import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
-import { fillTemplate, secretNameIn, variablesIn, withoutEmptyOptions } from '../../runbooks/format/template.ts';
+import {
+  fillTemplate,
+  secretNameIn,
+  valuesFilledInto,
+  variablesIn,
+  withoutEmptyOptions,
+} from '../../runbooks/format/template.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import type { ResolvedTargets } from '../../runbooks/system-file/resolved-targets.ts';
 import { KIT, PWD, RAM, variable } from './shell-syntax.ts';
@@ -38,6 +44,8 @@ export class RunbookValues {
   readonly #params: ReadonlyMap<string, Param>;
   /** The names that a step sets. */
   readonly #captured: ReadonlySet<string>;
+  /** The parameters that their steps ask for. The first stage already needs those of targets and secrets. */
+  readonly #atStep: ReadonlyMap<string, Param>;
   readonly #known: Values;
   readonly #resolver: ResolvedTargets;
   readonly #file: string;
@@ -49,6 +57,10 @@ export class RunbookValues {
     this.#captured = new Set(
       steps.flatMap(({ block }) => (block.kind === 'decide' ? [block.as] : Object.keys(capturesOf(block)))),
     );
+    const early = valuesFilledInto([system?.definition.places, front.secrets]);
+    this.#atStep = new Map(
+      [...this.#params].filter(([name, param]) => param.at_step === true && !early.includes(name)),
+    );
     this.#known = Object.fromEntries(
       [...this.#params].flatMap(([name, param]) => {
         const text = defaultOf(param);
@@ -59,6 +71,14 @@ export class RunbookValues {
 
   isParameter(name: string): boolean {
     return this.#params.has(name);
+  }
+
+  /** The script asks for each of them once, although every step that uses one lists it. */
+  blanksOf(block: StepBlock): PrintedVariable[] {
+    return [...new Set(valuesFilledInto({ ...block, modes: undefined }))].flatMap((name) => {
+      const param = this.#atStep.get(name);
+      return param === undefined ? [] : { name, meaning: describeParam(name, param), example: param.example ?? null };
+    });
   }
 
   withoutEmptyOptions(argv: readonly string[]): string[] {
@@ -117,7 +137,7 @@ export class RunbookValues {
     if (name === 'run_dir') return PWD;
     if (name === 'runbook_dir')
       return this.#ask(name, `the folder in "$KIT"/${KIT_PATHS.addedRunbooks} that has ${this.#file}`);
-    if (this.#captured.has(name)) return variable(name);
+    if (this.#captured.has(name) || this.#atStep.has(name)) return variable(name);
     if (param === undefined)
       throw new NoPrintedCommand('Only Blackstart can run this step, because it uses Blackstart itself or its files.');
     const text = defaultOf(param);

@@ -135,7 +135,8 @@ function resolveOne(
   context: Context,
 ): { question: ParamQuestion; confirm: boolean } {
   const replaced = mode === 'live' ? undefined : param[mode];
-  const candidates = replaced === undefined && given === undefined ? candidatesOf(param, context) : [];
+  const isSearched = replaced === undefined && given === undefined && param.at_step !== true;
+  const candidates = isSearched ? candidatesOf(param, context) : [];
   const text = replaced ?? given ?? defaultOf(param, context) ?? pick(param, candidates);
   const checked =
     text === undefined
@@ -152,7 +153,7 @@ function resolveOne(
     name,
     type: param.type,
     prompt: param.prompt ?? name,
-    required: param.required === true,
+    required: param.required === true && param.at_step !== true,
     values: param.type === 'enum' ? [...param.values] : param.type === 'bool' ? ['true', 'false'] : null,
     value: checked === null ? null : checked.ok ? checked.value : (text ?? null),
     candidates,
@@ -173,6 +174,7 @@ function defaultOf(param: Param, { kitRoot }: Context): string | undefined {
 
 /** A tabletop exercise opens no files, so the glob itself is used as the value. */
 function missing(param: Param, candidates: readonly string[], mode: Mode): Checked | null {
+  if (param.at_step === true) return null;
   if ('glob' in param && param.glob !== undefined) {
     if (mode === 'tabletop') return good(param.glob);
     return {
@@ -263,6 +265,7 @@ function isPattern(source: string): boolean {
 }
 
 function refusal(param: Param, text: string): string | null {
+  if (text === '' && param.at_step === true) return 'a value is required';
   if (text.includes('\0')) return 'must not contain a NUL character';
   if (/[\n\r\u2028\u2029]/u.test(text)) return 'must not contain a line break';
   const negative = param.type === 'int' && /^-\d+$/u.test(text);

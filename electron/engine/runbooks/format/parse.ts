@@ -9,6 +9,7 @@ import type { LintFinding, Runbook } from '../../../contract/runbook.ts';
 import { errorAt, sortAndDeduplicate } from '../../base/files/lint-finding.ts';
 import { Assembly } from './assembly.ts';
 import type { RunbookDraft } from './draft.ts';
+import { withExamplesAsked } from './drafts/example-values.ts';
 import { withLiveConfirmations } from './drafts/imported-steps.ts';
 import { withUndirectedSimulated } from './drafts/undirected-imports.ts';
 import { insertIncludes, type LineOrigin, mapFindingToSource, readBesideOnDisk } from './includes.ts';
@@ -73,7 +74,8 @@ export function parseRunbook(bytes: Uint8Array, path: string, readBeside = readB
   const digests = Object.values(included);
   const sha256 = digests.length === 0 ? ofFile : hash('sha256', [ofFile, ...digests].join('\n'));
   const finished = (runbook: Runbook, ownDefaults: object = {}): Runbook => {
-    const placed = withWrittenLines({ ...withLiveConfirmations(withUndirectedSimulated(runbook)), sha256 }, origins);
+    const guarded = withExamplesAsked(withLiveConfirmations(withUndirectedSimulated(runbook)));
+    const placed = withWrittenLines({ ...guarded, sha256 }, origins);
     return system === null ? placed : withSystemNames(placed, system, [...ownParams, ...Object.keys(ownDefaults)]);
   };
   const parts: Runbook[] = [];

@@ -7,6 +7,7 @@ import { namesUsedIn } from './shared-values.ts';
 import { withParamsOfMode } from './open-values.ts';
 import type { RebuildVerb } from '../../../contract/rebuild.ts';
 import { withoutProvisioning } from './rebuild/script-steps.ts';
+import { withOnlyItsForm } from '../format/drafts/rehearsal-forms.ts';
 
 /**
  * For a rehearsal, removes all commands for live targets. Unused parameters are dropped, so they do not appear in the
@@ -26,7 +27,9 @@ export function runbookForMode(read: Runbook, mode: Mode, given: readonly string
   const lastCheck = rehearsedSwitch?.id ?? lastOf('client-checks') ?? lastOf('health-check') ?? lastOf('compare');
   const chosen = runbook.steps.map(({ rehearsed, hosted, written: _, ...step }) => {
     const instead = (isHosted ? hosted : undefined) ?? rehearsed;
-    return isRehearsal && instead !== undefined ? { ...step, block: { ...instead, ...ofPart(step, lastCheck) } } : step;
+    if (!isRehearsal) return step;
+    const block = instead === undefined ? step.block : { ...instead, ...ofPart(step, lastCheck) };
+    return withOnlyItsForm(runbook, { ...step, block });
   });
   const { system, front } = runbook;
   if (system === undefined) return { ...runbook, steps: chosen };

@@ -81,6 +81,8 @@ const NEED_LABELS: Readonly<Record<OperatorNeed['kind'], string>> = {
   message: 'Notification',
   'third-party': 'Third party',
   'host-key': 'Host key',
+  parameter: 'Parameter',
+  'confirm-first': 'Command to review',
   'failed-start': 'Start failed',
   'ended-run': 'Aborted',
 };

@@ -204,7 +204,7 @@ export function CurrentStep(props: CurrentStepProps) {
   const asked =
     step === null || step.waiting_for === null
       ? null
-      : `${step.id} ${step.attempts} ${step.waiting_for} ${step.approvals.length}`;
+      : `${step.id} ${step.attempts} ${step.waiting_for} ${step.approvals.length} ${step.entered?.length ?? 0}`;
   const shown = step?.id;
   useEffect(() => {
     if (covered || place.current === null) return;

@@ -9,6 +9,11 @@ export function StepCommands({ step, ...named }: { step: StepView; label?: strin
   return (
     <>
       {step.place !== undefined && <p className="step-place s13 t2">{ROWS.place(step.place)}</p>}
+      {step.entered?.map(({ label, value }, index) => (
+        <p key={index} className="step-place s13 t2">
+          {label}: <code className="anywhere">{value}</code>
+        </p>
+      ))}
       {actions.length === 0 ? (
         <OneCommand step={step} {...named} />
       ) : (

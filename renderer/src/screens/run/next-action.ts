@@ -27,7 +27,10 @@ export type NextAction =
 /** Returns an ID that changes whenever the action's meaning changes, so that a held Enter key cannot trigger it. */
 function identity(step: StepView): string {
   const key = step.asks?.kind === 'host-key' ? [step.asks.fingerprint] : [];
-  return [step.id, step.state, step.waiting_for ?? '', ...key, step.attempts, step.approvals.length].join(' ');
+  const blank = step.asks?.kind === 'parameter' ? [step.asks.name] : [];
+  return [step.id, step.state, step.waiting_for ?? '', ...key, ...blank, step.attempts, step.approvals.length].join(
+    ' ',
+  );
 }
 
 export function nextAction(view: RunView, step: StepView | null): NextAction {
@@ -82,6 +85,9 @@ function stepAction(view: RunView, step: StepView): NextAction | null {
     return { kind: 'command', id: `line ${id}`, label, command: { do: 'start', step: step.id } };
   }
   switch (step.waiting_for) {
+    case 'parameter':
+      return { kind: 'answer', id, label: NEXT_ACTION.useValue };
+    case 'confirm-first':
     case 'start':
       return startAction(step, id);
     case 'point-of-no-return':

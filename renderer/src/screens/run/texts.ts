@@ -218,6 +218,7 @@ export const NEXT_ACTION = {
   resume: (isLive: boolean) => (isLive ? 'Resume run…' : 'Resume run'),
   approve: (step: number) => `Approve step ${step}…`,
   decide: 'Decide',
+  useValue: 'Use this value',
   confirmAsDone: 'Confirm as done',
   signOff: 'Sign off',
   acceptHostKey: 'Accept host key',

@@ -36,6 +36,10 @@ export function waitingLabel(
       return 'outcome unknown';
     case 'point-of-no-return':
       return 'irreversible: review before running';
+    case 'parameter':
+      return 'needs a value';
+    case 'confirm-first':
+      return 'review before running';
     case 'attestation':
       return 'needs sign-off';
     case 'host-key':

@@ -48,7 +48,9 @@ function Values({ read }: { read: MethodResult<'runbook.get'> }) {
           <span>
             {param.prompt ?? name}
             <span className="block t2 mono s12">
-              {param.default === undefined ? FACTS.noDefault(param.type) : String(param.default)}
+              {param.default === undefined
+                ? FACTS.noDefault(param.type, param.at_step === true)
+                : String(param.default)}
             </span>
           </span>
         </li>

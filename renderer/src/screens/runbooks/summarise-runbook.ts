@@ -55,7 +55,9 @@ export function summariseRunbook(runbook: Runbook, called: readonly Runbook[]) {
       all.flatMap(({ front }) => Object.keys(front.secrets ?? {}).map((name) => name.replaceAll('_', ' '))),
     ),
     values: shownParams(runbook, called).flatMap(([name, param]) =>
-      param.required === true && param.default === undefined && !('glob' in param) ? (param.prompt ?? name) : [],
+      param.required === true && param.at_step !== true && param.default === undefined && !('glob' in param)
+        ? (param.prompt ?? name)
+        : [],
     ),
     lines: linesOfRunbook(runbook).map(({ steps, ...line }) => ({
       ...line,

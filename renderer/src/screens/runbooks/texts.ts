@@ -187,7 +187,7 @@ export const FACTS = {
   checks: 'Checks',
   symptoms: 'Troubleshooting',
   values: 'Parameters',
-  noDefault: (type: string) => `${type}, no default`,
+  noDefault: (type: string, isAtStep: boolean) => `${type}, ${isAtStep ? 'entered at its step' : 'no default'}`,
   injects: 'Exercise injects',
   expected: (action: string) => `Expected: ${action}`,
   gaps: 'Known issues',

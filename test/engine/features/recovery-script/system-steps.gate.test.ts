@@ -52,6 +52,16 @@ async function follow(steps: ReturnType<typeof printed>, values: Record<string, 
 }
 
 describe('a runbook', () => {
+  it('asks for an at_step parameter after the step that reveals it', async () => {
+    const params = { sack: { type: 'string', at_step: true, example: '20240311' } };
+    const list = { id: 'list', kind: 'run', run: ['echo', 'sacks'] };
+    const load = { id: 'load', kind: 'run', run: ['echo', 'loaded', '{{sack}}'], confirm_first: true };
+    const steps = printed({}, [list, load], { params });
+    const order = flatSteps(steps.procedures[0]).flatMap(({ commands, variables }) => [...commands, ...variables]);
+    expect(order.slice(-3)).toMatchObject(['echo sacks', { name: 'sack', example: '20240311' }, 'echo loaded "$sack"']);
+    expect((await follow(steps, { sack: '77' })).output).toContain('loaded 77');
+  });
+
   it('has its parameters filled in, and asks for what is unknown', async () => {
     const params = { shop: { type: 'string', default: "Kim's $(shop)" }, day: { type: 'string', required: true } };
     const secrets = { token: { sources: ['prompt'] } };

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { formatBlock, formatYaml } from '../../../../electron/engine/runbooks/authoring/runbook-text.ts';
 import { listDraftFaults } from '../../../../electron/engine/runbooks/format/drafts/draft-faults.ts';
+import { isExampleValue } from '../../../../electron/engine/runbooks/format/drafts/example-values.ts';
 import { isReadOnly } from '../../../../electron/engine/runbooks/format/drafts/read-only-commands.ts';
 import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { runbookForMode } from '../../../../electron/engine/runbooks/system-file/for-mode.ts';
@@ -105,8 +106,61 @@ it.each([
 
 it.each([{}, { on: 'web' }])('confirms an unknown command of an earlier draft in a live run: %j', (target) => {
   const runbook = draft({ run: ['millctl', '{{tenant}}'], ...target });
-  expect(runbookForMode(runbook, 'live', []).steps[0]?.block.point_of_no_return).toBe(true);
-  expect(runbookForMode(runbook, 'rehearsal', []).steps[0]?.block.point_of_no_return).toBeUndefined();
+  const { confirm_first: isConfirmed, point_of_no_return: isFinal } =
+    runbookForMode(runbook, 'live', []).steps[0]?.block ?? {};
+  expect([isConfirmed, isFinal]).toEqual([true, undefined]);
+});
+
+it.each([[['millctl', 'delete', '{{tenant}}']], [['psql', '{{tenant}}', '-c', 'select pg_promote()']]])(
+  'takes %j of an earlier draft for irreversible, unless it is marked otherwise',
+  (run) => {
+    expect(draft({ run }).steps[0]?.block.point_of_no_return).toBe(true);
+    expect(runbookForMode(draft({ run }), 'rehearsal', []).steps[0]?.block.point_of_no_return).toBeUndefined();
+    expect(draft({ run, confirm_first: true }).steps[0]?.block.point_of_no_return).toBeUndefined();
+  },
+);
+
+it.each([
+  ['BACKUP_ID', '1707955200000', true],
+  ['EXPORT', '20240311', true],
+  ['restoreTime', '2026-02-15T10:00:00Z', true],
+  ['FILE', 'mill-20240311_1200.sql.gz', true],
+  ['snapshot', '4f2a9c1b', true],
+  ['VERSION', 'v1.2.3', true],
+  ['account', 'production', false],
+  ['ACCOUNT_ID', '1707955200', false],
+  ['PORT', '5432', false],
+  ['PGHOST', 'db1', false],
+  ['PG_VERSION', '16', false],
+  ['snapshot', 'latest', false],
+])('knows whether %s=%s is an example', (name, value, expected) => {
+  expect(isExampleValue(name, value)).toBe(expected);
+});
+
+it('asks for the example value of an earlier draft, which still points no rehearsal at a sandbox', () => {
+  const sack = { type: 'string', default: '20240311', rehearsal: '20240311' };
+  const fields = { run: ['millctl', '{{sack}}'] };
+  const runbook = draft(fields, { params: { sack } });
+  expect(runbook.front.params).toEqual({
+    sack: { type: 'string', at_step: true, example: '20240311', rehearsal: '20240311' },
+  });
+  expect(faultsOf(runbook)).toContain('nothing points millctl');
+  const kept = [
+    draft(fields, { params: { sack: { ...sack, at_step: false } } }),
+    draft(fields, { params: { sack }, scenario: 'The mill is lost.' }),
+  ];
+  expect(kept.map(({ front }) => front.params?.['sack']?.default)).toEqual(['20240311', '20240311']);
+});
+
+it('keeps a production value out of a rehearsal form, and lets it have a blank', () => {
+  const params = { ...FRONT.params, sack: { type: 'string', at_step: true } };
+  const faultsOfForm = (script: string): string =>
+    faultsOf(
+      draft({ run: ['millctl'], env: { Z: '{{zone}}' }, modes: { rehearsal: { run: bash(script) } } }, { params }),
+    );
+  expect(faultsOfForm('millctl {{sack}}')).toBe('');
+  expect(faultsOfForm('millctl "$Z"')).toContain('zone has no rehearsal value');
+  expect(faultsOfForm('millctl {{zone}}')).toContain('zone has no rehearsal value');
 });
 
 it('leaves a hand-written runbook alone', () => {

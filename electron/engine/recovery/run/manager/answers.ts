@@ -45,6 +45,8 @@ export const Answers = z.strictObject({
     .optional(),
   attestations: z.record(StepPath, z.strictObject({ by: z.string(), note: z.string() })).optional(),
   point_of_no_return: z.record(StepPath, z.string()).optional(),
+  /** The values of `at_step` parameters. In a called runbook, the key is `CALL/NAME`. */
+  params: z.record(z.string(), z.string().max(1024)).optional(),
   /** Keyed by host, as in `known_hosts`. */
   host_keys: z.record(z.string(), z.strictObject({ fingerprint: Fingerprint, by: z.string().min(1) })).optional(),
   notes: z.record(StepPath, z.string()).optional(),
@@ -146,6 +148,7 @@ export function checkAnswers(given: Answers, plan: RunPlan): Answers {
   refuseUnknown('overrides', answers.overrides, (id) => checks.has(id) || isStep(id), 'check');
   refuseUnknown('attestations', answers.attestations, (id) => checks.has(id) || isStep(id), 'check');
   refuseUnknown('secrets', answers.secrets, (id) => secrets.has(id), 'secret');
+  refuseUnknown('params', answers.params, (path) => isAtStepParam(plan, path), 'at_step parameter');
   for (const part of ['decisions', 'confirmations', 'approvals', 'failures', 'point_of_no_return', 'notes'] as const)
     refuseUnknown(part, answers[part], isStep, 'step');
   checkExercise(answers.exercise ?? {}, plan, isStep);
@@ -161,6 +164,12 @@ export function checkAnswers(given: Answers, plan: RunPlan): Answers {
       });
   }
   return answers;
+}
+
+function isAtStepParam({ snapshot }: RunPlan, path: string): boolean {
+  const slash = path.lastIndexOf('/');
+  const frozen = slash === -1 ? snapshot.root : snapshot.calls[path.slice(0, slash)];
+  return frozen?.runbook.front.params?.[path.slice(slash + 1)]?.at_step === true;
 }
 
 /** Injects reused from an earlier exercise cannot be validated until that exercise is loaded. */

@@ -2,7 +2,7 @@
 import type { ChosenRestorePoint } from '../../../../contract/copies.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
-import { accept, type CommandDecision } from '../state/command-decision.ts';
+import { accept, type CommandDecision, reject } from '../state/command-decision.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import { closestWord } from '../../../base/files/lint-finding.ts';
 import { resolveParams } from '../../../runbooks/format/params.ts';
@@ -13,8 +13,12 @@ import { listRunValues, type RunValue } from '../rules/run-values.ts';
 import { findFrozenRunbook } from '../rules/template-variables.ts';
 import type { LiveRun } from './live-run.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
+import { findProductionValueIn } from '../../../runbooks/format/drafts/unsafe-rehearsals.ts';
+import { pathInScope } from '../state/plan.ts';
+import { findBlank } from '../state/step-parameters.ts';
 
 type Change = Extract<RunCommand, { do: 'change' }>;
+type Entered = Extract<RunCommand, { do: 'enter' }>;
 
 /** @throws EngineError `usage` for an invalid name or value. */
 export async function decideChange(live: LiveRun, command: Change, actor: Actor): Promise<CommandDecision> {
@@ -54,12 +58,35 @@ function findValue({ runState }: LiveRun, name: string): RunValue {
   });
 }
 
-function checkValue(live: LiveRun, { scope, name, param }: RunValue, text: string): string {
+/** @throws EngineError `usage` for an invalid value. */
+export function decideEnteredValue(live: LiveRun, command: Entered, { name: by }: Actor): CommandDecision {
+  const { runState } = live;
+  const step = runState.steps.get(command.step);
+  const isAsked = step?.waitingFor === 'parameter' && (runState.aborted === null || step.plan.block.teardown === true);
+  const [name = '', param] = (isAsked ? findBlank(runState, step) : undefined) ?? [];
+  const scope = step?.plan.scope ?? '';
+  if (param === undefined || pathInScope(scope, name) !== command.name)
+    return reject(`Step ${command.step} is not waiting for the parameter ${command.name}.`);
+  const value = checkValue(live, { scope, name, param }, command.value);
+  return accept({ type: 'step.entered', data: { step: command.step, name: command.name, value, by } });
+}
+
+function checkValue(
+  live: LiveRun,
+  { scope, name, param }: Pick<RunValue, 'scope' | 'name' | 'param'>,
+  text: string,
+): string {
   if (live.redactor().text(text) !== text)
     throw new EngineError('usage', 'This value contains a secret, which would be exposed in the audit log.', {
       hint: 'Remove the secret from the value.',
     });
   const { runbook, folder } = findFrozenRunbook(live.runState, scope);
+  const isTyped = param.at_step === true && live.runState.mode === 'rehearsal';
+  const production = isTyped ? findProductionValueIn(text, runbook.front.params ?? {}) : undefined;
+  if (production !== undefined)
+    throw new EngineError('usage', `The value contains the production value of ${production}.`, {
+      hint: 'Enter a value from the sandbox.',
+    });
   const alone = { path: runbook.path, front: { ...runbook.front, params: { [name]: param } } };
   const [question] = resolveParams(alone, { [name]: text.trim() }, 'live', {
     builtIns: {},

@@ -25,7 +25,7 @@ import { toSentence } from '../../../../contract/wording.ts';
 import { firstOutageTime } from '../../../../contract/outage-correction.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import type { CommandDecision } from '../state/command-decision.ts';
-import { decideChange } from './change-in-run.ts';
+import { decideChange, decideEnteredValue } from './change-in-run.ts';
 import { readAudienceContacts } from '../../comms/contact-cards.ts';
 import { findNamedAudiences } from '../../comms/named-audiences.ts';
 import { findFrozenRunbook } from '../rules/template-variables.ts';
@@ -73,6 +73,7 @@ async function decide(
   options: CommandOptions,
 ): Promise<CommandDecision> {
   if (command.do === 'change') return decideChange(live, command, actor);
+  if (command.do === 'enter') return decideEnteredValue(live, command, actor);
   const resolved = await resolveCommand(live, people, command, options);
   return decideCommand(live.runState, resolved, actor);
 }
@@ -138,7 +139,7 @@ function stepFor(live: LiveRun, path: string): StepState {
 async function resolveCommand(
   live: LiveRun,
   people: People,
-  command: Exclude<RuledCommand, { do: 'change' }>,
+  command: Exclude<RuledCommand, { do: 'change' | 'enter' }>,
   { unattended = false, source = TYPED_BY_PERSON }: CommandOptions,
 ): Promise<ResolvedCommand> {
   switch (command.do) {

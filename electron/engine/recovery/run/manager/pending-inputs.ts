@@ -5,6 +5,7 @@ import type { Person } from '../../../../contract/record.ts';
 import { eligibleApprovers, missingApprovals } from '../../../../contract/run/approvals.ts';
 import type { Answers } from './answers.ts';
 import { describeHostKey, hostKeyAdvice } from '../../../../contract/host-key.ts';
+import { describeExample } from '../../../../contract/run/command-prompts.ts';
 
 export interface PendingInput {
   step: string;
@@ -94,6 +95,10 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
       return hostKeyNeed(step, answering, need);
     case 'point-of-no-return':
       return need(`${describeRisk(step)} To start it, type its ID: ${id}.`, { point_of_no_return: { [id]: id } });
+    case 'confirm-first':
+      return need('is not known to be read-only, and requires confirmation.', { point_of_no_return: { [id]: id } });
+    case 'parameter':
+      return parameterNeed(step, need);
     case 'approval':
       return approvalNeed(view, step, answering, need);
     case 'third-party':
@@ -108,6 +113,18 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
 
 function describeRisk({ reason }: StepView): string {
   return reason === undefined ? 'cannot be undone.' : `requires your agreement. ${reason}`;
+}
+
+function parameterNeed(
+  { asks }: StepView,
+  need: (words: string, answers: Answers | null) => PendingInput,
+): PendingInput {
+  if (asks?.kind !== 'parameter') return need('requires a value.', null);
+  const hint = asks.example === null ? '' : ` ${describeExample(asks.example)}`;
+  return {
+    ...need(`requires a value for "${asks.label}".`, { params: { [asks.name]: '' } }),
+    before: [{ words: `Enter the value of ${asks.name} between the quotes.${hint}` }],
+  };
 }
 
 function hostKeyNeed(

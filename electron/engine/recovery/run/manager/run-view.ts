@@ -42,6 +42,7 @@ import { findProbeSecrets } from '../steps/step-probe.ts';
 import { describeUnrestored } from '../../../../contract/recovery-time.ts';
 import { findJobsOnlyCheck } from '../state/unrestored.ts';
 import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { listAtStepParams } from '../state/step-parameters.ts';
 
 export interface RunViewSource {
   runState: RunState;
@@ -141,13 +142,14 @@ function viewTargets(run: RunViewSource): RunView['targets'] {
 }
 
 /** An address that matches the system file is not shown as a run parameter. */
-function paramsShown({ plan }: RunState, { values }: TemplateVariables): Record<string, string> {
+function paramsShown(runState: RunState, { values }: TemplateVariables): Record<string, string> {
   const {
     params,
     runbook: { front, system },
-  } = plan.snapshot.root;
+  } = runState.plan.snapshot.root;
+  const entered = [...runState.ownValues].filter(([name]) => front.params?.[name]?.at_step === true);
   return Object.fromEntries(
-    Object.entries(params)
+    [...Object.entries(params), ...entered]
       .map(([name, text]) => [name, values[name] ?? text] as const)
       .filter(([name, text]) => system?.opened?.[name] === undefined || text !== front.params?.[name]?.default),
   );
@@ -173,8 +175,10 @@ function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources
     const known = run.templateVariables(scope);
     // For display only, keep the names of resources that have been removed.
     const values = { ...known.values, ...pastScratchVariables(run.runState, scope) };
-    if (run.runState.mode !== 'tabletop') return { ...known, values };
-    return { ...known, values, samples: sampleValues(runbookOf(run.runState.plan, scope)) };
+    if (run.runState.mode === 'tabletop')
+      return { ...known, values, samples: sampleValues(runbookOf(run.runState.plan, scope)) };
+    for (const [name] of listAtStepParams(run.runState, scope)) values[name] ??= `‹${name}›`;
+    return { ...known, values };
   };
   const shownNames = (scope: string): TemplateVariables => {
     const names = namesByScope.get(scope) ?? gatherNames(scope);

@@ -21,6 +21,8 @@ import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { resolveIn } from '../steps/programs.ts';
 import { siblingPath } from '../state/state.ts';
 import { exitStatusFor, judgeRun } from '../../../../contract/run/outcome.ts';
+import { pathInScope } from '../state/plan.ts';
+import { findBlank } from '../state/step-parameters.ts';
 
 export interface AnsweringOptions {
   people: People;
@@ -209,6 +211,9 @@ class RemainingAnswers {
       case 'start':
         if (this.#options.askOperator !== undefined) return null;
         return this.#once(`start ${path} ${step.attempts}`, { do: 'start', step: path });
+      case 'parameter':
+        return this.#parameter(live, step);
+      case 'confirm-first':
       case 'point-of-no-return': {
         const typed = this.#answers.point_of_no_return?.[path];
         return typed === undefined ? null : this.#once(`typed ${path}`, { do: 'start', step: path, typed_id: typed });
@@ -248,6 +253,14 @@ class RemainingAnswers {
   #note({ plan: { path } }: StepState): Answer | null {
     const text = this.#answers.notes?.[path];
     return text === undefined ? null : this.#once(`note ${path}`, { do: 'note', step: path, text });
+  }
+
+  #parameter({ runState }: LiveRun, step: StepState): Answer | null {
+    const name = pathInScope(step.plan.scope, findBlank(runState, step)?.[0] ?? '');
+    const { params = {} } = this.#answers;
+    // The template of an answers file has an empty value.
+    const value = Object.hasOwn(params, name) ? (params[name] ?? '') : '';
+    return value === '' ? null : this.#once(`parameter ${name}`, { do: 'enter', step: step.plan.path, name, value });
   }
 
   #approval({ runState }: LiveRun, step: StepState): Answer | null {

@@ -138,7 +138,9 @@ export function prepareStart(
   const used = [...valuesFilledInto(asking.steps), ...(callsRestore(sources, runbook) ? [RECOVERY_TIME] : [])];
   const opened = asking.system?.opened ?? {};
   const isAsked = (name: string): boolean =>
-    asking.system?.unasked[name] === undefined && (!(name in opened) || used.includes(name));
+    (asking.front.params?.[name]?.at_step !== true || name in request.params) &&
+    asking.system?.unasked[name] === undefined &&
+    (!(name in opened) || used.includes(name));
   const questions = all.filter(({ name, problem }) => problem !== null || isAsked(name));
   const live = request.mode === 'live';
   const needs: StartPreparation['needs'] = [];

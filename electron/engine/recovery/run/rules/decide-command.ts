@@ -178,6 +178,10 @@ function start(runState: RunState, step: StepState, typed: string | undefined): 
     const agreement = step.waitingDetail === null ? {} : { agreed: digestOfOwnCommand(runState, step) };
     return accept({ type: 'step.released', data: { step: path, typed_id: true, ...agreement } });
   }
+  if (step.waitingFor === 'confirm-first')
+    return typed === undefined || typed === path || typed === block.id
+      ? accept({ type: 'step.released', data: { step: path, typed_id: false } })
+      : reject(`"${typed}" is not the ID of step ${path}.`, `Use ${block.id}.`);
   // A step that waits for a secret tries its sources again, for example after the credential file was unlocked.
   return step.waitingFor === 'start' || step.waitingFor === 'secret'
     ? accept({ type: 'step.released', data: { step: path, typed_id: false } })

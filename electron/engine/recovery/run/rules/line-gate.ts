@@ -7,6 +7,7 @@ import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { downWithAlternate, modeRule } from './mode-rules.ts';
 import { fillForDisplay } from './template-variables.ts';
 import { isPartOfRebuild, stageRequestOf } from '../../../../contract/step.ts';
+import { listParamsOfStep } from '../state/step-parameters.ts';
 
 /** Returns true if a ready step must wait for the operator to start it. */
 export function waitsForStageStart(runState: RunState, step: StepState): boolean {
@@ -22,7 +23,9 @@ export function waitsForStageStart(runState: RunState, step: StepState): boolean
 }
 
 /** Returns true if the step's last dependency was an approval, in which case the approver saw this exact command. */
-function wasJustApproved(runState: RunState, { plan }: StepState): boolean {
+function wasJustApproved(runState: RunState, step: StepState): boolean {
+  if (listParamsOfStep(runState, step).length > 0) return false;
+  const { plan } = step;
   const needs = plan.needs.map((need) => requireStep(runState, need));
   const last = Math.max(...needs.map(({ finishedAt }) => finishedAt?.wall ?? Number.POSITIVE_INFINITY));
   return (

@@ -27,6 +27,7 @@ import { awaitsRepeatedStep, reopenSteps } from './reopen-steps.ts';
 import { injectAfterStep, injectBeforeStep } from '../../tabletop/step-injects.ts';
 import { findBlockingRestore } from './joint-restores.ts';
 import { isWithheld } from '../state/unrestored.ts';
+import { confirmsFirst, findBlank } from '../state/step-parameters.ts';
 
 export interface StepEvaluator {
   condition(step: StepState): ConditionResult;
@@ -262,6 +263,7 @@ function startOrSkip(runState: RunState, step: StepState, rules: StepEvaluator):
   const refused = rules.refusal(step);
   if (refused !== null) return emit({ type: 'step.halted', data: { step: step.plan.path, reason: refused } });
   if (findBlockingRestore(runState, step) !== undefined) return NOTHING;
+  if (!isManual(runState, step) && findBlank(runState, step) !== undefined) return waitFor(step, 'parameter');
   return gate(runState, step, rules) ?? begin(runState, step);
 }
 
@@ -324,6 +326,7 @@ function gate(runState: RunState, step: StepState, rules: StepEvaluator): NextAc
     const detail = rules.missingAgreement(step);
     if (detail !== null) return emit({ type: 'step.waiting', data: { step: path, for: 'point-of-no-return', detail } });
     if (block.point_of_no_return === true) return waitFor(step, 'point-of-no-return');
+    if (confirmsFirst(runState, step) && !step.released) return waitFor(step, 'confirm-first');
   }
   return startsManually(runState, step) && !step.released ? waitFor(step, 'start') : null;
 }

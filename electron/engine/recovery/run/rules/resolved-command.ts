@@ -25,7 +25,7 @@ export type ResolvedCommand =
   | ChangedCommand
   | Exclude<
       RunCommand,
-      { do: ChangedCommand['do'] | 'quorum' | 'input' | 'survivors' | 'inject' | 'change' | AdHocVerb }
+      { do: ChangedCommand['do'] | 'quorum' | 'input' | 'survivors' | 'inject' | 'change' | 'enter' | AdHocVerb }
     >;
 
 export type AdHocVerb = 'command' | 'stop-command' | 'keep-output';

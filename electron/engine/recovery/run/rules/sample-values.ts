@@ -22,6 +22,7 @@ const SAMPLES: Readonly<Record<Param['type'] | Capture['type'], string | null>> 
 };
 
 function sampleOfParam(param: Param): string | null {
+  if (param.example !== undefined) return param.example;
   if (param.type === 'enum') return param.values[0] ?? null;
   if (param.type === 'int') return String(Math.min(param.max ?? Infinity, Math.max(param.min ?? 100, 100)));
   return SAMPLES[param.type];

@@ -41,6 +41,8 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.released = true;
       step.typed ||= event.data.typed_id;
       return;
+    case 'step.entered':
+      return applyEnteredValue(run, event.data, at);
     case 'step.intent':
       return applyIntent(run, step, event.data, at);
     case 'step.row-intent':
@@ -85,11 +87,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
         step.captures = { ...step.captures, [step.plan.block.as]: event.data.note?.trim() ?? '' };
       return completeManualPart(run, step, at, event.data.verify);
     case 'step.decided':
-      step.option = event.data.option;
-      step.captures = { ...step.captures, [event.data.as]: event.data.option };
-      completeManualPart(run, step, at);
-      if (event.data.goto !== null) jump(run, step, event.data.goto, at);
-      return;
+      return applyDecision(run, step, event.data, at);
     case 'step.approved':
       return approves(run, step, event, at);
     case 'step.refused':
@@ -153,6 +151,27 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
   }
 }
 
+function applyDecision(
+  run: RunState,
+  step: StepState,
+  data: RunEventOf<'step.decided'>['data'],
+  at: ClockReading,
+): void {
+  step.option = data.option;
+  step.captures = { ...step.captures, [data.as]: data.option };
+  completeManualPart(run, step, at);
+  if (data.goto !== null) jump(run, step, data.goto, at);
+}
+
+/** Other steps may wait for the same value. No earlier start covers a command that still had a blank. */
+function applyEnteredValue(run: RunState, { name, value }: RunEventOf<'step.entered'>['data'], at: ClockReading): void {
+  run.ownValues.set(name, value);
+  for (const step of run.order.filter(({ waitingFor }) => waitingFor === 'parameter')) {
+    rest(run, step, 'pending', at);
+    step.released = false;
+  }
+}
+
 function held(run: RunState, step: StepState, data: RunEventOf<'step.held'>['data'], at: ClockReading): void {
   rest(run, step, 'pending', at);
   step.reason = data.reason;
@@ -187,7 +206,8 @@ function moveLine(run: RunState, step: StepState, { type }: StepEvent, at: Clock
   if (type === 'step.stopped' || type === 'step.undone' || type === 'step.refused') pauseLine(run, step);
   const isAnswer =
     type === 'step.confirmed' || type === 'step.decided' || (type === 'step.secret' && step.state === 'waiting');
-  if (isAnswer || type === 'step.released' || type === 'step.retried') continueLine(run, step, at);
+  if (isAnswer || type === 'step.entered' || type === 'step.released' || type === 'step.retried')
+    continueLine(run, step, at);
 }
 
 /**

@@ -29,6 +29,7 @@ import { describeHostKey } from '../../../../contract/host-key.ts';
 import { ONLY_IF_NEEDED } from '../../../../contract/rebuild.ts';
 import { asListItems } from '../../../../contract/run/confirm-statement.ts';
 import { symptomRelevance } from '../../../checks/readiness/symptom-relevance.ts';
+import { confirmsFirst, viewBlank, viewEntered } from './step-parameters.ts';
 
 export interface RunViewSources {
   now: ClockReading;
@@ -155,6 +156,8 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     prose: fill(plan.prose),
     needs: [...plan.needs],
     point_of_no_return: plan.block.point_of_no_return ?? false,
+    ...(confirmsFirst(run, step) && { confirm_first: true }),
+    ...viewEntered(run, step),
     waiting_for: waitedFor(step),
     waiting_since: step.waitingSince === null ? null : iso(step.waitingSince.wall),
     ...whatRuns(step, sources),
@@ -427,6 +430,7 @@ function asksOf(
   const { plan } = step;
   const { block } = plan;
   if (step.waitingFor === 'host-key' && step.hostKey !== undefined) return { kind: 'host-key', ...step.hostKey };
+  if (step.waitingFor === 'parameter') return viewBlank(run, step);
   if (step.waitingFor === 'secret' && step.waitingDetail !== null)
     return secretAsk(run, step, step.waitingDetail, fill);
   const { alternate } = block;

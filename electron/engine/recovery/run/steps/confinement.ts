@@ -8,7 +8,7 @@ import { findSandbox, type Sandbox } from '../../../backups/contents/isolation.t
 import { confinedCommand } from '../../../base/tool/confined-command.ts';
 import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { isLocalInRehearsal, isOnTemporaryFolder } from '../../../runbooks/format/own-commands.ts';
-import { isRunResource, redirectsRehearsal } from '../../../runbooks/format/rules/rehearsal-rules.ts';
+import { isRunResource, liveValueOf, redirectsRehearsal } from '../../../runbooks/format/rules/rehearsal-rules.ts';
 import { digestOfOwnCommand, isOwnCommand } from '../rules/own-commands.ts';
 import { findFrozenRunbook } from '../rules/template-variables.ts';
 import type { StepState } from '../state/state.ts';
@@ -93,10 +93,10 @@ function sandboxPathsOf(context: RunContext, { plan }: StepState, names: readonl
   const { values } = context.templateVariables(plan.scope);
   return Object.entries(params).flatMap(([name, param]) => {
     const path = values[name] ?? '';
-    const isSandbox = redirectsRehearsal(param) && isLocalInRehearsal(param) && path !== param.default;
+    const isSandbox = redirectsRehearsal(param) && isLocalInRehearsal(param) && path !== liveValueOf(param);
     if (!names.includes(name) || !isSandbox || !isAbsolute(path)) return [];
     if (existsSync(path)) return param.type === 'file' ? [] : { writable: path, production: undefined };
-    return { writable: nearestExisting(path), production: param.default?.toString() };
+    return { writable: nearestExisting(path), production: liveValueOf(param)?.toString() };
   });
 }
 

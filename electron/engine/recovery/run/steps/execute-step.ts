@@ -110,7 +110,8 @@ async function executeCallStep(context: RunContext, { step }: StepExecution): Pr
   const given = valuesForCall(context.runState, step, context.templateVariables(scope));
   const defaults = findFrozenRunbook(context.runState, path).params;
   const missing = Object.entries(called.front.params ?? {}).filter(
-    ([name, param]) => param.required === true && given[name] === undefined && defaults[name] === undefined,
+    ([name, param]) =>
+      param.required === true && param.at_step !== true && given[name] === undefined && defaults[name] === undefined,
   );
   if (missing.length > 0)
     throw new EngineError('refused', `${called.front.id} requires ${missing.map(([name]) => name).join(', ')}.`, {

@@ -32,7 +32,8 @@ function* listParameterFaults(runbook: Runbook): Iterable<DraftFault> {
   const commands = listImportedSteps(runbook).map(({ fields }) => fields);
   if (commands.length === 0) return;
   const params = Object.entries(runbook.front.params ?? {});
-  for (const [name, { prompt = name, default: value }] of params) {
+  for (const [name, { prompt = name, default: value, at_step: isAtStep }] of params) {
+    if (isAtStep === true) continue;
     const fault = { rule: 'imported-parameter', isCertain: false, param: name } as const;
     const [first = name] = params.find(([, other]) => other.prompt === prompt && other.default === value) ?? [];
     if (first !== name && value !== undefined)

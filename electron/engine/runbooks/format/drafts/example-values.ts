@@ -1,4 +1,8 @@
 /** A document shows a backup id or a time only as an example. The operator must supply the one of the day. */
+import type { Param } from '../../../../contract/front-matter.ts';
+import type { Runbook } from '../../../../contract/runbook.ts';
+import { valuesFilledInto } from '../template.ts';
+import { listImportedSteps } from './imported-steps.ts';
 
 const DATE = /(?<!\d)20\d\d([-_/.]?)(?:0[1-9]|1[0-2])\1(?:0[1-9]|[12]\d|3[01])(?:\d{4}|\d{6})?(?!\d)/u;
 /** Seconds, milliseconds or microseconds since 1970. An AWS account has twelve digits, so it is none of them. */
@@ -24,4 +28,22 @@ export function isExampleValue(name: string, value: string): boolean {
   const isComputed = /[$`]|\{\{/u.test(value);
   if (isComputed || !/\d/u.test(value)) return false;
   return IDENTIFIER_NAME.test(words) || (VERSION_NAME.test(words) && EXACT_VERSION.test(value));
+}
+
+export const isInCondition = ({ steps }: Pick<Runbook, 'steps'>, name: string): boolean =>
+  steps.some(({ block }) => block.when?.split(/\W+/u).includes(name));
+
+/** Earlier releases imported an example value as a default. An explicit `at_step: false` keeps it. */
+export function withExamplesAsked(runbook: Runbook): Runbook {
+  const used = valuesFilledInto(listImportedSteps(runbook).map(({ fields }) => fields));
+  if (used.length === 0) return runbook;
+  const convert = (name: string, param: Param): Param => {
+    const example = param.default?.toString();
+    const isOpen = param.at_step === undefined && used.includes(name) && !isInCondition(runbook, name);
+    if (!isOpen || example === undefined || !isExampleValue(name, example)) return param;
+    const { default: _, ...rest } = param;
+    return { ...rest, at_step: true, example };
+  };
+  const params = Object.entries(runbook.front.params ?? {}).map(([name, one]) => [name, convert(name, one)] as const);
+  return { ...runbook, front: { ...runbook.front, params: Object.fromEntries(params) } };
 }

@@ -1,6 +1,8 @@
 /** An imported command was written for a person at a production terminal, so it is trusted less than an author's. */
+import { seemsIrreversible } from '../../../../contract/editor/propose-step.ts';
 import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import type { WrittenStepOf } from '../../../../contract/written-step.ts';
+import { destructiveEffectOfLine } from '../commands.ts';
 import { isReadOnly } from './read-only-commands.ts';
 
 export interface ImportedStep {
@@ -10,7 +12,7 @@ export interface ImportedStep {
 }
 
 /** Earlier releases did not set `imported`, so their drafts are recognised by any text that the importer left. */
-function isImported({ front, introduction, phases }: Runbook): boolean {
+export function isImported({ front, introduction, phases }: Runbook): boolean {
   return (
     front.source?.imported ??
     (front.scenario.startsWith(`Imported from ${front.source?.document}`) ||
@@ -36,16 +38,25 @@ export function stagesOf({ run, pipe = [] }: Pick<ImportedStep['fields'], 'run' 
 
 export const mayChangeAnything = (fields: ImportedStep['fields']): boolean => !stagesOf(fields).every(isReadOnly);
 
-/** Earlier releases only marked the dangers that they knew. An explicit `point_of_no_return: false` is respected. */
+const isDestructive = (fields: ImportedStep['fields']): boolean =>
+  stagesOf(fields).some((argv) => seemsIrreversible(argv.join(' ')) || destructiveEffectOfLine(argv) !== null);
+
+/** Earlier releases only marked the dangers that they knew. Either field is respected, also if it is `false`. */
 export function withLiveConfirmations(runbook: Runbook): Runbook {
-  const unconfirmed = listImportedSteps(runbook)
-    .filter(({ step: { block } }) => block.point_of_no_return === undefined && block.approve === undefined)
-    .flatMap(({ step, fields }) => (mayChangeAnything(fields) ? step : []));
-  const confirm = (step: Step): Step => ({
-    ...step,
-    block: { ...step.block, point_of_no_return: true },
-    written: step.written && { ...step.written, point_of_no_return: true },
-    rehearsed: step.rehearsed ?? step.block,
-  });
-  return { ...runbook, steps: runbook.steps.map((step) => (unconfirmed.includes(step) ? confirm(step) : step)) };
+  const unconfirmed = listImportedSteps(runbook).filter(
+    ({ step: { block }, fields }) =>
+      (block.point_of_no_return ?? block.confirm_first ?? block.approve) === undefined && mayChangeAnything(fields),
+  );
+  const confirm = (step: Step): Step => {
+    const fields = unconfirmed.find((one) => one.step === step)?.fields;
+    if (fields === undefined) return step;
+    const mark = isDestructive(fields) ? { point_of_no_return: true } : { confirm_first: true };
+    return {
+      ...step,
+      block: { ...step.block, ...mark },
+      written: step.written && { ...step.written, ...mark },
+      rehearsed: step.rehearsed ?? step.block,
+    };
+  };
+  return { ...runbook, steps: runbook.steps.map(confirm) };
 }

@@ -3,10 +3,11 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { Param } from '../../../../contract/front-matter.ts';
 import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import { isLeftOut } from '../../system-file/rehearsed-steps.ts';
-import { isRunResource, redirectsRehearsal } from '../rules/rehearsal-rules.ts';
+import { isRunResource, liveValueOf, redirectsRehearsal } from '../rules/rehearsal-rules.ts';
 import { variablesIn } from '../template.ts';
 import { type ImportedStep, listImportedSteps, stagesOf } from './imported-steps.ts';
 import { onlyReadsLocally, simpleCommandsOf, withoutSudo } from './read-only-commands.ts';
+import { settingsOfForm } from './rehearsal-forms.ts';
 
 type Params = Readonly<Record<string, Param>>;
 type Fields = ImportedStep['fields'];
@@ -54,9 +55,12 @@ export function findCommandRisk(fields: Fields, params: Params, isConfined = fal
   const mode = fields.modes?.rehearsal;
   const isReplaced = typeof mode === 'object';
   const stages = stagesOf(isReplaced ? mode : fields);
-  const texts = [...stages.flat(), ...settingsOf(fields)];
+  const inherited = isReplaced && !isConfined ? settingsOfForm(fields, mode, params) : {};
+  const texts = [...stages.flat(), ...settingsOf({ ...fields, ...inherited })];
   const names = texts.flatMap(variablesIn).filter((name) => Object.hasOwn(params, name));
-  const bare = names.find((name) => params[name]?.rehearsal === undefined);
+  // The rehearsal asks for a blank of the form, which has no production value.
+  const isBlank = (name: string): boolean => isReplaced && params[name]?.at_step === true;
+  const bare = names.find((name) => params[name]?.rehearsal === undefined && !isBlank(name));
   if (bare !== undefined) return `${bare} has no rehearsal value`;
   // The user has written a replacement for the rehearsal, so only the values that it inherits are checked.
   const production = findProductionValue(isReplaced ? [] : texts, names, params);
@@ -84,7 +88,7 @@ function findProductionValue(texts: readonly string[], names: readonly string[],
   const unchanged = used.flatMap((param) => (redirectsRehearsal(param) ? [] : (param.rehearsal ?? [])));
   const literals = [...texts, ...unchanged].map((text) => asWords(text.replace(/\{\{.*?\}\}|\$\{?\w+/gu, ' ')));
   return Object.entries(params).find(([, param]) => {
-    const value = String(param.default ?? '');
+    const value = String(liveValueOf(param) ?? '');
     // A small number or a path such as "." identifies nothing.
     if (!redirectsRehearsal(param) || !/\p{L}|\d\D*\d\D*\d/u.test(value)) return false;
     return used.some(({ rehearsal }) => rehearsal === value) || literals.some((text) => text.includes(asWords(value)));

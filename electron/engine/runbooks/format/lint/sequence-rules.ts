@@ -121,6 +121,7 @@ function* parameterTooEarly(draft: RunbookDraft, steps: Placed[]): Iterable<Lint
   for (const [name, param] of Object.entries(draft.runbook.front.params ?? {})) {
     if ((param.type !== 'host' && param.type !== 'url') || param.required !== true || param.default !== undefined)
       continue;
+    if (param.at_step === true) continue;
     const users = steps.filter(({ subject }) => JSON.stringify(subject.step?.block).includes(`{{${name}}}`));
     const maker = steps.find(
       ({ text, subject }) =>
@@ -132,7 +133,7 @@ function* parameterTooEarly(draft: RunbookDraft, steps: Placed[]): Iterable<Lint
         draft.front(['params', name], 'key'),
         'parameter-too-early',
         `${name} is requested at the start of the run, but this address does not exist until step ${maker.subject.id} has run.`,
-        'Look up the address in a later step, and save it with capture.',
+        'Look up the address in a later step and save it with capture, or set at_step: true.',
       );
   }
 }

@@ -113,6 +113,7 @@ function* ungated({ step, argvs, draft }: LintSubject): SubjectAdvice {
   const { block } = step;
   if (
     block.point_of_no_return === true ||
+    block.confirm_first === true ||
     block.approve !== undefined ||
     block.teardown === true ||
     stageRequestOf(block)?.replace === false ||

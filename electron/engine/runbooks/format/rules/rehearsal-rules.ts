@@ -6,6 +6,7 @@ import type { RunbookDraft } from '../draft.ts';
 import { errorAt } from '../../../base/files/lint-finding.ts';
 import { rowsOf } from '../table-rows.ts';
 import { variablesIn } from '../template.ts';
+import type { Param } from '../../../../contract/front-matter.ts';
 
 /** Returns the reason that a step is unsafe to run in a rehearsal, or null if it is safe. Also checked at run time. */
 export function rehearsalRefusalReason(step: Step, params: Params): string | null {
@@ -59,8 +60,11 @@ function differsInRehearsal(names: readonly string[], params: Params): boolean {
  * as a database name or prefix, does not identify a target.
  */
 export function redirectsRehearsal(param: NonNullable<Params>[string] | undefined): boolean {
-  return param?.rehearsal !== undefined && param.rehearsal !== param.default;
+  return param?.rehearsal !== undefined && param.rehearsal !== liveValueOf(param);
 }
+
+/** The example of an earlier import was its default, so it still shows what production's value looks like. */
+export const liveValueOf = (param: Param): Param['default'] => param.default ?? param.example;
 
 /**
  * Returns the parameters for which a call overrides the called runbook's rehearsal value, which could point its steps

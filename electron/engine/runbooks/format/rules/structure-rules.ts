@@ -11,6 +11,7 @@ import { canInjectCode } from '../../../base/tool/environment.ts';
 import { errorAt } from '../../../base/files/lint-finding.ts';
 import { paramValueProblem } from '../params.ts';
 import { rowName } from '../table-rows.ts';
+import { isInCondition } from '../drafts/example-values.ts';
 
 /** Fields that cannot be combined with `for_each`. */
 const ONCE_A_STEP = ['capture', 'tty', 'background', 'undo', 'attach'] as const;
@@ -71,6 +72,7 @@ export const STRUCTURE_RULES: readonly StructureRule[] = [
   checkChecks,
   checkNoSelfCall,
   checkRehearsalsSafe,
+  checkAtStepParams,
 ];
 
 /**
@@ -89,6 +91,18 @@ export function* checkFrontValues(draft: RunbookDraft): Iterable<LintFinding> {
           'Correct the value or the parameter type.',
         );
     }
+}
+
+/** A default would be used without a question, and a condition is evaluated before its step asks. */
+function* checkAtStepParams(draft: RunbookDraft): Iterable<LintFinding> {
+  for (const [name, param] of Object.entries(draft.runbook.front.params ?? {})) {
+    if (param.at_step !== true) continue;
+    const at = draft.front(['params', name, 'at_step']);
+    if (param.default !== undefined)
+      yield errorAt(at, 'param-value', `Parameter ${name} has at_step and a default.`, 'Rename default to example.');
+    if (isInCondition(draft.runbook, name))
+      yield errorAt(at, 'param-value', `Parameter ${name} has at_step, but a condition uses it.`, 'Remove at_step.');
+  }
 }
 
 /** Reports variables that would be rejected when a run starts. */

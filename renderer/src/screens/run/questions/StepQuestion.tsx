@@ -15,6 +15,9 @@ import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { HostKeyQuestion } from './HostKeyQuestion.tsx';
 import { isAtCutover } from '../../../../../electron/contract/cutover.ts';
 import { type CutoverProps, CutoverQuestion } from './CutoverQuestion.tsx';
+import { ParameterQuestion } from './ParameterQuestion.tsx';
+import { Notice } from '../../../components/StatusLabels.tsx';
+import { NOT_READ_ONLY } from '../../../../../electron/contract/run/command-prompts.ts';
 
 export function StepQuestion({ run, view, step, onDialog }: CutoverProps & { step: StepView }) {
   const { asks } = step;
@@ -34,6 +37,16 @@ export function StepQuestion({ run, view, step, onDialog }: CutoverProps & { ste
       return asks?.kind === 'secret' ? <SecretQuestion run={run} step={step.id} asks={asks} /> : null;
     case 'message':
       return asks?.kind === 'notify' ? <NotifyQuestion run={run} view={view} step={step.id} asks={asks} /> : null;
+    case 'parameter':
+      return asks?.kind === 'parameter' ? (
+        <ParameterQuestion key={asks.name} run={run} step={step.id} asks={asks} />
+      ) : null;
+    case 'confirm-first':
+      return (
+        <Notice tone="amber" shape="needs">
+          <b className="med">{NOT_READ_ONLY}</b> {QUESTION.reviewCommand}
+        </Notice>
+      );
     case 'approval':
     case 'point-of-no-return':
       return <ApprovalsGiven step={step} />;

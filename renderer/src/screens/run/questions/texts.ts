@@ -26,6 +26,7 @@ export const QUESTION = {
   noAnswer: (channel: string) => `Record no answer by ${channel}`,
   preview: (question: string) => `Decision: ${question}`,
   needTicks: (open: number, count: number) => `Check all items to continue (${open} of ${count} left).`,
+  reviewCommand: 'Review it before you run it.',
   enterValue: 'Enter the value.',
   enterNote: 'Enter a note.',
   needEvidence: (evidence: string) => `Add a ${evidence}.`,
