@@ -6,6 +6,7 @@ import { LongTask, TASK_METHODS } from './long-task.ts';
 import { z } from 'zod';
 import { ADDED_RUNBOOK_METHODS } from './added-runbooks.ts';
 import { AUTHORING_METHODS } from './authoring.ts';
+import { EDITOR_METHODS } from './editor/methods.ts';
 import { IMPORT_METHODS } from './plan-import.ts';
 import { ActionItemCorrection, ImprovementPlan, ActionItem, NewActionItem } from './after-action.ts';
 import { AudienceContacts, ContactBook, OutgoingMessage } from './comms.ts';
@@ -194,6 +195,7 @@ export const METHODS = {
   'people.revoke': { params: z.strictObject({ id: z.string() }), result: none },
   ...ADDED_RUNBOOK_METHODS,
   ...AUTHORING_METHODS,
+  ...EDITOR_METHODS,
   ...IMPORT_METHODS,
   ...TASK_METHODS,
   ...DEMO_METHODS,

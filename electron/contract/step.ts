@@ -50,6 +50,7 @@ const common = {
   at: StepTarget.optional(),
   /** The step was imported and has not been reviewed. This prevents the runbook from running. */
   unreviewed: z.literal(true).optional(),
+  /** Its owner: a role, or any name. */
   role: z.string().optional(),
   budget: Duration.optional(),
   timeout: Duration.optional(),

@@ -17,6 +17,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look', 'runbook.compose'] as const),
   ...(['runbook.identify', 'runbook.open', 'runbook.check', 'runbook.review', 'runbook.save'] as const),
   ...(['runbook.templates', 'runbook.targets', 'import.propose'] as const),
+  ...(['editor.open', 'editor.review'] as const),
   ...(['readiness.view', 'readiness.start'] as const),
   ...(['readiness.secret', 'readiness.secrets', 'readiness.forget'] as const),
   ...(['prove.is-runbook', 'prove.recognise', 'prove.start', 'prove.search'] as const),

@@ -30,6 +30,7 @@ import { createSecretCache } from '../checks/readiness/secret-cache.ts';
 import { lintPaths } from '../runbooks/format/lint.ts';
 import { type LibraryEntry, listInvalidSystems, listUnloaded } from '../runbooks/format/library.ts';
 import { AddSystemHandlers } from './add-system-handlers.ts';
+import { editorHandlers } from './editor-handlers.ts';
 import { addedRunbookHandlers, authoringHandlers } from './authoring-handlers.ts';
 import { auditHandlers } from './audit-handlers.ts';
 import { commsHandlers } from './comms-handlers.ts';
@@ -215,6 +216,7 @@ export class ConsoleEngine implements PageEngine {
       ...this.#createReadHandlers(),
       ...this.#tasks.handlers,
       ...kitHandlers(folders, this.#publisher, this.#tasks),
+      ...editorHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...authoringHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...this.#prove.handlers,
       ...this.#addSystem.handlers,

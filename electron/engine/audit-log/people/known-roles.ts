@@ -10,7 +10,6 @@ export function listKnownRoles(runbooks: readonly Runbook[]): string[] {
   const named = runbooks.flatMap(({ front, steps, checks }) => [
     ...Object.keys(front.roles ?? {}),
     ...steps.flatMap(({ block }) => (block.kind === 'approve' ? block.by : (block.approve?.by ?? []))),
-    ...steps.flatMap(({ block }) => block.role ?? []),
     ...checks.flatMap(({ block }) => (block.kind === 'attest' ? (block.by ?? []) : [])),
   ]);
   return [...new Set([...OF_REPORTS, ...named.sort()])];

@@ -38,7 +38,7 @@ export function withTopField(text: string, field: string, value: unknown): strin
 }
 
 /** Gives a YAML text new content, and keeps the comments of every entry that remains. */
-function withCommentsOf(old: string, next: string): string {
+export function withCommentsOf(old: string, next: string): string {
   const document = parseDocument(old);
   merge(document.contents, parseDocument(next).contents);
   return document.toString({ lineWidth: 0, flowCollectionPadding: /\{ /u.test(old) });

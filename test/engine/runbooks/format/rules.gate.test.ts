@@ -92,7 +92,6 @@ const BAD: readonly Row[] = [
   ['unreachable', 'a step that never applies', { body: step('a', 'when: "false"') }],
   ['unknown-step', 'an unknown alternate', { body: step('a', 'alternate: {when_dead: [dns], step: nobody}') }],
 
-  ['unknown-role', 'an unknown role', { body: step('a', 'role: dba') }],
   ['unknown-role', 'an unknown approver', { body: step('a', 'approve: {by: [dba]}') }],
   ['unknown-role', 'an unknown approver of a gate', { body: step('a', 'kind: approve\nby: [dba]') }],
   ['unknown-role', 'an unknown activator', { front: 'activation: {criterion: C, by: [dba]}', body: '' }],

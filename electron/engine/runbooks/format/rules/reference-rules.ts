@@ -52,7 +52,6 @@ export function checkReferencesExist(draft: RunbookDraft): LintFinding[] {
 function stepReferences(draft: RunbookDraft, adder: (locate: FieldLocator) => Add): void {
   for (const [{ block }, locate] of draft.steps) {
     const add = adder(locate);
-    add('role', block.role, ['role']);
     add('role', block.approve?.by, ['approve', 'by']);
     add('symptom', block.suspects, ['suspects']);
     add('step', block.alternate?.step, ['alternate', 'step']);

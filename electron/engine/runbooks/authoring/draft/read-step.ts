@@ -1,0 +1,94 @@
+/** Fills the form of a step from its stored YAML. */
+import type { StepForm, StepItem } from '../../../../contract/editor/draft.ts';
+import { EMPTY_FORM } from '../../../../contract/editor/propose-step.ts';
+import { ListedStep } from '../../../../contract/listed-step.ts';
+import { WrittenStep, type WrittenStepOf } from '../../../../contract/written-step.ts';
+import { expandListed } from '../../system-file/rebuild/listed-steps.ts';
+import { THIS_LAPTOP } from '../../system-file/resolved-targets.ts';
+import { describeCommand } from './command-text.ts';
+import { asFields, type Fields, labelOfBlank, readYamlValue, type Surroundings } from './surroundings.ts';
+
+type Stored = NonNullable<StepItem['stored']>;
+type Rehearsal = NonNullable<WrittenStep['modes']>['rehearsal'];
+
+/** The key of a stored step, so that a decision can name it before it is read. */
+export const keyOfStep = (id: string): string => `step:${id}`;
+
+/** Returns a listed step in the form of a written one, with its title. */
+export function readStoredFields({ yaml, isListed }: Stored): Fields {
+  const value = readYamlValue(yaml);
+  if (!isListed) return asFields(value);
+  const item = ListedStep.safeParse(Array.isArray(value) ? value[0] : null).data;
+  return item === undefined ? {} : { ...expandListed(item) };
+}
+
+/** Returns null if a stage has a target of its own, which shell text cannot express. */
+function stagesOf({ run, pipe = [] }: Pick<WrittenStepOf<'run'>, 'run' | 'pipe'>): string[][] | null {
+  if (run !== undefined) return [run];
+  const plain = pipe.filter((stage) => Array.isArray(stage));
+  return plain.length === pipe.length && plain.length > 0 ? plain : null;
+}
+
+function readCommand(step: WrittenStepOf<'run'>, around: Surroundings): Partial<StepForm> {
+  const { on = '', cwd, env = {}, stdin, modes } = step;
+  const instead: Rehearsal = modes?.rehearsal;
+  const host = on === THIS_LAPTOP ? '' : on;
+  const live = stagesOf(step);
+  const rehearsed = typeof instead === 'object' ? stagesOf(instead) : [];
+  // Any other target adds options to the command, which a shell script would not get.
+  const isOnHost = host === '' || around.hosts.includes(host);
+  const isRehearsedHere = typeof instead !== 'object' || ['', THIS_LAPTOP].includes(instead.on ?? host);
+  if (live === null || rehearsed === null || !isOnHost || !isRehearsedHere) return {};
+  const texts = Object.entries(env).flatMap(([name, value]) =>
+    typeof value === 'string' ? [[name, value] as const] : [],
+  );
+  const shared = { cwd, env: Object.fromEntries(texts), inputFile: stdin && 'file' in stdin ? stdin.file : undefined };
+  const describe = (stages: string[][]): string =>
+    describeCommand({ ...shared, stages }, (name) => labelOfBlank(around, name));
+  const command = describe(live);
+  // Without a rule, a rehearsal runs the command itself.
+  const runsItself = host === '' && (instead ?? 'run') === 'run';
+  const otherwise = runsItself ? command : '';
+  return {
+    kind: step.is_health_check === true ? 'health-check' : 'command',
+    command,
+    host,
+    rehearsal: rehearsed.length > 0 ? describe(rehearsed) : otherwise,
+    isIrreversible: step.point_of_no_return === true,
+  };
+}
+
+function readWork(step: WrittenStep, around: Surroundings): Partial<StepForm> {
+  switch (step.kind) {
+    case 'manual':
+      return { kind: step.is_health_check === true ? 'health-check' : 'manual' };
+    case 'run':
+      return readCommand(step, around);
+    case 'approve':
+      return { kind: 'approval', owner: step.role ?? step.by.join(', ') };
+    case 'notify':
+      return { kind: 'notification', audience: around.audiences.get(step.audience) ?? step.audience };
+    case 'decide': {
+      const options = Object.values(step.options);
+      const answers = options.map(({ label, goto }) => ({ label, goto: goto === undefined ? null : keyOfStep(goto) }));
+      return { kind: 'decision', answers };
+    }
+    case 'restore':
+      return { kind: 'restore', backup: step.backup, target: step.on };
+    default:
+      return {};
+  }
+}
+
+export function readStepForm(stored: Stored, around: Surroundings): StepForm {
+  const step = stored.isListed ? undefined : WrittenStep.safeParse(readStoredFields(stored)).data;
+  if (step === undefined) return { ...EMPTY_FORM, kind: 'other' };
+  return {
+    ...EMPTY_FORM,
+    kind: 'other',
+    owner: step.role ?? '',
+    planned: step.budget ?? null,
+    restoresService: step.restores_service === true,
+    ...readWork(step, around),
+  };
+}
