@@ -14,6 +14,8 @@ type Rehearsal = NonNullable<WrittenStep['modes']>['rehearsal'];
 /** The key of a stored step, so that a decision can name it before it is read. */
 export const keyOfStep = (id: string): string => `step:${id}`;
 
+export const idOfKey = (key: string): string | undefined => /^step:(.+)$/u.exec(key)?.[1];
+
 /** Returns a listed step in the form of a written one, with its title. */
 export function readStoredFields({ yaml, isListed }: Stored): Fields {
   const value = readYamlValue(yaml);

@@ -5,6 +5,7 @@ import type { DraftProblem } from '../../../../contract/editor/methods.ts';
 import { formatBlock } from '../runbook-text.ts';
 import { RunbookEntries, type SystemEntries, type TestedBackup } from './definitions.ts';
 import type { ReadDraft } from './read-draft.ts';
+import { idOfKey } from './read-step.ts';
 import { asFields, asText, readSurroundings, readYamlValue, type Surroundings } from './surroundings.ts';
 import { type WrittenPart, writeBody } from './write-body.ts';
 import { withDefinitions } from './write-front.ts';
@@ -69,12 +70,15 @@ export function writeRunbook(setting: RunbookSetting): WrittenRunbook {
   const entries = new RunbookEntries(around, listCaptured(steps));
   const problems: DraftProblem[] = [];
 
-  const yaml = writeSteps(steps, { saved: savedSteps, isReviewed }, ({ key }) => ({
+  const isPlan = asFields(around.front['source'])['imported'] === true || saved === null;
+  const isScanned = setting.system?.definition.snapshot !== undefined && !isPlan;
+  const yaml = writeSteps(steps, { saved: savedSteps, isReviewed, isScanned }, ({ key }) => ({
     around,
     runbook: entries,
     system,
     tested,
-    idOf: (other) => ids.get(other),
+    // A decision can jump to a step in an included file, which is no item.
+    idOf: (other) => ids.get(other) ?? (savedSteps.some((step) => step.key === other) ? undefined : idOfKey(other)),
     report: (severity, message, fix) => problems.push({ key, severity, message, fix }),
   }));
   // A third level without a step would be taken out of its place, so a document's sections all become stages.

@@ -47,14 +47,14 @@ function formatFields(step: StepItem, fields: Fields): string {
     : withCommentsOf(stored.yaml, formatYaml(defined)).trimEnd();
 }
 
-/** A rebuild is rehearsed without people, so a new step that needs one only runs live, like the cutover. */
+/** A scanned system is rehearsed without people, so a new step that needs one only runs live, like the cutover. */
 function limitToLiveRuns(steps: readonly StepItem[], all: readonly Fields[]): void {
   const check = all.findIndex((fields) => fields['do'] === 'check-target');
   for (const [index, fields] of all.entries()) {
     const step = steps[index];
     const isRehearsed = fields['kind'] === 'restore' || (fields['kind'] === 'run' && step?.rehearsal.trim() !== '');
-    if (check < 0 || step?.stored !== null || isRehearsed) continue;
-    if (index > check) fields['when'] = 'is_live';
+    if (step?.stored !== null || isRehearsed) continue;
+    if (check >= 0 && index > check) fields['when'] = 'is_live';
     else fields['modes'] = { rehearsal: 'skip' };
   }
 }
@@ -62,16 +62,17 @@ function limitToLiveRuns(steps: readonly StepItem[], all: readonly Fields[]): vo
 /**
  * @param saved The steps as they are in the file.
  * @param isReviewed False if nobody has seen the steps, so that the runbook must not run yet.
+ * @param isScanned Blackstart has generated the runbook from a snapshot.
  * @returns The YAML by key.
  */
 export function writeSteps(
   steps: readonly StepItem[],
-  { saved, isReviewed }: { saved: readonly StepItem[]; isReviewed: boolean },
+  { saved, isReviewed, isScanned }: { saved: readonly StepItem[]; isReviewed: boolean; isScanned: boolean },
   contextOf: (step: StepItem) => StepContext,
 ): Map<string, string> {
   const all = steps.map((step) => writeStepFields(step, contextOf(step)));
   keepStepOrder(saved.map(fieldsOf), all);
-  limitToLiveRuns(steps, all);
+  if (isScanned) limitToLiveRuns(steps, all);
   for (const fields of all) fields['unreviewed'] = isReviewed ? undefined : true;
   return new Map(steps.map((step, index) => [step.key, formatFields(step, all[index] ?? {})]));
 }
