@@ -125,7 +125,7 @@ function describeBudget(seconds: number | null, limit: number | null, format = r
 
 function toCells(row: SystemRow): string[] {
   const { recovery_time: time, prerequisites } = row;
-  const scope = time === null || isComplete(time) ? '' : ' (partial)';
+  const scope = time === null || isComplete(time) ? '' : time.scope === 'attended' ? ' (by people)' : ' (partial)';
   const hasNoData = row.lost_s === null && prerequisites.backups.state === 'not-needed';
   return [
     systemName(row.system),

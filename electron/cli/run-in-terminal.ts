@@ -25,6 +25,8 @@ import { formatHandover } from './handover-text.ts';
 import { toHealthList } from '../contract/health-table.ts';
 import { printHealthTable } from './health-text.ts';
 import { printRunComparison } from './comparison-text.ts';
+import { askDataTime } from './run-in-terminal/walk-step.ts';
+import { Questions } from './run-in-terminal/questions.ts';
 
 export interface RunInTerminalOptions extends AttendOptions {
   /** Answers to use if there is no answers file. */
@@ -75,8 +77,10 @@ export async function reportRun(
   options: RunInTerminalOptions,
   { id, answers, outcome }: DrivenRun,
 ): Promise<ExitStatus> {
-  const view = folder.runs.view(id);
   const isAsked = isInteractiveSession(session) && folder.runs.stateOf(id).exercise === null;
+  if (isAsked && folder.runs.stateOf(id).created.attended === true)
+    await askDataTime(new Questions(session.io), folder, folder.runs.view(id));
+  const view = folder.runs.view(id);
   printOutcome(session, folder, view, options);
   if (outcome.exit !== EXIT.good && options.startAgain !== undefined)
     printCommand(session, `\n${outcome.why.replace(/\.$/u, '')}. To start over, run:`, options.startAgain);

@@ -20,6 +20,7 @@ import {
 } from '../contract/recovery-time.ts';
 import { describeTransfer } from '../contract/transfer-forecast.ts';
 import { statementLines } from '../contract/run/confirm-statement.ts';
+import { WALK_LABELS } from '../contract/run/walk.ts';
 
 const MARK: Readonly<Record<StepStatus, readonly [string, Colour]>> = {
   pending: ['○', 'dim'],
@@ -34,6 +35,15 @@ const MARK: Readonly<Record<StepStatus, readonly [string, Colour]>> = {
   not_executed: ['·', 'dim'],
 };
 
+const WALK_MARK = { done: MARK.succeeded, talked: ['~', 'amber'], failed: MARK.failed } as const;
+
+function formatWalkedStep(terminal: Terminal, step: RunStepDocument, answer: keyof typeof WALK_MARK): string {
+  const [mark, colour] = WALK_MARK[answer];
+  const label = terminal.paint(colour, WALK_LABELS[answer].toLowerCase().padEnd(12));
+  const budget = step.budget_s === null ? '' : ` of ${formatDuration(step.budget_s)}`;
+  return `${terminal.paint(colour, mark)} ${step.id.padEnd(28)} ${label} ${formatDuration(step.human_s)}${budget}`;
+}
+
 /** Formats a step as its mark, ID, state, duration and budget. Failure details follow on separate lines. */
 export function formatStepLines(
   terminal: Terminal,
@@ -41,6 +51,7 @@ export function formatStepLines(
   elapsedSeconds?: number,
 ): string[] {
   const clock = elapsedSeconds === undefined ? '' : `${formatClock(elapsedSeconds)}  `;
+  if (step.walked !== undefined) return [`${clock}${formatWalkedStep(terminal, step, step.walked.answer)}`];
   if (step.simulated === true && step.state === 'succeeded')
     return [`${clock}${terminal.paint('amber', '~')} ${step.id.padEnd(28)} ${terminal.paint('amber', 'simulated')}`];
   const [mark, colour] = MARK[step.state];

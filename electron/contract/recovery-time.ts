@@ -1,6 +1,6 @@
 /** A measured recovery time with what it covers. Every screen, command and report formats it here. */
 import { z } from 'zod';
-import { formatMeasured, joinWithAnd, pluralize } from './wording.ts';
+import { formatDuration, formatMeasured, joinWithAnd, pluralize } from './wording.ts';
 import { HealthRow, HealthSummary } from './health-results.ts';
 import { ComparisonSummary } from './production-comparison.ts';
 import {
@@ -14,11 +14,14 @@ import {
 } from './transfer-forecast.ts';
 import { formatLinkSpeed, speedToSend } from './link-speed.ts';
 import type { Runbook } from './runbook.ts';
+import { WalkSummary } from './run/walk.ts';
 
 /** How much of a real recovery a run carried out. */
 export const RunCoverage = z.object({
-  /** All but `live` describe a rehearsal. `data` means that it only restored backups. */
-  scope: z.enum(['live', 'full', 'data', 'partial']),
+  /** All but `live` describe a rehearsal. `data` means that it only restored backups. `attended` means that no step was left out, but that the result rests on the answers of people. */
+  scope: z.enum(['live', 'full', 'data', 'partial', 'attended']),
+  /** Set for an attended rehearsal with steps for people. */
+  walk: WalkSummary.exactOptional(),
   untested_steps: z.int(),
   /** What a rehearsal has left out without becoming partial, such as provisioning. Its time lacks those steps. */
   unrehearsed: z.array(z.string()).exactOptional(),
@@ -106,7 +109,7 @@ export const hasUnrestored = (coverage: RunCoverage | undefined): boolean => cov
 
 /** A run can reach its end, and still fail. */
 export const hasFailedResult = (coverage: RunCoverage | undefined): boolean =>
-  hasUnrestored(coverage) || hasFailedComparison(coverage);
+  hasUnrestored(coverage) || hasFailedComparison(coverage) || coverage?.walk?.has_failed === true;
 
 export const hasUsedLink = ({ scope, is_remote }: RunCoverage): boolean => scope === 'live' || is_remote === true;
 
@@ -169,9 +172,16 @@ export function isWithinRto(time: RecoveryTime): boolean | null {
   return isComplete(time) && time.comparison?.has_failed !== true && !hasUnrestored(time) ? true : null;
 }
 
+function describeAttended({ walk }: RunCoverage): string {
+  if (walk?.has_failed === true) return 'attended rehearsal, not passed';
+  const planned = walk?.planned_s ?? 0;
+  return `confirmed by people${planned === 0 ? '' : `; includes ${formatDuration(planned)} of planned time`}`;
+}
+
 export function describeCoverage(coverage: RunCoverage): string {
   const { scope, untested_steps: untested, is_rebuild, is_remote, is_demo, unrehearsed } = coverage;
   if (is_demo === true) return 'demo on sample data';
+  if (scope === 'attended') return describeAttended(coverage);
   const skipped = untested === 0 ? '' : `; ${pluralize(untested, 'step', 'steps')} not run as written`;
   if (scope === 'live')
     return is_rebuild

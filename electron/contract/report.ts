@@ -32,6 +32,7 @@ import { RebuildProgress } from './rebuild.ts';
 import { SiteScreenshot } from './rebuilt-site.ts';
 import { RunOutcome } from './run/outcome.ts';
 import { Finding } from './findings.ts';
+import { WalkAnswer } from './run/walk.ts';
 
 const Seconds = z.number().nullable();
 const Instant = z.string().nullable();
@@ -100,6 +101,23 @@ export const ReportLine = z.object({
   steps: z.array(StepPath),
 });
 export type ReportLine = z.infer<typeof ReportLine>;
+
+/** `ran` and `error` are the results of a step that Blackstart has run. */
+const WalkResult = z.enum([...WalkAnswer.options, 'ran', 'error', 'not-run']);
+
+export const WalkedReportStep = z.object({
+  number: z.int(),
+  title: z.string(),
+  owner: Text,
+  result: WalkResult,
+  option: Text, // the selected option of a decision
+  note: Text,
+  is_action_item: z.boolean(),
+  measured_s: Seconds,
+  planned_s: Seconds,
+  last: z.object({ result: WalkResult, measured_s: Seconds }).nullable(),
+});
+export type WalkedReportStep = z.infer<typeof WalkedReportStep>;
 
 const LeftOutStep = z.object({ id: StepPath, number: z.int(), title: z.string(), why: z.string() });
 
@@ -320,6 +338,13 @@ export const Report = z.object({
    */
   not_proven: z.array(LeftOutStep.extend({ proven_by: z.string() })).optional(),
   not_taken: z.array(LeftOutStep).optional(),
+  /** Set for an attended rehearsal. `last` is the rehearsal that its steps are compared with. */
+  walk: z
+    .object({
+      steps: z.array(WalkedReportStep),
+      last: z.object({ run: z.string(), at: z.string(), recovery_s: Seconds }).nullable(),
+    })
+    .optional(),
   rebuild: RebuildProgress.optional(),
   /** What the system carries after a live run. Unlike `findings`, these are not action items. */
   carried_findings: z.array(Finding).optional(),

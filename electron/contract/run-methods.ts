@@ -131,6 +131,8 @@ export const RUN_METHODS = {
       mode: Mode.exclude(['live']),
       /** This start covers all stages, like that of an incident. */
       continuous: z.boolean().optional(),
+      /** People walk through the steps that the rehearsal does not run. */
+      attended: z.boolean().optional(),
       params: z.record(z.string(), z.string()),
       outage_at: z.string().optional(),
       operator: z.string().optional(),
@@ -189,6 +191,11 @@ export const RUN_METHODS = {
   /** Gives the consent to correct the rebuilt DNS servers to all runs of the incident. */
   'incident.correct-dns': { params: id, result: z.object({}) },
   'run.correct-outage': { params: OutageCorrectionRequest, result: RunView },
+  /** Records a person's statement of how recent the data is that a finished rehearsal has restored. */
+  'run.date-data': {
+    params: z.strictObject({ run: z.string(), as_of: z.string().min(1), by: z.string() }),
+    result: z.object({}),
+  },
   'run.list': { params: none, result: z.object({ runs: z.array(RunSummary) }) },
   'run.view': { params: z.strictObject({ run: z.string() }), result: RunView },
   /**

@@ -28,6 +28,7 @@ import {
 import { Operator } from './run/operator.ts';
 import { CreatedRole } from './run/created-roles.ts';
 import { Finding } from './findings.ts';
+import { MAX_WALK_NOTE_LENGTH, WalkAnswer, WalkedStep } from './run/walk.ts';
 
 export const StepStatus = z.enum([
   'pending',
@@ -77,6 +78,7 @@ export const RunStepDocument = z.object({
   /** Last lines of masked output, if the step's program failed. */
   said: z.string().optional(),
   there: StepOrigin.optional(), // set if the step ran on the original laptop before a takeover
+  walked: WalkedStep.optional(), // the answer in an attended rehearsal
 });
 export type RunStepDocument = z.infer<typeof RunStepDocument>;
 
@@ -258,6 +260,7 @@ export const StepView = RunStepDocument.extend({
   starts_line: z.boolean().optional(), // starting or answering it runs the rest of its stage
   restores_service: z.boolean().optional(), // stops the RTO clock
   is_health_check: z.boolean().optional(),
+  is_walked: z.boolean().optional(), // in this attended rehearsal, people do it or talk it through
   is_restore: z.boolean().optional(), // loads a backup
   by_person: z.boolean().optional(), // skipped by the operator
   by_hand: z.boolean().optional(), // marked as done manually; `assertions` shows what was verified
@@ -426,6 +429,15 @@ export const RunCommand = z.discriminatedUnion('do', [
     evidence: z.array(z.string()).optional(),
   }),
   z.object({ do: z.literal('enter'), step: StepPath, name: z.string(), value: z.string().max(1024) }),
+  /** Answers a step of an attended rehearsal. A decision also needs its `option`. */
+  z.object({
+    do: z.literal('walk'),
+    step: StepPath,
+    answer: WalkAnswer,
+    option: Id.optional(),
+    note: z.string().max(MAX_WALK_NOTE_LENGTH).optional(),
+    is_action_item: z.boolean().optional(),
+  }),
   z.object({ do: z.literal('decide'), step: StepPath, option: Id }),
   z.object({ do: z.literal('approve'), step: StepPath, person: z.string(), passphrase: z.string() }),
   z.object({ do: z.literal('refuse'), step: StepPath, person: z.string(), passphrase: z.string(), reason: z.string() }),

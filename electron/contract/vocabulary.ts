@@ -23,6 +23,7 @@ export const WaitingFor = z.enum([
   'host-key',
   'parameter',
   'confirm-first',
+  'walk',
 ]);
 export type WaitingFor = z.infer<typeof WaitingFor>;
 

@@ -9,6 +9,8 @@ import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { Questions } from './questions.ts';
 import { askYesOrNo } from './terminal-prompt.ts';
+import { isForPeople } from '../../engine/recovery/run/state/walk.ts';
+import { isRebuild } from '../../contract/step.ts';
 
 /** @throws EngineError `waiting` if the user cancels, in which case nothing has been started */
 export async function askBeforeRehearsal(
@@ -32,9 +34,20 @@ export async function askBeforeRehearsal(
         questions.say(NOT_ISOLATED.beforeRehearsal);
         if (!(await askYesOrNo({ questions }, 'Rehearse without isolation?'))) throw new QuestionCancelled('declined');
       }
-      return { ...request, params };
+      if (isScripted) return { ...request, params };
+      const operator = request.operator ?? (await askLeader(questions, folder, request));
+      return { ...request, params, operator, isAttended: true };
     }
   });
+}
+
+/** The report of an attended rehearsal says who has answered its steps. */
+async function askLeader(questions: Questions, folder: DataFolder, { id }: StartRequest): Promise<string | undefined> {
+  const { runbook } = folder.library.find(id);
+  if (isRebuild(runbook) || !runbook.steps.some(({ rehearsed, block }) => isForPeople(rehearsed ?? block)))
+    return undefined;
+  const name = await questions.line('Who leads this rehearsal? (Enter to skip): ');
+  return name.trim() || undefined;
 }
 
 /** Returns the parameter with its value, or nothing on empty input. */

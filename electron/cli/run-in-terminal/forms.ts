@@ -17,6 +17,7 @@ import { toSentence } from '../../contract/wording.ts';
 import { describeHostKey, hostKeyAdvice } from '../../contract/host-key.ts';
 import { splitStatement } from '../../contract/run/confirm-statement.ts';
 import { askParameter, askToConfirmFirst } from './before-command.ts';
+import { askWalk } from './walk-step.ts';
 
 const OTHERS = '? for more options';
 
@@ -33,6 +34,8 @@ export async function askForm(at: TerminalPrompt, view: RunView, step: StepView)
     case 'approval':
       showCommands(at, step);
       return askApproval(at, view, step);
+    case 'walk':
+      return askWalk(at, step);
     case 'secret':
       return secret(at, step);
     case 'attestation':

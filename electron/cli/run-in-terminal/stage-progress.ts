@@ -50,7 +50,7 @@ export class StageProgress {
     // After a failure, the next prompt shows the reason.
     for (const row of step.waiting_for === null ? rows : rows.slice(0, 1)) this.#at.questions.say(`  ${row}`);
     // A simulated step has no output, so its commands are all there is to show.
-    if (step.simulated && withCommands && (step.rows ?? step.commands).length > 0)
+    if (step.simulated && step.walked === undefined && withCommands && (step.rows ?? step.commands).length > 0)
       showCommands({ questions: this.#at.questions }, step, '      ');
     if (step.state !== 'running') return;
     if (withCommands) showCommands(this.#at, step, '      ');

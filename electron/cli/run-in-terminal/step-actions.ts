@@ -32,6 +32,9 @@ export interface StepAction {
     | 'leave';
 }
 
+const isConfirmedAtPrompt = ({ waiting_for }: StepView): boolean =>
+  waiting_for === 'confirmation' || waiting_for === 'walk';
+
 export function availableStepActions(view: RunView, step: StepView, canCorrectDns = false): StepAction[] {
   const needsDecision = step.state === 'failed' || step.state === 'unknown';
   const isDeferred = step.state === 'waiting' && step.waiting_for === 'answer'; // A deferred step is prompted for again at the end.
@@ -68,7 +71,7 @@ export function availableStepActions(view: RunView, step: StepView, canCorrectDn
     [step.waiting_for === 'third-party', 'u', 'unblock', 'mark the step as unblocked and continue'],
     [step.waiting_for === 'approval', 'n', 'refuse', 'reject the approval request'],
     [
-      byHand && step.waiting_for !== 'confirmation',
+      byHand && !isConfirmedAtPrompt(step),
       'h',
       'done',
       step.looked?.holds === true ? 'mark as succeeded and continue' : 'mark as completed manually',

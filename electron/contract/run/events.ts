@@ -23,6 +23,7 @@ import { RestoredCopy } from '../copies.ts';
 import { HealthSummary } from '../health-results.ts';
 import { ComparisonSummary } from '../production-comparison.ts';
 import { Transfer, SentData } from '../transfer-forecast.ts';
+import { WalkedStep } from './walk.ts';
 
 const Blob = z.object({ sha256: Sha256, size: z.int() });
 export type BlobReference = z.infer<typeof Blob>;
@@ -134,6 +135,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     incident: RunIncident.optional(),
     /** The run goes from stage to stage by itself. */
     continuous: z.literal(true).optional(),
+    /** People walk through the steps of this rehearsal that Blackstart does not run. */
+    attended: z.literal(true).optional(),
     /**
      * The run from another laptop that this run continues. `events` contains that run's journal entries verbatim, one
      * per line.
@@ -319,6 +322,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
   }),
   defineEvent('step.survivors', { ...step, killed: z.array(z.int()), gone: z.boolean() }),
   defineEvent('step.simulated', { ...step, outcome: z.enum(['ok', 'fail', 'unknown']), ...reason }),
+  /** The answer to a step of an attended rehearsal. `owner` is the step's role, and owns its action item. */
+  defineEvent('step.walked', { ...step, ...WalkedStep.shape, owner: z.string().nullable() }),
   defineEvent('step.confirmed', {
     ...step,
     note: z.string().nullable(),

@@ -23,7 +23,9 @@ function judgeComparison({ rebuild, coverage }: RunView): Health['state'] | null
 
 function judgeStep(step: StepView): Health['state'] {
   const deviation = deviationOf(step);
-  if (deviation === 'manual' || (deviation === null && step.asks !== null)) return 'manual';
+  if (deviation === 'impossible') return 'failed';
+  const isByPerson = step.asks !== null || step.walked !== undefined;
+  if (deviation === 'manual' || (deviation === null && isByPerson)) return 'manual';
   // Any other fault of the certificate would have failed the step.
   if (deviation === null) return step.captures[HEALTH_CERTIFICATE] ? 'expired' : 'passed';
   return step.attempts > 0 && (deviation === 'failed' || deviation === 'overridden') ? 'failed' : 'not-run';
@@ -51,6 +53,8 @@ export function judgeHealth(view: RunView): Health {
   if (automated !== undefined && (judgeStep(automated) !== 'passed' || compared === null || compared === 'passed'))
     return healthOf(automated);
   if (compared !== null) return { check: COMPARISON_TITLE, state: compared };
-  const last = steps.findLast(({ restores_service }) => restores_service === true);
+  const own = steps.filter(({ is_health_check }) => is_health_check === true);
+  const open = own.find((step) => judgeStep(step) === 'failed' || judgeStep(step) === 'not-run');
+  const last = open ?? own.at(-1) ?? steps.findLast(({ restores_service }) => restores_service === true);
   return last === undefined ? { check: '', state: 'none' } : healthOf(last);
 }

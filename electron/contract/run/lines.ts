@@ -100,6 +100,7 @@ export function openSteps({ steps }: Pick<RunLine, 'steps'>): StepView[] {
  * without a prompt.
  */
 export function needsPerson(step: StepView): boolean {
+  if (step.is_walked === true) return true;
   if (step.simulated) return false;
   const asks = step.asks !== null && step.asks.kind !== 'secret';
   return asks || step.approvals_needed !== null || cannotBeUndone(step) || step.confirm_first === true;
@@ -139,7 +140,8 @@ function statusOf(steps: readonly StepView[]): LineStatus {
 /** A stage is only done if all of its steps actually succeeded. */
 function endOf(steps: readonly StepView[]): LineStatus {
   const work = steps.filter(({ id }) => !steps.some((other) => other.id.startsWith(`${id}/`)));
-  const isDone = ({ state, simulated }: StepView): boolean => state === 'succeeded' && !simulated;
+  const isDone = ({ state, simulated, walked }: StepView): boolean =>
+    state === 'succeeded' && (!simulated || walked !== undefined);
   const shortfall = steps.findLast((step) => step.shortfall !== undefined)?.shortfall;
   if (shortfall === 'not-restored' || (shortfall === 'partial' && work.some(isDone))) return shortfall;
   if (steps.every(isDone)) return steps.some(({ differs }) => differs !== undefined) ? 'different' : 'done';

@@ -31,6 +31,8 @@ const DEVIATION_LABELS = {
   manual: 'completed manually',
   skipped: 'skipped',
   simulated: 'simulated',
+  talked: 'only talked through',
+  impossible: 'not possible',
   substituted: 'run with a substitute command',
   'not-run': 'not run',
 } as const;
@@ -52,8 +54,10 @@ export type RunOutcome = z.infer<typeof RunOutcome>;
 export const exitStatusFor = ({ ok }: Pick<RunOutcome, 'ok'>): ExitStatus => (ok ? EXIT.good : EXIT.bad);
 
 /** Returns null if a step ran as written or is on a branch that was not taken. Only meaningful once it has ended. */
-export function deviationOf({ state, simulated, by_hand, substituted, off_path }: StepView): Deviation | null {
+export function deviationOf({ state, simulated, by_hand, substituted, off_path, walked }: StepView): Deviation | null {
   if (off_path === true) return null;
+  if (walked?.answer === 'talked') return 'talked';
+  if (walked?.answer === 'failed') return 'impossible';
   switch (state) {
     case 'succeeded':
       if (simulated) return 'simulated';
@@ -86,7 +90,7 @@ export function isServiceRecovered({
 }: Pick<RunView, 'steps' | 'state' | 'rto' | 'coverage'>): boolean {
   if (coverage?.lacks_server === true) return false;
   const restoring = steps.filter(({ restores_service, off_path }) => restores_service === true && off_path !== true);
-  if (restoring.length > 0) return restoring.some((step) => step.state === 'succeeded' && !step.simulated);
+  if (restoring.length > 0) return restoring.some((step) => hasStepRun(step) || deviationOf(step) === 'talked');
   return state === 'succeeded' && rto.achieved_s !== null && !steps.some(isGap);
 }
 
@@ -94,12 +98,13 @@ export function isServiceRecovered({
 function isGap(step: StepView): boolean {
   const deviation = deviationOf(step);
   if (step.kind === 'notify' || (step.kind === 'approve' && deviation === 'simulated')) return false;
-  return deviation !== null && deviation !== 'manual' && deviation !== 'substituted';
+  return deviation !== null && deviation !== 'manual' && deviation !== 'substituted' && deviation !== 'talked';
 }
 
 /** A step that was skipped or left after an attempt has failed as well. */
 function hasStepFailed(step: StepView): boolean {
   const deviation = deviationOf(step);
+  if (deviation === 'impossible') return true;
   return deviation === 'overridden' || deviation === 'failed' || (deviation === 'skipped' && step.attempts > 0);
 }
 
@@ -253,8 +258,15 @@ function isWholeDataRehearsal(view: RunView): boolean {
 }
 
 interface RunFailure {
-  state: 'aborted' | 'failed' | 'incomplete';
+  state: 'aborted' | 'failed' | 'incomplete' | 'not passed';
   summary: string;
+}
+
+function describeFailedWalk(view: RunView): string {
+  const [first, ...others] = view.steps.filter((step) => deviationOf(step) === 'impossible');
+  if (first === undefined) return describeFailedCheck(view) ?? 'A health check did not pass.';
+  const rest = others.length === 0 ? '' : ` and ${pluralize(others.length, 'other step', 'other steps')}`;
+  return `“${first.title}”${rest} could not be done.`;
 }
 
 function findFailure(view: RunView, said: HealthCheckAnswer | null): RunFailure | null {
@@ -274,7 +286,14 @@ function findFailure(view: RunView, said: HealthCheckAnswer | null): RunFailure 
     const differences = nameOpenDifferences(view.rebuild?.comparison);
     return { state: 'failed', summary: differences ?? 'The rebuild differs from production.' };
   }
+  if (view.coverage?.walk?.has_failed === true) return { state: 'not passed', summary: describeFailedWalk(view) };
   return said === 'no' ? { state: 'incomplete', summary: `${name} is not recovered.` } : null;
+}
+
+function confirmedByPeople(name: string, warnings: string[], grade: RunOutcome['grade']): RunOutcome {
+  const result = warnings.length > 0 ? 'warning' : 'success';
+  const summary = `People walked through the plan for ${name}. Blackstart has not verified what they confirmed.`;
+  return { result, title: 'Rehearsal complete, confirmed by people', summary, warnings, ok: true, grade };
 }
 
 /** Returns null while the run is unfinished. */
@@ -318,6 +337,7 @@ export function judgeRun(view: RunView): RunOutcome | null {
     const summary = cause === null ? unverified : `${unverified} ${cause}`;
     return { result: 'warning', title, summary, warnings, ok: false, grade };
   }
+  if (view.coverage?.scope === 'attended') return confirmedByPeople(name, warnings, grade);
   if (warnings.length > 0)
     return {
       result: 'warning',

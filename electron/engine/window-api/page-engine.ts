@@ -76,6 +76,7 @@ import { readDependencies } from '../data-folder/open/system-dependencies.ts';
 import { decideFindings } from '../features/status/decide-findings.ts';
 import { imageServerHandlers } from './image-server-handlers.ts';
 import { createPointTests, type PointTests } from './point-tests.ts';
+import { type ProjectedRehearsal, projectRehearsal } from '../../contract/run/checklist.ts';
 
 /** Throws the same errors as `openDataFolder`. */
 export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
@@ -180,8 +181,9 @@ export class ConsoleEngine implements PageEngine {
   }
 
   /** Returns the view that participants are allowed to see, or null if the exercise does not exist. */
-  participants(run: string): ParticipantsView | null {
+  participants(run: string): ParticipantsView | ProjectedRehearsal | null {
     const view = this.#folders.findRun(run)?.runs.view(run);
+    if (view?.coverage?.walk !== undefined) return projectRehearsal(view);
     if (view?.exercise === undefined) return null;
     return viewParticipants(view, view.exercise);
   }

@@ -15,13 +15,14 @@ import { readRestoreTimeline } from '../features/start-incident/restore-timeline
 import { provideLoginKey } from '../features/server-login/login-key.ts';
 import { locateBackups } from '../features/test-and-restore/locate-backups.ts';
 import { setUpLogin } from '../features/server-login/set-up-login.ts';
+import { dateRehearsedData } from '../features/after-incident/date-restored-data.ts';
 
 export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly string[]) {
   return {
     'run.prepare': async (request) => (await folders.openForWrite(request.id)).runs.prepare(request),
-    'run.start': async ({ continuous, ...request }) => {
+    'run.start': async ({ continuous, attended, ...request }) => {
       const { runs } = await folders.openForWrite(request.id);
-      const { id } = await runs.start({ ...request, isContinuous: continuous }, 'step');
+      const { id } = await runs.start({ ...request, isContinuous: continuous, isAttended: attended }, 'step');
       return { run: id };
     },
     'run.test-places': async ({ id, params, run }) => ({
@@ -40,6 +41,10 @@ export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly s
       copies: ((await folders.ofRun(run).runs.live(run)?.offerRestorePoints()) ?? []).map(toSlot),
     }),
     'run.correct-outage': (request) => folders.ofRun(request.run).runs.correctOutageTime(request),
+    'run.date-data': (request) => {
+      dateRehearsedData(folders.ofRun(request.run), request);
+      return {};
+    },
     'run.list': () => ({ runs: folders.listRunSummaries() }),
     'run.view': ({ run }) => createPageRunView(folders.ofRun(run).runs, run),
     'run.resume': async ({ run, operator, passphrase, runbook }) => {

@@ -4,10 +4,11 @@
  */
 import type { Port } from '../../contract/rpc.ts';
 import type { ParticipantsView } from '../../contract/tabletop/view.ts';
+import type { ProjectedRehearsal } from '../../contract/run/checklist.ts';
 
 export interface ParticipantsSource {
   /** Returns null if the run does not exist or is not an exercise. */
-  participants(run: string): ParticipantsView | null;
+  participants(run: string): ParticipantsView | ProjectedRehearsal | null;
   subscribe(listener: (event: { event: string; run?: string }) => void): () => void;
 }
 

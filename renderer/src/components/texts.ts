@@ -15,6 +15,7 @@ import {
   NOT_RESTORED,
   type RunCoverage,
 } from '../../../electron/contract/recovery-time.ts';
+import { WALK_LABELS, type WalkAnswer } from '../../../electron/contract/run/walk.ts';
 
 export const FORM = {
   browse: 'Choose…',
@@ -63,7 +64,13 @@ export interface StatusLabel {
 
 const CONFIRMED_KINDS: ReadonlySet<string> = new Set(['manual', 'decide', 'approve', 'notify', 'attest']);
 
-type Judged = Pick<StepView, 'kind' | 'simulated' | 'by_hand' | 'assertions' | 'unjudged' | 'differs'>;
+type Judged = Pick<StepView, 'kind' | 'simulated' | 'by_hand' | 'assertions' | 'unjudged' | 'differs' | 'walked'>;
+
+export const WALK_STATUS: Readonly<Record<WalkAnswer, StatusLabel>> = {
+  done: { word: WALK_LABELS.done, shape: 'confirmed', tone: 'green' },
+  talked: { word: WALK_LABELS.talked, shape: 'sim', tone: 'violet' },
+  failed: { word: WALK_LABELS.failed, shape: 'failed', tone: 'red' },
+};
 
 function manualVerificationLabel({ assertions, unjudged }: Judged): string {
   if (assertions.length === 0) return 'not verified';
@@ -85,6 +92,7 @@ function doneLabel(step: Judged): StatusLabel {
 export function stepStatusLabel(
   step: Judged & Pick<StepView, 'state' | 'waiting_for' | 'point_of_no_return'>,
 ): StatusLabel {
+  if (step.walked !== undefined) return WALK_STATUS[step.walked.answer];
   switch (step.state) {
     case 'pending':
       return step.point_of_no_return
@@ -127,6 +135,7 @@ export const NOT_RESTORED_LABEL: StatusLabel = { word: NOT_RESTORED, shape: 'fai
 /** Returns null unless a run that has reached its end has failed. */
 export function failedResultLabel(coverage: RunCoverage | undefined): StatusLabel | null {
   if (hasUnrestored(coverage)) return NOT_RESTORED_LABEL;
+  if (coverage?.walk?.has_failed === true) return { word: 'Not passed', shape: 'failed', tone: 'red' };
   return hasFailedComparison(coverage) ? { word: 'Failed', shape: 'failed', tone: 'red' } : null;
 }
 

@@ -14,34 +14,40 @@ import { exerciseNow, useNow } from '../use-now.ts';
 import { formatLongDay, systemName } from '../wording.ts';
 import { FitText } from './FitText.tsx';
 import { Slide } from './Slides.tsx';
-import { ENDED, FACTS, WALL } from './texts.ts';
+import { ENDED, FACTS, REHEARSAL, WALL } from './texts.ts';
+import { RehearsalPage } from './RehearsalPage.tsx';
+import { ProjectedRehearsal } from '../../../electron/contract/run/checklist.ts';
 
 interface Seen {
   view: ParticipantsView;
   received: number;
 }
 
-function useSeen(bridge: ParticipantsBridge): { seen: Seen | null; engine: ConnectionState } {
+function useSeen(bridge: ParticipantsBridge) {
   const [seen, setSeen] = useState<Seen | null>(null);
+  const [rehearsal, setRehearsal] = useState<ProjectedRehearsal>();
   const [engine, setEngine] = useState<ConnectionState>('starting');
   useEffect(() => {
     bridge.onFrame((frame) => {
       const batch = EventBatch.safeParse(frame);
       const view = ParticipantsView.safeParse(batch.data?.events.at(-1));
       if (view.success) setSeen({ view: view.data, received: Date.now() });
+      else setRehearsal(ProjectedRehearsal.safeParse(batch.data?.events.at(-1)).data);
     });
     bridge.onEngine(setEngine);
   }, [bridge]);
-  return { seen, engine };
+  return { seen, rehearsal, engine };
 }
 
 export function ParticipantsPage({ bridge }: { bridge: ParticipantsBridge }) {
-  const { seen, engine } = useSeen(bridge);
+  const { seen, rehearsal, engine } = useSeen(bridge);
   return (
     <>
       <header className="bar">
-        <span className="mode">{WALL.mode(seen?.view.ended?.why === 'real-emergency')}</span>
-        <b className="semi cut">{seen === null ? '' : seen.view.exercise}</b>
+        <span className="mode">
+          {rehearsal === undefined ? WALL.mode(seen?.view.ended?.why === 'real-emergency') : REHEARSAL.mode}
+        </span>
+        <b className="semi cut">{rehearsal?.rehearsal ?? seen?.view.exercise}</b>
         <span className="grow" />
         {engine === 'lost' && (
           <span className="st c-amber">
@@ -52,7 +58,9 @@ export function ParticipantsPage({ bridge }: { bridge: ParticipantsBridge }) {
         {seen !== null && <span className="t2">{WALL.day(formatLongDay(Date.parse(seen.view.day)))}</span>}
         <ThemeSwitch />
       </header>
-      {seen === null ? (
+      {rehearsal !== undefined ? (
+        <RehearsalPage view={rehearsal} />
+      ) : seen === null ? (
         <main className="stage alone">
           <section className="inject">
             <h1>{WALL.aboutToBegin}</h1>

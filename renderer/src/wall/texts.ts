@@ -1,3 +1,7 @@
+import type { StatusLabel } from '../components/texts.ts';
+import type { StepStatus } from '../../../electron/contract/run.ts';
+import type { ChecklistStep } from '../../../electron/contract/run/checklist.ts';
+import { formatDuration } from '../../../electron/contract/wording.ts';
 /** UI strings for the participants' window. */
 
 export const WALL = {
@@ -52,4 +56,39 @@ export const ENDED = {
   stoppedAt: (time: string) => `Stopped at ${time} UTC`,
   emergency: 'Real emergency. This is not an exercise.',
   allReal: 'The exercise has been stopped. Everything from now on is real. Follow your emergency procedure.',
+};
+
+const OPEN: StatusLabel = { word: 'Not started', shape: 'pending', tone: 'grey' };
+const LEFT_OUT: StatusLabel = { word: 'Not run', shape: 'skipped', tone: 'grey' };
+const FAILED: StatusLabel = { word: 'Failed', shape: 'failed', tone: 'red' };
+
+export const CHECKLIST = {
+  title: 'Checklist',
+  step: ({ number, owner, planned_s }: ChecklistStep) =>
+    [`Step ${number}`, owner, planned_s === null ? null : `planned ${formatDuration(planned_s)}`]
+      .filter((part) => part !== null)
+      .join(' · '),
+  earlier: (steps: number) => `${steps} earlier`,
+  later: (steps: number) => `${steps} more`,
+  simulated: { word: 'Simulated', shape: 'sim', tone: 'violet' } satisfies StatusLabel,
+  states: {
+    pending: OPEN,
+    deferred: OPEN,
+    waiting: { word: 'Action needed', shape: 'needs', tone: 'amber' },
+    running: { word: 'Running', shape: 'running', tone: 'blue' },
+    succeeded: { word: 'Done', shape: 'sensed', tone: 'green' },
+    failed: FAILED,
+    overridden: FAILED,
+    unknown: { word: 'Outcome unknown', shape: 'unknown', tone: 'amber' },
+    skipped: LEFT_OUT,
+    not_executed: LEFT_OUT,
+  } satisfies Record<StepStatus, StatusLabel>,
+};
+
+export const REHEARSAL = {
+  mode: 'Rehearsal',
+  recoveryTime: 'Recovery time',
+  thisStep: 'This step',
+  clock: (label: string, limit: number | null, isOver: boolean) =>
+    limit === null ? label : `${label}, ${isOver ? 'over' : 'of'} ${formatDuration(limit)}`,
 };

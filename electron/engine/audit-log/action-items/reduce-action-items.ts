@@ -18,6 +18,7 @@ import type { JournalEvent } from '../journal/journal.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 import { toNoteLine } from '../../base/signed-note/note.ts';
 import type { ActionItemStatus } from '../../../contract/vocabulary.ts';
+import { WalkedStep } from '../../../contract/run/walk.ts';
 
 export const ITEM_RAISED = 'finding.raised';
 export const ITEM_CHANGED = 'finding.changed';
@@ -28,6 +29,7 @@ export const ACTION_ITEM_EVENT_TYPES: readonly string[] = [
   HOT_WASH_RECORDED,
   'report.completed',
   'run.created',
+  'step.walked',
   'exercise.noted',
   'exercise.corrected',
   'exercise.unmet',
@@ -109,6 +111,7 @@ function note(recorded: ActionItemHistory, event: JournalEvent, readText: ReadTe
     });
   }
   if (type === 'report.completed') fromReport(recorded, event, readText);
+  if (type === 'step.walked') fromWalkedStep(recorded, event);
   if (type.startsWith('exercise.')) fromExercise(recorded, event);
   if (type !== ITEM_RAISED && type !== ITEM_CHANGED) return;
   const { id, runbook, by, set } = Raised.parse(data);
@@ -151,6 +154,21 @@ function takeLesson({ lessons, said }: ActionItemHistory, run: string | null, ti
   if (key === undefined || lesson?.words.length !== 1) return undefined;
   said.delete(key);
   return lesson;
+}
+
+const Walked = WalkedStep.extend({ owner: z.string().nullable() });
+
+function fromWalkedStep(recorded: ActionItemHistory, { data, run, seq, wall }: JournalEvent): void {
+  const walked = Walked.safeParse(data).data;
+  const runbook = run === null ? undefined : recorded.runbooks.get(run);
+  if (walked?.is_action_item !== true || runbook === undefined) return;
+  const owner = toItemLine(walked.owner ?? '') || null;
+  const set = { title: toItemLine(walked.note ?? ''), owner, status: 'open' } as const;
+  add(
+    recorded,
+    { runbook, id: `note-${seq}`, run, source: 'raised', own: true },
+    { at: wall, by: walked.by, reason: null, without_retest: null, set },
+  );
 }
 
 type ItemOrigin = Pick<ItemHistory, 'runbook' | 'id' | 'run'>;

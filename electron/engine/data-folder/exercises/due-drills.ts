@@ -29,15 +29,20 @@ export function findPlannedRehearsal<Entry extends { runbook: Runbook }>(
   )[0];
 }
 
+/** Earlier imports emulate their own steps. In an attended rehearsal, people do those steps. */
+export function emulates({ rehearsal_emulates: emulated }: Runbook['front'], isAttended: boolean): boolean {
+  return emulated !== undefined && !(isAttended && emulated === 'the imported steps');
+}
+
 /** `rehearsal_emulates` is set if a rehearsal would normally satisfy this exercise, and explains why it does not. */
 export function describeExercise({ front }: Runbook, { title, kind }: Drill, last: string | null) {
   const { id: runbook, title: runbook_title, system, rehearsal_emulates } = front;
-  const isEmulated = rehearsal_emulates !== undefined && COUNTS_AS[kind].includes('rehearsal');
+  const isEmulated = emulates(front, true) && COUNTS_AS[kind].includes('rehearsal');
   return { runbook, runbook_title, system, title, kind, last, ...(isEmulated ? { rehearsal_emulates } : {}) };
 }
 
 export function isEmulatedRun({ front }: Runbook, run: RunSummary): boolean {
-  return run.mode === 'rehearsal' && front.rehearsal_emulates !== undefined;
+  return run.mode === 'rehearsal' && emulates(front, run.coverage?.walk !== undefined);
 }
 
 /**
@@ -100,6 +105,7 @@ export function findLastExercise(runbook: Runbook, drill: Drill, runs: readonly 
         (run.tabletop === undefined || movesDueDate(run.tabletop.outcome)) &&
         run.state === 'succeeded' &&
         run.left_behind === undefined &&
+        run.coverage?.walk?.has_failed !== true &&
         !isEmulatedRun(runbook, run) &&
         COUNTS_AS[drill.kind].includes(run.mode),
     )

@@ -48,3 +48,12 @@ export function prepareDataTime(
   const events = unmeasured.map(({ id }): NewEvent => ({ type: 'run.data-dated', run: id, actor, data }));
   return () => manager.takeRecorded(journal.appendAll(events));
 }
+
+/** Records the statement at the end of an attended rehearsal. Throws like `prepareDataTime`. */
+export function dateRehearsedData(folder: DataFolder, said: { run: string; as_of: string; by: string }): void {
+  if (said.by.trim() === '')
+    throw new EngineError('usage', 'The statement requires a name.', { hint: 'Enter your name.' });
+  const statement = { asOf: said.as_of, by: said.by, reason: 'Stated at the end of the rehearsal' };
+  const record = prepareDataTime(folder, [folder.runs.view(said.run)], statement);
+  record();
+}

@@ -302,7 +302,11 @@ export class IncidentConductor {
   async #startRun(incident: IncidentRecord, plan: PlanRecord): Promise<StartFailure> {
     const { pace, isContinuous, answersOf, deadOf } = this.#options;
     const { system = '' } = incident.members.find(({ runbook }) => runbook.id === plan.runbook) ?? {};
-    const request = { ...toStartRequest(incident, plan), isContinuous: isContinuous === true && pace === 'step' };
+    const request = {
+      ...toStartRequest(incident, plan),
+      isContinuous: isContinuous === true && pace === 'step',
+      isAttended: pace === 'step',
+    };
     try {
       refuseForeignNamespace(this.#folder, system, plan);
       const placement = await this.#rehearsals.place(incident, system);

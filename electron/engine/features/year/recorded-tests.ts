@@ -12,6 +12,7 @@ import { listKeyTests, toKeyVerification } from './key-tests.ts';
 import { listRestoreTests } from './restore-tests.ts';
 import { NOBODY } from './testers.ts';
 import { isOfManual, type YearSources } from './year-sources.ts';
+import { emulates } from '../../data-folder/exercises/due-drills.ts';
 
 export const KIND_OF_EXERCISE = {
   'restore-test': 'restore',
@@ -74,9 +75,9 @@ function judgeTabletop(result: ExerciseResult): Judgement {
 }
 
 /** Saving a restore test automatically rehearses the draft runbook, which does not count as testing a recovery plan. */
-function whyOnlyPractice({ mode }: RunView, { front }: Runbook): RecordedTest['not_counted'] {
+function whyOnlyPractice({ mode, coverage }: RunView, { front }: Runbook): RecordedTest['not_counted'] {
   if (mode !== 'rehearsal') return null;
-  if (front.rehearsal_emulates !== undefined) return 'emulated';
+  if (emulates(front, coverage?.walk !== undefined)) return 'emulated';
   return front.draft === true ? 'draft runbook' : null;
 }
 

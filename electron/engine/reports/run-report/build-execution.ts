@@ -136,7 +136,8 @@ function measureSeconds({ id, started_at, finished_at }: StepView, { readings }:
 }
 
 /** Describes why the step deviated from the runbook and whether it missed its deadline. */
-function deviationOf({ state, reason: why, due, unjudged }: StepView): string | null {
+function deviationOf({ state, reason: why, due, unjudged, walked }: StepView): string | null {
+  if (walked !== undefined) return why ?? null;
   const reason = state === 'overridden' && why !== undefined ? `Overridden: ${why}` : why;
   const open =
     unjudged === undefined ? undefined : `Not verified because the command did not run: ${unjudged.join('; ')}`;

@@ -26,6 +26,8 @@ const DEFAULT_PROOF: Readonly<Record<StepKind, string>> = {
   notify: 'Send a test message over the real channel and confirm receipt.',
 };
 
+const WHY_WALKED = { done: 'Only confirmed by a person', talked: 'Only talked through', failed: 'Could not be done' };
+
 export function buildNotVerified(view: RunView, blocks: StepBlocks): Pick<Report, 'not_proven' | 'not_taken'> {
   if (view.mode !== 'rehearsal') return {};
   const callersOf = ({ id }: StepView) => view.steps.filter((call) => id.startsWith(`${call.id}/`));
@@ -68,12 +70,15 @@ function gapOf(step: StepView, block: StepBlock | undefined): Gap | null {
   const why = whyNotVerified(step, rule);
   if (why === null) return null;
   const otherwise =
-    rule === 'run' ? 'Repeat the rehearsal until the step succeeds as written.' : DEFAULT_PROOF[block?.kind ?? 'run'];
+    rule === 'run' && step.walked === undefined
+      ? 'Repeat the rehearsal until the step succeeds as written.'
+      : DEFAULT_PROOF[block?.kind ?? 'run'];
   return { why, proven_by: block?.proven_by ?? otherwise };
 }
 
 function whyNotVerified(step: StepView, rule: NonNullable<StepBlock['modes']>['rehearsal']): string | null {
   const withReason = (what: string): string => (step.reason === undefined ? what : `${what}: ${step.reason}`);
+  if (step.walked !== undefined) return WHY_WALKED[step.walked.answer];
   if (step.simulated) return 'Simulated only';
   switch (step.state) {
     case 'succeeded':

@@ -34,6 +34,7 @@ import { recoveryEndOf } from '../../../contract/run/recovery-end.ts';
 import { movesDueDate } from '../../../contract/tabletop/result.ts';
 import { toReportActionItem } from './report-action-item.ts';
 import { findingsFor } from '../../../contract/findings.ts';
+import { buildWalk } from './build-walk.ts';
 
 export interface ReportSources {
   view: RunView;
@@ -62,6 +63,8 @@ export interface ReportSources {
   hotWash?: RecordedHotWash | null;
   /** The results of restore tests and backup checks from before the run, oldest first. */
   tested?: readonly RestoreTestMark[];
+  /** The rehearsal that an attended one is compared with. */
+  lastRehearsal?: RunView | undefined;
   /** The incident, with all its runs. */
   outage?: { runs: readonly RunView[]; incident: IncidentFacts };
   version: string;
@@ -102,6 +105,7 @@ export function buildReport(sources: ReportSources): Report {
     not_executed: listNotExecuted(view),
     lines: buildLines({ ...view, spans }, sources.now),
     ...gaps,
+    ...buildWalk(view, sources.lastRehearsal),
     ...(view.rebuild === undefined ? {} : { rebuild: view.rebuild }),
     ...(view.findings === undefined ? {} : { carried_findings: findingsFor('report', view.findings) }),
     ...(view.health_checks === undefined ? {} : { health_checks: view.health_checks }),
@@ -404,7 +408,8 @@ function approval({ now, events, view }: ReportSources, runbook: Runbook, histor
 type Exercises = NonNullable<Runbook['front']['drills']>;
 
 /** A tabletop exercise only advances the tabletop schedule, and only if its outcome qualifies. */
-function exercisesHeld({ front: { drills = [] } }: Runbook, { tabletop }: RunView): Exercises {
+function exercisesHeld({ front: { drills = [] } }: Runbook, { tabletop, coverage }: RunView): Exercises {
+  if (coverage?.walk?.has_failed === true) return [];
   return tabletop === undefined
     ? drills
     : drills.filter(({ kind }) => kind === 'tabletop' && movesDueDate(tabletop.outcome));

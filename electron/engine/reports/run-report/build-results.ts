@@ -68,7 +68,7 @@ function isMet({ rto, rpo, coverage }: RunView, judgement: RunOutcome | null): b
  * because they take no machine time.
  */
 function notMeasured(view: RunView, facts: RunFacts, notVerified: number): string {
-  if (notVerified === 0) return '';
+  if (notVerified === 0 || view.coverage?.scope === 'attended') return '';
   const isShorter = view.steps.some(
     ({ id, kind, simulated }) =>
       (simulated || facts.skippedByMode.has(id)) && !['approve', 'decide', 'notify'].includes(kind),

@@ -14,7 +14,7 @@ import { type ReportCell, statusMark, type StatusMark } from '../../base/documen
 import { REPORT_TYPE_TITLES } from './parts.ts';
 import { timelinePicture } from './timeline.ts';
 import { roleTitle } from './trust-parts.ts';
-import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
+import { renderPairs, renderPart, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
 import { describeNoDeviations } from './execution-part.ts';
 import { assessRto } from './results-part.ts';
@@ -32,6 +32,7 @@ import { describeHealth } from '../../../contract/health-results.ts';
 import { toHealthList } from '../../../contract/health-table.ts';
 import { comparisonCells, comparisonColumns } from './comparison-part.ts';
 import { COMPARISON_TITLE, listDifferences, summarizeComparisons } from '../../../contract/comparison-view.ts';
+import { walkSummaryParts } from './walk-parts.ts';
 
 /** Row limit that keeps the summary on one page. Additional rows are counted here and listed in their own section. */
 const FEW = 3;
@@ -54,7 +55,7 @@ export function firstPage(report: Report): Element[] {
           timelinePicture(report),
           legend(results.clocks, report.timeline.injects.length),
         ];
-  return [
+  const head = [
     ...(identity.type === 'live' ? [] : [h('p', { class: 'exercise' }, BANNERS[identity.type])]),
     sheetHeader(
       identity.title,
@@ -64,6 +65,10 @@ export function firstPage(report: Report): Element[] {
     ...warningList(results.judgement?.warnings ?? []),
     resultBoxes(report),
     ...healthSummary(report),
+  ];
+  if (report.walk !== undefined) return [...head, ...walkSummaryParts(report).flatMap(renderPart)];
+  return [
+    ...head,
     ...comparisonSummary(report),
     ...picture,
     h('div', { class: 'two' }, [activationBlock(report), peopleBlock(report)]),
@@ -112,7 +117,7 @@ function measured({ achieved_s: achieved, target_s: target }: Report['results'][
   return achieved === null ? '–' : formatMeasured(achieved, target);
 }
 
-function resultBoxes({ results, execution }: Report): Element {
+function resultBoxes({ results, execution, walk }: Report): Element {
   const asserted = execution.flatMap(({ assertions }) => assertions);
   const failed = execution.filter(({ verdict }) => verdict === 'fail').length;
   const held = asserted.filter(({ ok }) => ok).length;
@@ -126,24 +131,36 @@ function resultBoxes({ results, execution }: Report): Element {
       measured(results.rpo),
       hasUnrestored(results.coverage) ? statusMark('bad', NOT_RESTORED) : judged(results.rpo),
     ),
-    box(
-      'Result checks',
-      asserted.length === 0 ? '–' : `${held} of ${asserted.length} passed`,
-      failed > 0
-        ? statusMark(
-            'bad',
-            `${held === asserted.length && held > 0 ? 'But ' : ''}${pluralize(failed, 'step', 'steps')} failed; see part 7`,
-          )
-        : asserted.length > 0 && held === asserted.length
-          ? statusMark('good', 'All passed')
-          : asserted.length === 0
-            ? statusMark('quiet', '– none checked')
-            : statusMark('bad', 'Some failed'),
-    ),
+    walk !== undefined
+      ? box(...countWalked(walk))
+      : box(
+          'Result checks',
+          asserted.length === 0 ? '–' : `${held} of ${asserted.length} passed`,
+          failed > 0
+            ? statusMark(
+                'bad',
+                `${held === asserted.length && held > 0 ? 'But ' : ''}${pluralize(failed, 'step', 'steps')} failed; see part 7`,
+              )
+            : asserted.length > 0 && held === asserted.length
+              ? statusMark('good', 'All passed')
+              : asserted.length === 0
+                ? statusMark('quiet', '– none checked')
+                : statusMark('bad', 'Some failed'),
+        ),
   ]);
 }
 
+function countWalked({ steps }: NonNullable<Report['walk']>): [label: string, value: string, mark: StatusMark] {
+  const count = (...results: string[]): number => steps.filter(({ result }) => results.includes(result)).length;
+  const value = `${count('done', 'ran')} of ${steps.length}`;
+  const failed = count('failed', 'error');
+  if (failed > 0) return ['Steps done', value, statusMark('bad', `${failed} could not be done`)];
+  return ['Steps done', value, statusMark('quiet', `${count('talked')} talked through`)];
+}
+
 function judgedRto(results: Report['results']): StatusMark {
+  if (results.coverage?.scope === 'attended' && results.rto.met === true)
+    return statusMark('good', 'Within the RTO, as confirmed by people', '☑');
   const time = recoveryTimeOf(results);
   const { judgement, rto } = results;
   if (time !== null && isComplete(time) && judgement?.ok === false && rto.met !== false)

@@ -26,6 +26,7 @@ import { rebuildParts } from './rebuild-part.ts';
 import { healthParts } from './health-part.ts';
 import { comparisonParts } from './comparison-part.ts';
 import { siteScreenshotParts } from './site-screenshot.ts';
+import { walkStepParts } from './walk-parts.ts';
 
 export const REPORT_TYPE_TITLES: Readonly<Record<Report['identity']['type'], string>> = {
   live: 'Live recovery',
@@ -43,6 +44,7 @@ function describeLevel({ level, is_read_only }: Report['data']['backups'][number
 
 export function reportParts(report: Report): ReportPart[] {
   return [
+    ...walkStepParts(report),
     ...healthParts(report),
     ...comparisonParts(report),
     ...summaryParts(report),

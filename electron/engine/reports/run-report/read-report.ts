@@ -43,7 +43,7 @@ import { ReadinessReport } from '../../../contract/readiness.ts';
 import { planChecks } from '../../checks/readiness/plan-checks.ts';
 import { orderAttempts } from '../../../contract/incident-summary.ts';
 import { listRunsOfIncident, readIncidentFacts } from './read-incident.ts';
-import { readIncidentRunViews } from '../../recovery/run/manager/read-runs.ts';
+import { readIncidentRunViews, readRunSummaries, readRunView } from '../../recovery/run/manager/read-runs.ts';
 import { readSiteScreenshot } from './site-screenshot.ts';
 
 export interface ReportRecord {
@@ -149,6 +149,7 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     runbook,
     live: listRunActionItems(findings, runbook, view.id, clock.now()),
     ...outageOf(record, view),
+    lastRehearsal: findLastRehearsal(record, view),
     tested: view.restored.length === 0 ? [] : readRestoreTestMarks(reader).filter(({ at }) => at <= created.wall),
     screenshot: readSiteScreenshot(events, reader.blobs),
     hotWash: findings.washes.get(view.id) ?? null,
@@ -167,6 +168,19 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     version: VERSION,
     now: new Date(clock.now()),
   });
+}
+
+/** An unattended rehearsal has no times for the steps of people, so it is only used if there is no attended one. */
+function findLastRehearsal({ reader, clock, dataDir, checkpoint }: ReportRecord, view: RunView): RunView | undefined {
+  if (view.coverage?.walk === undefined || checkpoint !== undefined) return undefined;
+  const runs = readRunSummaries(reader, clock, dataDir);
+  const earlier = runs
+    .slice(runs.findIndex(({ id }) => id === view.id) + 1)
+    .filter(
+      ({ mode, state, runbook }) => mode === 'rehearsal' && state === 'succeeded' && runbook.id === view.runbook.id,
+    );
+  const last = earlier.find(({ coverage }) => coverage?.walk !== undefined) ?? earlier[0];
+  return last && readRunView(reader, last.id, clock, dataDir);
 }
 
 /**

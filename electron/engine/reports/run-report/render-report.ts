@@ -11,6 +11,7 @@ import { outageParts } from './outage-parts.ts';
 import { incidentMarkdown } from './incident-page.ts';
 import { afterActionMarkdown } from './after-action/parts.ts';
 import { isTabletopReport } from './after-action/tabletop-report.ts';
+import { walkSummaryParts } from './walk-parts.ts';
 
 export type ReportFormat = 'html' | 'json' | 'csv' | 'md';
 
@@ -41,6 +42,7 @@ function reportMarkdown(report: Report): string {
     ...(outage === undefined ? (results.judgement?.warnings ?? []) : []).flatMap((text) => [escapeMarkdown(text), '']),
     `${REPORT_TYPE_TITLES[identity.type]}, run ${escapeMarkdown(identity.run)}`,
     '',
+    ...walkSummaryParts(report).flatMap(partMarkdown),
     ...reportParts(report).flatMap(partMarkdown),
   ];
   return `${lines.join('\n').trimEnd()}\n`;

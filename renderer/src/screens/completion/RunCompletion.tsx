@@ -16,6 +16,7 @@ import { SHORTCUTS } from '../run/texts.ts';
 import type { RunControls } from '../run/use-run-controls.ts';
 import { Completion, type Result } from './Completion.tsx';
 import { END, SUBSTITUTED } from './texts.ts';
+import { DataTimeButton } from '../run/walk/WalkButtons.tsx';
 
 export function SiteButton({ view: { mode, rebuild, runbook } }: { view: RunView }) {
   const hasSite = mode === 'rehearsal' && rebuild?.site === 'server' && rebuild.lacking === undefined;
@@ -45,6 +46,7 @@ export function RunActions({ controls }: { controls: RunControls }) {
   return (
     <>
       <SiteButton view={view} />
+      <DataTimeButton view={view} />
       <ReviewButtons controls={controls} />
       {action.kind !== 'report' && (
         <Button tall to={{ screen: 'report', run: view.id }}>

@@ -83,6 +83,7 @@ const NEED_LABELS: Readonly<Record<OperatorNeed['kind'], string>> = {
   'host-key': 'Host key',
   parameter: 'Parameter',
   'confirm-first': 'Command to review',
+  walk: 'Rehearsal step',
   'failed-start': 'Start failed',
   'ended-run': 'Aborted',
 };

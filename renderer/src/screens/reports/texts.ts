@@ -103,12 +103,14 @@ export const OUTCOME_LABELS: Readonly<Record<ExerciseOutcome, StatusLabel>> = {
   unfinished: { word: OUTCOME_WORDS.unfinished, shape: 'pending', tone: 'grey' },
 };
 
+const CONFIRMED: StatusLabel = { word: 'Confirmed by people', shape: 'confirmed', tone: 'green' };
 const INCOMPLETE: StatusLabel = { word: 'Incomplete', shape: 'unknown', tone: 'amber' };
 
 /** A finished exercise shows its result, because "succeeded" would suggest that it passed. */
 export function runLabel({ state, finished_at, tabletop, coverage }: RunSummary): StatusLabel {
   const failed = state === 'succeeded' ? failedResultLabel(coverage) : null;
   if (failed !== null) return failed;
+  if (state === 'succeeded' && coverage?.scope === 'attended') return CONFIRMED;
   if (state === 'succeeded' && coverage?.scope === 'partial' && coverage.is_demo !== true) return INCOMPLETE;
   return tabletop === undefined || finished_at === null ? RUN_LABELS[state] : OUTCOME_LABELS[tabletop.outcome];
 }

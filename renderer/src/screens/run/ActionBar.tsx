@@ -16,6 +16,7 @@ import type { RunSession } from './use-run.ts';
 import { findFailedChecks } from '../../../../electron/contract/failed-checks.ts';
 import { HEALTH } from '../health/texts.ts';
 import { CORRECT_OUTAGE } from '../start/texts.ts';
+import { OtherAnswers } from './walk/WalkQuestion.tsx';
 
 interface ActionBarProps {
   run: RunSession;
@@ -81,7 +82,7 @@ const holdsCutover = (view: RunView, step: StepView | null): boolean =>
 function listStepActions(view: RunView, step: StepView | null): AllowedActions {
   // Hide step actions next to "Start stage", where "Skip" would appear to skip the whole stage.
   const isHidden = step === null || lineStartedBy(view, step) !== undefined || holdsCutover(view, step);
-  return isHidden ? NO_ACTIONS : allowedActions(step);
+  return isHidden || step.waiting_for === 'walk' ? NO_ACTIONS : allowedActions(step);
 }
 
 export function ActionBar(props: ActionBarProps) {
@@ -115,6 +116,7 @@ export function ActionBar(props: ActionBarProps) {
   return (
     <div className="actions">
       <PrimaryAction action={action} answer={answer} run={run} onPress={onPress} />
+      {!over && step?.waiting_for === 'walk' && <OtherAnswers isBusy={run.busy} />}
       {retry !== null && action.kind === 'change' && <Button onPress={retry}>{NEXT_ACTION.tryAgain}</Button>}
       {retype !== null && (
         <Button letter="R" onPress={retype}>

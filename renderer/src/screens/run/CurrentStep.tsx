@@ -39,6 +39,7 @@ import { END } from '../completion/texts.ts';
 import type { RunOutcome } from '../../../../electron/contract/run/outcome.ts';
 import type { RunSession } from './use-run.ts';
 import { actionsShown } from '../../../../electron/contract/run/step-commands.ts';
+import { WalkQuestion } from './walk/WalkQuestion.tsx';
 
 /**
  * An overdue step, or one without an estimate, is forecast to end now. This allows for the page's clock lagging behind.
@@ -80,6 +81,13 @@ function Body({ run, view, step, onDialog }: Pick<CurrentStepProps, 'run' | 'vie
       <Time run={view.id} step={step} />
     </StepHead>
   );
+  if (step.waiting_for === 'walk')
+    return (
+      <>
+        {head}
+        <WalkQuestion key={step.id} run={run} step={step} />
+      </>
+    );
   const gate = inlineConfirmation(view, step);
   if (gate !== null)
     return (

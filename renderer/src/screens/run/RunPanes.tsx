@@ -10,12 +10,14 @@ import { LineList } from './lines/LineList.tsx';
 import { StepFormContext } from './step-form.ts';
 import { DETAILS } from './texts.ts';
 import type { RunControls } from './use-run-controls.ts';
+import { ProjectorButton } from './walk/WalkButtons.tsx';
 
 /** Shown after the clocks. */
 export function RunReminders({ controls: { run, view, dialog, showDetails } }: { controls: RunControls }) {
   return (
     <div className="clocks-end">
       <Reminder view={view} received={run.received} onDialog={takesNoCommands(view) ? null : dialog.show} />
+      <ProjectorButton view={view} />
       <Button look="quiet" letter="V" onPress={showDetails}>
         {DETAILS.open}
       </Button>

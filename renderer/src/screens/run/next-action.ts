@@ -10,6 +10,7 @@ import { findTargetToChange } from '../../../../electron/contract/cutover.ts';
 import { findFailedChecks } from '../../../../electron/contract/failed-checks.ts';
 import { HEALTH_TEXTS } from '../../../../electron/contract/health-table.ts';
 import { HANDOVER } from './rebuild/texts.ts';
+import { WALK_LABELS } from '../../../../electron/contract/run/walk.ts';
 
 /** The effect of the primary button: it sends a command, opens a dialog or navigates. */
 export type NextAction =
@@ -94,6 +95,8 @@ function stepAction(view: RunView, step: StepView): NextAction | null {
       return { kind: 'answer', id, label: NEXT_ACTION.run(step.number) };
     case 'approval':
       return { kind: 'answer', id, label: NEXT_ACTION.approve(step.number) };
+    case 'walk':
+      return { kind: 'answer', id, label: WALK_LABELS.done };
     case 'decision':
       return { kind: 'answer', id, label: NEXT_ACTION.decide };
     case 'confirmation':

@@ -1,6 +1,7 @@
 /** Computes the run's clock values between engine updates. */
 import type { RunView, TimelineSpan } from '../../../../electron/contract/run.ts';
 import { parseMillis } from '../../wording.ts';
+import { clockStartOf } from '../../../../electron/contract/run/checklist.ts';
 
 export interface RunClocks {
   /**
@@ -27,7 +28,8 @@ const CLOCK: Readonly<Record<TimelineSpan['what'], 'tool_s' | 'human_s' | 'block
 
 /** @param received When the view was received, in milliseconds on the same clock as `now`. */
 export function runClocks(view: RunView, received: number, now: number): RunClocks {
-  const since = parseMillis(view.outage_at) ?? parseMillis(view.declared_at) ?? firstMoment(view.spans);
+  const began = parseMillis(view.outage_at) ?? parseMillis(view.declared_at) ?? firstMoment(view.spans);
+  const since = view.coverage?.walk === undefined ? began : clockStartOf(view);
   const ended = parseMillis(view.restored_at) ?? parseMillis(view.finished_at);
   const elapsed = since === null ? null : ((ended ?? now) - since) / 1000;
   const target = view.rto.target_s;

@@ -115,13 +115,14 @@ export function stateLine(step: StepView): string {
       `${step.waiting_for === 'third-party' ? 'since' : 'waiting since'} ${formatUtcTime(step.waiting_since)} UTC`,
     );
   if (step.attempts > 1) parts.push(`attempt ${step.attempts}`);
-  if (step.role !== null) parts.push(`role: ${step.role}`);
+  if (step.role !== null) parts.push(`owner: ${step.role}`);
   if (step.simulated && step.waiting_for !== 'start') parts.push('nothing is executed');
   return parts.join(' · ');
 }
 
 /** Prefixes a reason with the action that it was given for. */
 export function reasonLine(step: StepView, reason: string): string {
+  if (step.walked !== undefined) return step.walked.note ?? reason;
   if (step.state === 'deferred' || isDeferredStepDue(step)) return `Deferred: ${reason}`;
   if (step.state === 'overridden') return `Overridden: ${reason}`;
   return step.state === 'skipped' ? `Skipped: ${reason}` : reason;

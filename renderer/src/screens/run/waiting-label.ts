@@ -24,6 +24,8 @@ export function waitingLabel(
         ? `needs ${quorum} approvals`
         : `needs ${pluralize(missing, 'more approval', 'more approvals')}`;
     }
+    case 'walk':
+      return 'your turn';
     case 'decision':
       return 'needs a decision';
     case 'confirmation':

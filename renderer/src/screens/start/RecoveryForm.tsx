@@ -217,6 +217,7 @@ function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoic
         id,
         mode: 'rehearsal',
         continuous: true,
+        attended: true,
         params,
         outage_at,
         ...takeOperator(operator),

@@ -37,6 +37,8 @@ import type { Transfer } from '../../../../contract/transfer-forecast.ts';
 import { asEventData } from './live-run.ts';
 import { UNTESTED_REASON } from '../../../../contract/vocabulary.ts';
 import { PLAN_VERSION } from '../state/plan-version.ts';
+import { isRebuild } from '../../../../contract/step.ts';
+import { exampleOfDemo } from '../../../../contract/demo.ts';
 
 interface Surroundings {
   sources: StartContext;
@@ -109,6 +111,12 @@ const reasonOf = (request: StartRequest, { isUntested }: StartJudgement): string
 
 const companyOf = ({ placement }: StartRequest): { rehearsed_with?: string[] } =>
   placement?.host === undefined ? {} : { rehearsed_with: placement.host.rehearsedWith };
+
+/** A rebuild and a demo show what Blackstart does by itself, so nobody walks through their other steps. */
+function attendanceOf({ mode, isAttended }: StartRequest, runbook: Runbook): { attended?: true } {
+  const isAutomated = isRebuild(runbook) || exampleOfDemo(runbook.front.id) !== undefined;
+  return mode === 'rehearsal' && isAttended === true && !isAutomated ? { attended: true } : {};
+}
 
 export const fetchChoiceOf = (start: Pick<StartRequest, 'fetch_on_target'>): { fetch_on_target?: true } =>
   start.fetch_on_target === true ? { fetch_on_target: true } : {};
@@ -185,6 +193,7 @@ export async function createRun(
       ...(what === undefined ? {} : { what }),
       ...(admitted === null ? {} : { incident: { ...admitted.incident } }),
       ...(request.isContinuous === true ? { continuous: true } : {}),
+      ...attendanceOf(request, found.runbook),
       ...companyOf(request),
       ...(transfer && { transfer }),
       ...fetchChoiceOf(request),

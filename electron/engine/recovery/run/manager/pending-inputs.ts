@@ -91,6 +91,8 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
         `requires confirmation: ${toSentence(step.asks?.kind === 'attest' ? step.asks.statement : step.title)}`,
         { attestations: { [id]: { by: answering.by, note: 'WHAT YOU SAW' } } },
       );
+    case 'walk':
+      return need('belongs to an attended rehearsal. Resume it in a terminal or in the window.', null);
     case 'host-key':
       return hostKeyNeed(step, answering, need);
     case 'point-of-no-return':

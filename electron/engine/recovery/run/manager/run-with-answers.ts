@@ -230,6 +230,8 @@ class RemainingAnswers {
         return this.#message(live, step);
       case 'attestation':
         return this.#attestation(step);
+      case 'walk':
+        return null;
       case 'host-key':
         return this.#hostKey(step);
       case 'secret':

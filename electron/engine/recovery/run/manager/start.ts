@@ -67,6 +67,8 @@ export interface StartRequest {
   by?: string | undefined;
   /** An attended run goes from stage to stage by itself. */
   isContinuous?: boolean | undefined;
+  /** People are there to walk through the steps that a rehearsal does not run. */
+  isAttended?: boolean | undefined;
   /** Without it, a rehearsal starts a throwaway host of its own. */
   placement?: Placement | undefined;
 }

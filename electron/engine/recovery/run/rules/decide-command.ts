@@ -124,7 +124,11 @@ function decideStepCommand(runState: RunState, step: StepState, command: StepCom
     case 'accept-host-key':
       return acceptHostKey(step, command.fingerprint, actor);
     case 'decide':
-      return chooseOption(runState, step, command.option, by);
+      return step.waitingFor === 'decision'
+        ? chooseOption(runState, step, command.option, by)
+        : notAsked(step, 'a decision');
+    case 'walk':
+      return walk(runState, step, command, by);
     case 'approve':
       return approve(runState, step, command.proof);
     case 'refuse':
@@ -267,7 +271,7 @@ function acceptConfirmation(data: RunEventOf<'step.confirmed'>['data']): Command
 
 function chooseOption(runState: RunState, step: StepState, option: string, by: string): CommandDecision {
   const { path, block } = step.plan;
-  if (step.waitingFor !== 'decision' || block.kind !== 'decide') return notAsked(step, 'a decision');
+  if (block.kind !== 'decide') return notAsked(step, 'a decision');
   const chosen = Object.hasOwn(block.options, option) ? block.options[option] : undefined;
   if (chosen === undefined)
     return reject(
@@ -279,6 +283,21 @@ function chooseOption(runState: RunState, step: StepState, option: string, by: s
   return problem === null
     ? accept({ type: 'step.decided', data: { step: path, option, as: block.as, goto: target, by } })
     : reject(problem);
+}
+
+function walk(
+  runState: RunState,
+  step: StepState,
+  { answer, option = '', note = '', is_action_item = false }: Extract<ResolvedCommand, { do: 'walk' }>,
+  by: string,
+): CommandDecision {
+  const { path, block } = step.plan;
+  if (step.waitingFor !== 'walk') return notAsked(step, 'an answer');
+  const text = note.trim() || null;
+  if (is_action_item && text === null) return reject('An action item requires a note.', 'Write what has to be done.');
+  const data = { step: path, answer, note: text, is_action_item, by, owner: block.role ?? null };
+  const decided = block.kind === 'decide' ? chooseOption(runState, step, option, by) : accept();
+  return decided.ok ? accept(...decided.events, { type: 'step.walked', data }) : decided;
 }
 
 function approve(runState: RunState, step: StepState, proof: ApprovalProof): CommandDecision {

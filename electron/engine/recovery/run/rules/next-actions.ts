@@ -28,6 +28,7 @@ import { injectAfterStep, injectBeforeStep } from '../../tabletop/step-injects.t
 import { findBlockingRestore } from './joint-restores.ts';
 import { isWithheld } from '../state/unrestored.ts';
 import { confirmsFirst, findBlank } from '../state/step-parameters.ts';
+import { isWalked } from '../state/walk.ts';
 
 export interface StepEvaluator {
   condition(step: StepState): ConditionResult;
@@ -259,6 +260,7 @@ function startOrSkip(runState: RunState, step: StepState, rules: StepEvaluator):
         lacks: [...down],
       },
     });
+  if (isWalked(runState, step)) return waitFor(step, 'walk');
   if (modeRule(runState, step).do === 'simulate') return simulate(runState, step);
   const refused = rules.refusal(step);
   if (refused !== null) return emit({ type: 'step.halted', data: { step: step.plan.path, reason: refused } });

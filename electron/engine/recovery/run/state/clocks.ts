@@ -7,7 +7,7 @@ import type { RunDocument } from '../../../../contract/run.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import type { ExerciseState } from './tabletop/state.ts';
 import { outageStart } from './cadence.ts';
-import { comparisonOf, type RunState, type TimeInterval, elapsedMs } from './state.ts';
+import { comparisonOf, coveredMs, type RunState, type StepState, type TimeInterval, elapsedMs } from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../../contract/wrong-clock.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
@@ -19,6 +19,7 @@ import { restoresService } from './plan.ts';
 import { measureCoverage } from './coverage.ts';
 import { lacksServer, listOpenRestores, listUnrestored } from './unrestored.ts';
 import { databaseOwnersOf } from '../../../platforms/kubernetes/steps/database-owners.ts';
+import { summariseWalk } from './walk.ts';
 
 export type ClockName = 'tool' | 'human' | 'blocked';
 
@@ -46,17 +47,8 @@ export function stepClockMs(stretches: readonly TimeInterval[], clock: ClockName
 
 /** Returns the run's total time on one clock. Overlapping intervals from parallel lanes count once. */
 export function runClockMs(run: RunState, clock: ClockName, now: ClockReading): number {
-  const spans = run.stretches
-    .filter(({ what }) => CLOCK_OF[what] === clock)
-    .map((stretch) => ({ from: stretch.from.wall, to: stretch.from.wall + intervalMs(stretch, now) }));
-  spans.sort((a, b) => a.from - b.from);
-  let total = 0;
-  let covered = Number.NEGATIVE_INFINITY;
-  for (const { from, to } of spans) {
-    if (to > covered) total += to - Math.max(from, covered);
-    covered = Math.max(covered, to);
-  }
-  return total;
+  const stretches = run.stretches.filter(({ what }) => CLOCK_OF[what] === clock);
+  return coveredMs(stretches, now);
 }
 
 export function wholeSeconds(ms: number): number {
@@ -75,14 +67,17 @@ export function measureRto(run: RunState): RunDocument['rto'] {
       : expectedSeconds({ ...measureCoverage(run), seconds: achieved_s, rto_s: target_s });
   if (expected > target_s) return { target_s, achieved_s, met: false };
   const hasFailed = run.mode === 'rehearsal' && comparisonOf(run)?.has_failed === true;
-  return { target_s, achieved_s, met: hasFailed || listUnrestored(run).length > 0 ? null : true };
+  const walk = summariseWalk(run);
+  const isLowerBound = walk !== undefined && (walk.has_failed || walk.unplanned_steps > 0);
+  return { target_s, achieved_s, met: hasFailed || isLowerBound || listUnrestored(run).length > 0 ? null : true };
 }
 
 /** A run in which no step actually succeeded has no recovery time, however quickly it ended. */
 function realRecovery(run: RunState): number | null {
   if (lacksServer(run)) return null;
-  if (run.mode !== 'tabletop' && !run.order.some(({ state, simulated }) => state === 'succeeded' && !simulated))
-    return null;
+  const counts = ({ state, simulated, walked }: StepState): boolean =>
+    state === 'succeeded' && (!simulated || walked !== null);
+  if (run.mode !== 'tabletop' && !run.order.some(counts)) return null;
   const end = recoveryEndOf({
     system: run.created.system,
     state: run.finished?.state ?? 'running',
@@ -97,7 +92,9 @@ function realRecovery(run: RunState): number | null {
   if (end === null || run.created.outage_at === null) return null;
   // The clock could have been correct either before or after the change, so use the longer duration.
   const hidden = end === run.closing?.works_at ? 0 : Math.max(0, run.clockSetBack.untilRestored);
-  return wholeSeconds(Math.max(0, Date.parse(end) + hidden - Date.parse(run.created.outage_at)));
+  const elapsed = Date.parse(end) + hidden - Date.parse(run.created.outage_at);
+  const { planned_s = 0, discussed_s = 0 } = summariseWalk(run) ?? {};
+  return wholeSeconds(Math.max(0, elapsed - discussed_s * 1000) + planned_s * 1000);
 }
 
 /**

@@ -11,11 +11,14 @@ import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts
 import { listHealthReports, listImpliedHealth, summariseHealthOf } from './health-results.ts';
 import { lacksServer, listUnrestored } from './unrestored.ts';
 import { purposeOfVerb, SCRIPT_NOUNS } from '../../../../contract/team-scripts.ts';
+import { summariseWalk } from './walk.ts';
 
 /** A call is represented by its steps. The others take no machine time. */
 const NO_WORK: ReadonlySet<string> = new Set(['call', 'approve', 'decide', 'notify']);
 
-const hasRun = ({ state, simulated }: StepState): boolean => state === 'succeeded' && !simulated;
+/** A person's "Done" does not turn a step that rehearsals leave out into one that has run. */
+const hasRun = ({ state, simulated, walked, plan }: StepState): boolean =>
+  state === 'succeeded' && !simulated && (walked === null || plan.block.modes?.rehearsal !== 'simulate');
 const hasRunAsWritten = (step: StepState): boolean => hasRun(step) && step.byHand === null;
 
 const purposeOf = ({ plan }: StepState) => purposeOfVerb(plan.block.at?.verb);
@@ -89,8 +92,10 @@ export function measureCoverage(run: RunState): RunCoverage {
   );
   const unrestored = listUnrestored(run);
   const health = summariseHealthOf(run);
+  const walk = summariseWalk(run);
   return {
     scope: run.mode === 'live' ? 'live' : scopeOfRehearsal(run, counted, { untested, hasStarted, isRebuild }),
+    ...(walk && { walk }),
     untested_steps: untested,
     ...(unrehearsed.length > 0 && { unrehearsed }),
     is_rebuild: isRebuild,
@@ -143,6 +148,9 @@ function scopeOfRehearsal(
   const done = steps.filter(hasRun);
   const isRestore = (step: StepState): boolean => step.plan.block.at?.does === 'restore';
   const isPreparation = ({ plan }: StepState): boolean => ['manual', 'secret'].includes(plan.block.kind);
+  const isAnswered = run.order.some(({ walked }) => walked !== null);
+  const isMeasured = untested === 0 && (hasStarted || done.some(isRestore));
+  if (isAnswered && !isMeasured && steps.every((step) => hasRun(step) || step.walked !== null)) return 'attended';
   const isDataOnly = untested > 0 || done.every((step) => isRestore(step) || isPreparation(step));
   if (!hasStarted && done.some(isRestore) && isDataOnly) return 'data';
   const isEmulated = run.plan.snapshot.root.runbook.front.rehearsal_emulates !== undefined;

@@ -19,6 +19,7 @@ import { describeManualCompletion, downServicesOf, stepLabel } from './describe-
 import { mayRetryByItself, revisionForRetry } from './retry-terms.ts';
 import { begin, close, finish, halts, open, rest } from './step-transitions.ts';
 import { isWithheld } from './unrestored.ts';
+import { applyWalkAnswer } from './walk.ts';
 
 export type StepEvent = Extract<RunEvent, { type: `step.${string}` | 'comms.sent' }>;
 
@@ -29,11 +30,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.there = toStepOrigin(event.data);
       return;
     case 'step.called':
-      step.called = event.data.params;
-      begin(run, step, at);
-      step.attempts += 1;
-      step.state = 'running';
-      return;
+      return beginCall(run, step, event.data.params, at);
     case 'step.waiting':
       return waits(run, step, event.data, at);
     case 'step.released':
@@ -80,6 +77,8 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       if (event.data.outcome === 'ok') finish(run, step, 'succeeded', event.data.reason, at);
       else halts(run, step, event.data.outcome === 'fail' ? 'failed' : 'unknown', event.data.reason, at);
       return;
+    case 'step.walked':
+      return applyWalkAnswer(run, step, event, at);
     case 'step.confirmed':
       if (step.waitingFor === 'confirmation' && step.plan.block.kind !== 'manual')
         step.byHand = `Done manually because ${downServicesOf(run, step)}`;
@@ -151,6 +150,13 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
   }
 }
 
+function beginCall(run: RunState, step: StepState, params: StepState['called'], at: ClockReading): void {
+  step.called = params;
+  begin(run, step, at);
+  step.attempts += 1;
+  step.state = 'running';
+}
+
 function applyDecision(
   run: RunState,
   step: StepState,
@@ -206,7 +212,13 @@ function moveLine(run: RunState, step: StepState, { type }: StepEvent, at: Clock
   if (type === 'step.stopped' || type === 'step.undone' || type === 'step.refused') pauseLine(run, step);
   const isAnswer =
     type === 'step.confirmed' || type === 'step.decided' || (type === 'step.secret' && step.state === 'waiting');
-  if (isAnswer || type === 'step.entered' || type === 'step.released' || type === 'step.retried')
+  if (
+    isAnswer ||
+    type === 'step.walked' ||
+    type === 'step.entered' ||
+    type === 'step.released' ||
+    type === 'step.retried'
+  )
     continueLine(run, step, at);
 }
 
@@ -476,6 +488,7 @@ function repeats(run: RunState, step: StepState, reason: string, at: ClockReadin
     released: !hasAttendedLines(run) && !wasSkipped,
     confirmed: false,
     repeated: true,
+    walked: null,
     called: null,
     rowsDone: [],
     byHand: null,

@@ -33,7 +33,7 @@ export function toRunDocument(view: RunView): RunDocument {
 }
 
 function toStepDocument(step: StepView): RunStepDocument {
-  const { unjudged, due, reason, failure, said, there } = step;
+  const { unjudged, due, reason, failure, said, there, walked } = step;
   return {
     id: step.id,
     kind: step.kind,
@@ -52,6 +52,7 @@ function toStepDocument(step: StepView): RunStepDocument {
     ...(failure === undefined ? {} : { failure }),
     ...(said === undefined ? {} : { said }),
     ...(there === undefined ? {} : { there }),
+    ...(walked === undefined ? {} : { walked }),
   };
 }
 

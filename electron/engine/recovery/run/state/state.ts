@@ -23,6 +23,7 @@ import type { RunOperator } from '../../../../contract/run/operator.ts';
 import type { Closing } from '../../../../contract/closing.ts';
 import type { CreatedRole } from '../../../../contract/run/created-roles.ts';
 import type { ComparisonSummary } from '../../../../contract/production-comparison.ts';
+import type { WalkedStep } from '../../../../contract/run/walk.ts';
 
 export interface TimeInterval {
   what: 'tool' | 'human' | 'blocked' | 'approval' | 'halted';
@@ -77,6 +78,7 @@ export interface StepState {
   typed: boolean; // the operator also typed the id to confirm a point of no return
   confirmed: boolean; // the manual part is done; only `verify` remains
   simulated: boolean;
+  walked: WalkedStep | null; // the answer in an attended rehearsal
   jumpedTo: boolean; // destination of a goto, so its dependencies are waived
   bypassed: boolean; // skipped by a goto, so dependent steps can proceed
   isSkippedByPerson: boolean;
@@ -249,6 +251,7 @@ export function newStepState(plan: PlannedStep): StepState {
     typed: false,
     confirmed: false,
     simulated: false,
+    walked: null,
     jumpedTo: false,
     bypassed: false,
     isSkippedByPerson: false,
@@ -299,6 +302,19 @@ export function toClockReading({ wall, boot, up }: { wall: string; boot: string;
 /** Returns the milliseconds between two readings, using uptime if both are from the same boot. Never negative. */
 export function elapsedMs(from: ClockReading, to: ClockReading): number {
   return Math.max(0, from.boot === to.boot ? to.up - from.up : to.wall - from.wall);
+}
+
+/** Returns the time that the intervals cover. Overlapping intervals count once, and an open one lasts until `now`. */
+export function coveredMs(stretches: readonly TimeInterval[], now: ClockReading): number {
+  const spans = stretches.map(({ from, to }) => ({ from: from.wall, to: from.wall + elapsedMs(from, to ?? now) }));
+  spans.sort((a, b) => a.from - b.from);
+  let total = 0;
+  let covered = Number.NEGATIVE_INFINITY;
+  for (const { from, to } of spans) {
+    if (to > covered) total += to - Math.max(from, covered);
+    covered = Math.max(covered, to);
+  }
+  return total;
 }
 
 export function requireStep(runState: RunState, path: string): StepState {

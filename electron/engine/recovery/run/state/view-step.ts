@@ -30,6 +30,7 @@ import { ONLY_IF_NEEDED } from '../../../../contract/rebuild.ts';
 import { asListItems } from '../../../../contract/run/confirm-statement.ts';
 import { symptomRelevance } from '../../../checks/readiness/symptom-relevance.ts';
 import { confirmsFirst, viewBlank, viewEntered } from './step-parameters.ts';
+import { isWalked } from './walk.ts';
 
 export interface RunViewSources {
   now: ClockReading;
@@ -128,6 +129,7 @@ function stepDocument(
     ...(step.said === null || interrupted ? {} : { said: step.said }),
     ...(step.state === 'failed' && step.acceptedCorruption !== undefined && { has_corrupt_files: true }),
     ...(step.there === null ? {} : { there: step.there }),
+    ...(step.walked === null ? {} : { walked: step.walked }),
   };
 }
 
@@ -202,7 +204,7 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
  */
 function isAboutToBeSimulated(run: RunState, step: StepState, sources: RunViewSources): boolean {
   const isAhead = step.state === 'waiting' || (step.state === 'pending' && hasLines(run));
-  return isAhead && sources.simulates?.(step) === true;
+  return isAhead && !isWalked(run, step) && sources.simulates?.(step) === true;
 }
 
 function placeInRebuild(

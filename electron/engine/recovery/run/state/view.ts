@@ -34,6 +34,7 @@ import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { effectOf, ProductionComparison } from '../../../../contract/production-comparison.ts';
 import { listHealthReports, listImpliedHealth, loadHealthReport } from './health-results.ts';
 import { findJobsOnlyCheck, lacksServer, listOmittedRestores, listRestores } from './unrestored.ts';
+import { isWalked } from './walk.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
   if (run.finished !== null) return run.finished.state;
@@ -66,8 +67,10 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     ...head(run, sources, now, forecast),
     steps: run.order.map((step) => {
       const view = viewStep(run, step, { sources, now, forecast, spans: spans.get(step.plan.path) ?? [] });
+      if (isWalked(run, step)) view.is_walked = true;
       if (restores.has(step)) view.is_restore = true;
-      if (healthCheckOf(run, step) !== undefined) view.is_health_check = true;
+      if (step.plan.block.is_health_check === true || healthCheckOf(run, step) !== undefined)
+        view.is_health_check = true;
       if (omitted.has(step)) return { ...view, shortfall: 'not-restored' };
       if (isJobsOnly && (view.verb === 'load-images' || view.verb === 'install'))
         return { ...view, shortfall: 'partial' };

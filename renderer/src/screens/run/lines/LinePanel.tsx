@@ -114,7 +114,7 @@ export function LinePanel({ view, step, children, onSelect }: LinePanelProps) {
       {isWorking(step) && view.pace === 'lines' && <ComingStops view={view} now={now} />}
       {children}
       {isAsked && line !== undefined && <PassedChecks view={view} limit={SHOWN_FACTS} />}
-      {step.starts_line === true && line !== undefined && ahead.length > 1 && (
+      {step.starts_line === true && step.is_walked !== true && line !== undefined && ahead.length > 1 && (
         <section>
           <h2 className="label">{LINE_PANEL.thenRuns}</h2>
           {listsRest && <PlannedSteps steps={ahead.filter((one) => one !== step)} />}

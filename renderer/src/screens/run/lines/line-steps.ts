@@ -57,6 +57,7 @@ export function visibleRange(count: number, at: number, rows: number): [from: nu
 /** Returns the label for a step that has not run yet. */
 export function outlookOf(step: StepView): string {
   if (step.not_needed === true) return LINES.leftOut;
+  if (step.is_walked === true) return '';
   if (step.simulated) return LINES.simulated;
   if (step.is_conditional === true) return LINES.ifNeeded;
   if (cannotBeUndone(step)) return LINES.noUndo;
@@ -67,6 +68,7 @@ export function summariseStep(step: StepView): string {
   const { state, asks, captures, assertions } = step;
   if (state === 'pending' || step.waiting_for === 'start') return outlookOf(step);
   if (state === 'waiting') return waitingLabel(step) ?? '';
+  if (step.walked !== undefined && asks?.kind !== 'decide') return stepStatusLabel(step).word.toLowerCase();
   if (state !== 'succeeded' || step.simulated || step.by_hand === true || step.differs !== undefined)
     return stepStatusLabel(step).word.toLowerCase();
   if (asks?.kind === 'decide') return asks.options.find(({ id }) => Object.values(captures).includes(id))?.label ?? '';

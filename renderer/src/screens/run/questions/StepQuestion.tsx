@@ -53,6 +53,7 @@ export function StepQuestion({ run, view, step, onDialog }: CutoverProps & { ste
     case 'start':
     case 'answer':
     case 'outcome':
+    case 'walk':
     case 'third-party':
     case null:
       return asks?.kind === 'decide' && step.state === 'pending' ? (
