@@ -20,7 +20,7 @@ export const PICTURES = {
     shots: { 'failed-step': 'failed-dark', 'incident-report': 'report-dark' },
   },
   'escrow-sheets': { shots: { 'read-back': 'typo-dark', ceremony: 'ceremony-dark' } },
-  'import-plan': { folder: 'import', shots: { import: 'proposal-dark' } },
+  editor: { folder: 'editor', shots: { import: 'step-dark' } },
   'plan-tabletop': { isLong: true, shots: { scenarios: 'exercises-dark' } },
   'tabletop-hold': { isLong: true, shots: { inject: 'inject' } },
 };

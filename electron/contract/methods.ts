@@ -7,7 +7,6 @@ import { z } from 'zod';
 import { ADDED_RUNBOOK_METHODS } from './added-runbooks.ts';
 import { AUTHORING_METHODS } from './authoring.ts';
 import { EDITOR_METHODS } from './editor/methods.ts';
-import { IMPORT_METHODS } from './plan-import.ts';
 import { ActionItemCorrection, ImprovementPlan, ActionItem, NewActionItem } from './after-action.ts';
 import { AudienceContacts, ContactBook, OutgoingMessage } from './comms.ts';
 import { CredentialName, CredentialStore, CredentialsView, DeviceKeyView } from './credentials.ts';
@@ -196,7 +195,6 @@ export const METHODS = {
   ...ADDED_RUNBOOK_METHODS,
   ...AUTHORING_METHODS,
   ...EDITOR_METHODS,
-  ...IMPORT_METHODS,
   ...TASK_METHODS,
   ...DEMO_METHODS,
   ...SHOP_DEMO_METHODS,

@@ -1,4 +1,4 @@
-/** The five questions for creating a first runbook, shared by the terminal and the window. */
+/** The five questions for creating a first runbook in the terminal. */
 export const NEW_RUNBOOK_QUESTIONS = [
   { name: 'what', question: 'What do you want to recover?', example: 'the wiki' },
   { name: 'backup', question: 'Where is its backup?', example: '/mnt/nas/wiki' },

@@ -114,14 +114,3 @@ export function describeFacts({ facts: { rto, rpo, drill_every: every }, contact
     `an exercise every ${interval}`,
   ];
 }
-
-const request = { document: ImportedDocument, choices: ImportChoices };
-
-export const IMPORT_METHODS = {
-  /** Writes nothing, and runs nothing. */
-  'import.propose': { params: z.strictObject(request), result: ImportProposal },
-  'import.save': {
-    params: z.strictObject({ ...request, digest: z.string(), by: z.string() }),
-    result: z.object({ runbooks: z.array(Id) }),
-  },
-} as const;

@@ -17,10 +17,9 @@ const NO_AUTO_REFETCH: ReadonlySet<MethodName> = new Set<MethodName>([
     'prove.page',
   ] as const),
   ...(['report.html', 'escrow.card', 'escrow.report', 'escrow.samples', 'escrow.network', 'tabletop.paper'] as const),
-  'import.propose',
   ...(['editor.open', 'editor.review'] as const),
   'normal.compare-git',
-  ...(['runbook.open', 'runbook.look', 'runbook.identify', 'run.output', 'run.hot-wash', 'summary.html'] as const),
+  ...(['runbook.look', 'runbook.identify', 'run.output', 'run.hot-wash', 'summary.html'] as const),
   ...([
     'run.test-places',
     'incident.check',

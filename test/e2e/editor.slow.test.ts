@@ -1,29 +1,29 @@
-/** Creates a runbook from five answers and edits it, all in the window. */
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/** Imports a plan, corrects it and edits the saved runbook, all in the window. */
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { NEW_RUNBOOK_QUESTIONS } from '../../electron/contract/new-runbook.ts';
+import { formatFence } from '../../electron/contract/editor/markdown-text.ts';
+import { SIGNATURE_LABELS } from '../../renderer/src/components/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
-import { EDITOR, NEW } from '../../renderer/src/screens/editor/texts.ts';
+import { CHECKLIST, COMMAND, FACTS, IMPORT, LEAVING, STEP_FORM } from '../../renderer/src/screens/editor/texts.ts';
 import { ADD, RUNBOOKS, TEMPLATES } from '../../renderer/src/screens/runbooks/texts.ts';
-import { goAnywhere, tabTo, typeHere } from '../support/drive-console.ts';
+import { goAnywhere, tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { SEARCH } from '../../renderer/src/app/texts.ts';
-import { HOME } from '../../renderer/src/screens/home/texts.ts';
+import { GET_STARTED, HOME } from '../../renderer/src/screens/home/texts.ts';
 import { goTo } from '../support/go-to.ts';
-import { enterToHide, enterToShow, pressToShow } from '../support/press-once.ts';
+import { enterToHide, pressToShow } from '../support/press-once.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-editor-'));
 let opened: LaunchedConsole;
 let page: Page;
-const source = () => page.getByLabel(EDITOR.text);
 const button = (name: string) => page.getByRole('button', { name, disabled: false }).first();
 
 beforeAll(async () => {
-  opened = await launchConsole({ dataDir: join(folder, 'data') });
+  opened = await launchConsole({ dataDir: join(folder, 'data'), env: { HOME: folder } });
   page = opened.page;
   await page.locator('[data-primary]').waitFor();
 });
@@ -41,48 +41,97 @@ async function willChoose(name: string): Promise<string> {
   await opened.app.evaluate(
     (electron, filePath) => {
       electron.dialog.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [filePath] });
-      electron.dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
     },
     join(folder, name),
   );
   return join(folder, name);
 }
 
-it('creates a runbook from five answers, and edits the original with inline errors', async () => {
-  const file = await willChoose('wiki.runbook.md');
-  await goAnywhere(page, SEARCH.addRunbook);
-  await page.getByRole('button', { name: RUNBOOKS.create }).waitFor();
-  await pressToShow(page, 'n', page.getByText(NEW.detail));
-  for (const { question, example } of NEW_RUNBOOK_QUESTIONS) {
-    await tabTo(page, page.getByLabel(question));
-    await page.keyboard.insertText(example);
-  }
-  await page.getByRole('heading', { name: 'Notify the support team' }).waitFor();
-  await look('new');
-  await enterToShow(page, page.getByLabel(ADD.sign));
-  await typeHere(page, 'Kim Lee');
-  await button(ADD.words.add.unsigned).click();
-  await page.locator('.dialog').waitFor({ state: 'detached' });
-  await button('Restore the wiki').click();
-  await page.locator('.runbook-head').getByRole('button', { name: RUNBOOKS.edit }).waitFor();
-  await pressToShow(page, 'e', source());
-  await source().fill(readFileSync(file, 'utf8').replace('kind: notify', 'kind: otify'));
-  await button('Error on line').click();
-  expect(await page.locator('[data-severity=error] span').textContent()).toBe('kind: otify');
-  await look('error');
-  await page.keyboard.type('n');
-  await page.keyboard.press('End');
-  await page.keyboard.type('\n# checked');
-  await page.getByText(EDITOR.noProblems).waitFor();
-  await page.keyboard.press('Control+s');
-  await page.getByText(EDITOR.state(file, true), { exact: true }).waitFor();
-  expect(readFileSync(file, 'utf8')).toContain('kind: notify\n# checked');
-  appendFileSync(file, 'By somebody else.\n');
-  await page.keyboard.type('!');
-  await page.keyboard.press('Control+s');
-  await page.getByText('has changed since you opened it').waitFor();
-  await source().fill(`${readFileSync(file, 'utf8')}\n### Call Kim\n\nShe has the key.\n`);
-  await button('"Call Kim" is only text').waitFor();
+const sh = (command: string): string => formatFence('sh', command);
+
+const PLAN = `# Ledger recovery
+
+RTO: 3 hours. We hold a drill every quarter.
+
+## Database lost
+
+Use this procedure if the primary does not answer for 10 minutes.
+
+| Action | Owner | Time |
+|---|---|---|
+| Declare the incident | Duty manager | 5 min |
+| Agree to the restore | Head of IT | 10 min |
+
+## Restore
+
+List the backups, and note the ID of the latest.
+
+${sh('dbctl backups list --env production')}
+
+Restore it.
+
+${sh('dbctl restore --backup nightly --env production')}
+
+The regulator must be told within one hour.
+
+## Afterwards
+
+1. Sign in, and open yesterday's invoices.
+2. Tell the customers that the service is back.
+`;
+
+const checklist = () => page.getByRole('group', { name: CHECKLIST.title });
+const titles = () => checklist().locator('.checklist-title').allTextContents();
+const stepField = (label: string) => checklist().getByLabel(label, { exact: true });
+
+async function press(...keys: string[]): Promise<void> {
+  for (const key of keys) await page.keyboard.press(key);
+}
+
+async function saveAndExpectSigned(): Promise<string> {
+  await pressToShow(page, 'Control+s', page.locator('.runbook-head'));
+  await page.locator('.runbook-table').getByText(SIGNATURE_LABELS.signed.word, { exact: true }).waitFor();
+  const [file = ''] = globSync(join(folder, 'runbooks', '*', '*.runbook.md'));
+  return readFileSync(file, 'utf8');
+}
+
+it('imports a plan, corrects it by keyboard, and signs it again after an edit', { timeout: 240_000 }, async () => {
+  await button(GET_STARTED.plan.title).click();
+  await page.getByLabel(IMPORT.label).fill(PLAN);
+  await look('paste');
+  await button(IMPORT.next).click();
+  await expect.poll(titles).toHaveLength(6);
+  expect(await page.getByLabel(FACTS.rto.label).inputValue()).toBe('3 h');
+
+  await press('ArrowRight', 'ArrowDown', 'ArrowDown', '3', 'ArrowDown', 'ArrowDown');
+  await tabTo(page, stepField(COMMAND.live));
+  const left = Array.from(' --env production', () => 'ArrowLeft');
+  await press('Control+End', ...left, ...Array.from('nightly', () => 'Shift+ArrowLeft'), 'Control+b');
+  expect(await stepField(COMMAND.live).inputValue()).toBe('dbctl restore --backup <backup> --env production');
+  await tabTo(page, stepField(COMMAND.rehearsal));
+  await page.keyboard.type('echo restore <backup> --env staging');
+  await press('Escape');
+  await look('step');
+
+  await press('ArrowLeft', 'ArrowDown', 's', 'ArrowDown', 't');
+  await expect.poll(titles).toHaveLength(5);
+  await press('Control+z', 'Control+z', 'Control+Shift+z', 'ArrowDown', '6', 'v');
+  await expect.poll(titles).toHaveLength(7);
+  await press('Control+h');
+  await enterToHide(page, page.getByRole('alertdialog', { name: LEAVING.title }));
+  await page.getByLabel('Your name').fill('Kim Lee');
+  const saved = await saveAndExpectSigned();
+  for (const text of ['kind: approve', 'is_health_check: true', 'restores_service: true', 'Use this procedure'])
+    expect(saved).toContain(text);
+
+  await pressToShow(page, 'e', checklist());
+  await expect.poll(titles).toHaveLength(7);
+  await press('n');
+  await page.keyboard.type('Write the post-mortem');
+  await tabTo(page, stepField(STEP_FORM.planned));
+  await page.keyboard.type('1 h 30 min');
+  await look('saved');
+  expect(await saveAndExpectSigned()).toMatch(/Write the post-mortem[^#]*budget: 90m/u);
 });
 
 it('starts from a template, whose file stays visible and removable when it breaks or disappears', async () => {
@@ -94,7 +143,10 @@ it('starts from a template, whose file stays visible and removable when it break
   await page.getByRole('heading', { level: 1, name: 'Redis' }).waitFor();
   writeFileSync(file, readFileSync(file, 'utf8').replace('kind: ', 'kind: x'));
   await page.evaluate(() => window.dispatchEvent(new Event('focus')));
-  await button('Edit redis-recovery.runbook.md').waitFor();
+  await button('Edit redis-recovery.runbook.md').click();
+  await checklist().waitFor();
+  await page.locator('.editor-foot .c-red').waitFor();
+  await look('broken');
   rmSync(file);
   await goTo(page, 'Systems');
   await button(HOME.viewErrors).click();

@@ -14,9 +14,8 @@ import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['home.view', 'drill.calendar', 'task.list', 'task.cancel', 'task.dismiss'] as const),
   ...(['demo.open', 'demo.break', 'shop.open', 'shop.continue'] as const), // These lock the demo's folder themselves.
-  ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look', 'runbook.compose'] as const),
-  ...(['runbook.identify', 'runbook.open', 'runbook.check', 'runbook.review', 'runbook.save'] as const),
-  ...(['runbook.templates', 'runbook.targets', 'import.propose'] as const),
+  ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look'] as const),
+  ...(['runbook.identify', 'runbook.templates'] as const),
   ...(['editor.open', 'editor.review'] as const),
   ...(['readiness.view', 'readiness.start'] as const),
   ...(['readiness.secret', 'readiness.secrets', 'readiness.forget'] as const),

@@ -30,8 +30,8 @@ import { createSecretCache } from '../checks/readiness/secret-cache.ts';
 import { lintPaths } from '../runbooks/format/lint.ts';
 import { type LibraryEntry, listInvalidSystems, listUnloaded } from '../runbooks/format/library.ts';
 import { AddSystemHandlers } from './add-system-handlers.ts';
+import { addedRunbookHandlers } from './authoring-handlers.ts';
 import { editorHandlers } from './editor-handlers.ts';
-import { addedRunbookHandlers, authoringHandlers } from './authoring-handlers.ts';
 import { auditHandlers } from './audit-handlers.ts';
 import { commsHandlers } from './comms-handlers.ts';
 import { actionItemHandlers, createCombinedPlan } from './action-item-handlers.ts';
@@ -219,7 +219,6 @@ export class ConsoleEngine implements PageEngine {
       ...this.#tasks.handlers,
       ...kitHandlers(folders, this.#publisher, this.#tasks),
       ...editorHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
-      ...authoringHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...this.#prove.handlers,
       ...this.#addSystem.handlers,
       ...this.#sites.handlers,

@@ -14,6 +14,7 @@ import { type NoticeLine, Notices } from './Notices.tsx';
 import { Sidebar } from './Sidebar.tsx';
 import { lazyScreen, preloadScreens, useIsFirstScreenSettled } from './lazy-screen.ts';
 import { routeKey, type Route, type ScreenName, type ScreenProps, type StartRequest } from './route.ts';
+import { leaveScreen } from './leave-guard.ts';
 import { listEntries, partAt } from './entries.ts';
 import { TabsContext } from './EntryTabs.tsx';
 import { openingRoute } from './route-to-work.ts';
@@ -114,15 +115,11 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
   const navigation = useMemo(
     () => ({
       go: (to: Route) => {
-        setRoute(to);
+        leaveScreen(() => setRoute(to));
         setOverlay(null);
       },
       start: (what: StartRequest) => {
-        setRoute((old) => ({
-          screen: 'start',
-          ...what,
-          from: routeBack(old),
-        }));
+        leaveScreen(() => setRoute((old) => ({ screen: 'start', ...what, from: routeBack(old) })));
         setOverlay(null);
       },
     }),

@@ -45,6 +45,7 @@ function usePaletteItems(home: HomeView | null, runbooks: readonly RunbookRow[])
     ...entries.flatMap(({ title, parts }) =>
       parts.length < 2 ? [] : parts.map((part) => to(`part ${part.title}`, part.title, title, part.route)),
     ),
+    to('import', SEARCH.importPlan, SEARCH.action, { screen: 'editor' }),
     to('runbooks', SEARCH.addRunbook, SEARCH.action, { screen: 'add-system', runbooks: [] }),
     to('add-system', SEARCH.addSystem, SEARCH.action, { screen: 'add-system', source: 'ssh' }),
     to('prove', SEARCH.prove, SEARCH.action, { screen: 'prove' }),

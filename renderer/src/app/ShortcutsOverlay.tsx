@@ -12,8 +12,8 @@ export function ShortcutsOverlay({ onClose }: { onClose(): void }) {
   const rows = [
     ['Enter', primary?.label ?? SHORTCUTS.noMainButton],
     ['Esc', SHORTCUTS.escapeKey],
-    ...bindings.map(({ ctrl = false, key, label }) => [
-      SHORTCUTS.key(ctrl, KEY_NAMES[key] ?? key.toUpperCase()),
+    ...bindings.map(({ ctrl = false, shift = false, key, label }) => [
+      SHORTCUTS.key(ctrl, shift, KEY_NAMES[key] ?? key.toUpperCase()),
       label,
     ]),
   ];

@@ -1,5 +1,6 @@
 import type { ServerStatus } from '../../../electron/contract/not-protected.ts';
 import type { Example } from '../../../electron/contract/demo.ts';
+import type { EditorSource } from '../../../electron/contract/editor/methods.ts';
 import type { HomeView } from '../../../electron/contract/home.ts';
 import type { BackupSource } from '../../../electron/contract/prove.ts';
 import type { Mode } from '../../../electron/contract/vocabulary.ts';
@@ -31,7 +32,8 @@ export interface ScreenParams {
   services: object;
   incident: { id: string; member?: string }; // `member` is the runbook of the system to show first.
   drills: object;
-  import: { path?: string }; // Without a path, it asks for pasted text.
+  /** Without a source, it asks for a plan to import. Closing it returns to `from`. */
+  editor: { source?: EditorSource; from?: Route };
   findings: object;
   escrow: { id: string | null };
   ceremony: object;

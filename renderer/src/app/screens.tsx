@@ -32,8 +32,8 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     component: lazyScreen(async () => (await import('../screens/add-system/AddSystemScreen.tsx')).AddSystemScreen),
     entry: 'systems',
   },
-  import: {
-    component: lazyScreen(async () => (await import('../screens/import/ImportScreen.tsx')).ImportScreen),
+  editor: {
+    component: lazyScreen(async () => (await import('../screens/editor/EditorScreen.tsx')).EditorScreen),
     entry: 'systems',
   },
   prove: {

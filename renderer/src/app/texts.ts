@@ -65,6 +65,7 @@ export const SEARCH = {
   screen: 'Screen',
   switchTheme: 'Toggle dark or light theme',
   runbook: 'Runbook',
+  importPlan: 'Import your plan',
   addRunbook: 'Add a runbook',
   system: 'System',
   checks: 'Checks',
@@ -89,7 +90,8 @@ export const SHORTCUTS = {
   show: 'Show keyboard shortcuts',
   close: 'Close',
   noMainButton: 'primary action (none available)',
-  key: (withCtrl: boolean, key: string) => `${withCtrl ? 'Ctrl ' : ''}${key}`,
+  key: (withCtrl: boolean, withShift: boolean, key: string) =>
+    `${withCtrl ? 'Ctrl ' : ''}${withShift ? 'Shift ' : ''}${key}`,
   hint: 'Single-key shortcuts are disabled while you type in a field. Holding Enter triggers an action only once.',
   escapeKey: 'close or decide later, without changes',
 };
@@ -97,6 +99,9 @@ export const SHORTCUTS = {
 export const KEY_NAMES: Readonly<Record<string, string>> = {
   ArrowDown: '↓',
   ArrowUp: '↑',
+  ArrowLeft: '←',
+  ArrowRight: '→',
+  Delete: 'Del',
   Enter: 'Enter',
   Escape: 'Esc',
 };

@@ -9,6 +9,8 @@ export interface Shortcut {
   /** Description shown in the shortcut list. */
   label: string;
   ctrl?: boolean;
+  /** True if Shift is required. List it before a binding of the same key without Shift. */
+  shift?: true;
   /** True if the shortcut selects an answer. Like typing, it marks an immediately following Enter as intentional. */
   isChoice?: boolean;
   run(): unknown;
@@ -177,7 +179,10 @@ export class ShortcutManager {
     const key = press.key.length === 1 ? press.key.toLowerCase() : press.key;
     const top = this.#layers.at(-1);
     for (const bindings of top?.bindings ?? []) {
-      const hit = bindings.find((binding) => binding.key === key && (binding.ctrl ?? false) === ctrl);
+      const hit = bindings.find(
+        (binding) =>
+          binding.key === key && (binding.ctrl ?? false) === ctrl && (binding.shift !== true || press.shiftKey),
+      );
       if (hit === undefined) continue;
       const moves = hit.key === 'ArrowDown' || hit.key === 'ArrowUp' || hit.key === 'j' || hit.key === 'k';
       if (hit.isChoice === true) this.#guard.noteTyping(this.#now());

@@ -67,6 +67,6 @@ it('reports a jump in either direction within a second, and ordinary time twice 
 });
 
 it('does not reload a form or repeat slow work when only time has passed', () => {
-  for (const method of ['run.prepare', 'record.verify', 'runbook.open'] as const)
+  for (const method of ['run.prepare', 'record.verify', 'editor.open'] as const)
     expect(needsRefetch(method, { event: 'clock.changed' })).toBe(false);
 });

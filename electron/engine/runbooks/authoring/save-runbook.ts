@@ -7,14 +7,12 @@ import { createFolderDurably, withDiskErrors, writeFileDurably } from '../../bas
 import { attempt } from '../../base/platform/attempt.ts';
 import { RUNBOOK_SUFFIX } from '../format/library.ts';
 import { readRunbookBytes } from '../format/read-runbook.ts';
-import type { CheckedText } from '../../../contract/authoring.ts';
 import { lintRunbook } from '../format/lint.ts';
 import { parseOutline } from '../format/outline.ts';
 import { parseOrReuse } from '../format/parse-recent.ts';
 import { readBesideOnDisk } from '../format/includes.ts';
 import { findSystem, SYSTEM_FILE } from '../system-file/read-system.ts';
-import type { LintFinding } from '../../../contract/runbook.ts';
-import { warningAt } from '../../base/files/lint-finding.ts';
+import type { LintFinding, Runbook } from '../../../contract/runbook.ts';
 
 /**
  * @param replaces Digest of the file when it was opened, or null for a new file.
@@ -71,27 +69,18 @@ export function writeAllOrNone(files: readonly (readonly [path: string, text: st
   }
 }
 
-/** Lints and parses a runbook that is being edited. */
+interface CheckedText {
+  id: string | null;
+  runbook: Runbook | null;
+  findings: LintFinding[];
+}
+
+/** Lints and parses a runbook that is not saved yet. */
 export function checkRunbookText(text: string, path: string | null, at: Date): CheckedText {
   const bytes = Buffer.from(text);
   const file = path ?? 'unsaved.runbook.md';
   const { id, findings } = lintRunbook(bytes, file, { at });
   return { id, findings, runbook: parseOrReuse(bytes, file).runbook };
-}
-
-/** Such a heading is valid prose, so only the editor warns. In the linter, it would fail runbooks that pass today. */
-export function findHeadingsWithoutStep(text: string): LintFinding[] {
-  const isOwnBlock = (info: string): boolean => info.startsWith('yaml ') && info !== 'yaml rebuild';
-  return parseOutline(text)
-    .sections.filter(({ level, fences }) => level === 3 && !fences.some(({ info }) => isOwnBlock(info)))
-    .map(({ line, title }) =>
-      warningAt(
-        { line, column: 1 },
-        'step-heading',
-        `"${title}" is only text, and will not be a step of a run.`,
-        'Add a ```yaml step block below it, or close the editor and click Add step.',
-      ),
-    );
 }
 
 /** Returns the text without the `unreviewed` flags of its steps. */

@@ -145,6 +145,7 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
   return (
     <>
       <PageHead title={SOURCE.title(route.name && systemName(route.name))} detail={SOURCE.detail}>
+        {route.name === undefined && <Button to={{ screen: 'editor' }}>{SOURCE.importPlan}</Button>}
         {route.name === undefined && <Button to={{ screen: 'add-system', runbooks: [] }}>{SOURCE.fromRunbook}</Button>}
       </PageHead>
       <div className="card source-form">

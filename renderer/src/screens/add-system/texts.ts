@@ -18,6 +18,7 @@ export const ADD_SYSTEM = {
 };
 
 export const SOURCE = {
+  importPlan: 'Import your plan…',
   fromRunbook: 'Use a plan, runbook or template…',
   title: (name: string | undefined) => (name === undefined ? 'Add a system' : `Add a snapshot of ${name}`),
   detail: 'Blackstart reads the services, their config and their data. Nothing in production is changed.',

@@ -1,5 +1,5 @@
 /** The ways from the first-launch page to a first system. */
-import { ArchiveRestore, Box, FileText, Server } from 'lucide-react';
+import { ArchiveRestore, Box, FileText, ListChecks, Server } from 'lucide-react';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { DropZone } from '../prove/DropZone.tsx';
 import { GET_STARTED } from './texts.ts';
@@ -9,7 +9,7 @@ import type { Route } from '../../app/route.ts';
 const ICON = { size: 20, strokeWidth: 1.5, 'aria-hidden': true };
 
 export function GetStarted() {
-  const { title, detail, server, cluster, file, lost, add, drop } = GET_STARTED;
+  const { title, detail, plan, server, cluster, file, lost, add, drop } = GET_STARTED;
   return (
     <div className="get-started">
       <section>
@@ -21,6 +21,7 @@ export function GetStarted() {
           </ScreenLink>
         </div>
         <ul className="tiles">
+          <Tile to={{ screen: 'editor' }} icon={<ListChecks {...ICON} />} {...plan} />
           <Tile to={{ screen: 'add-system', source: 'ssh' }} icon={<Server {...ICON} />} {...server} />
           <Tile to={{ screen: 'add-system', source: 'kubernetes' }} icon={<Box {...ICON} />} {...cluster} />
           <Tile to={{ screen: 'add-system', source: 'file' }} icon={<FileText {...ICON} />} {...file} />

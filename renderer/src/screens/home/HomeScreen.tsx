@@ -48,6 +48,7 @@ function Head({ view, run }: { view: HomeView; run: RunSummary | undefined }) {
   return (
     <PageHead title={view.headline} detail={view.detail || tested}>
       <Button to={{ screen: 'add-system', source: 'ssh' }}>{HOME.addSystem}</Button>
+      <Button to={{ screen: 'editor' }}>{HOME.importPlan}</Button>
       <Button to={{ screen: 'prove' }}>{HOME.prove}</Button>
       {run === undefined ? (
         <PrimaryButton id="start" label={label} onPress={recover} />

@@ -15,6 +15,7 @@ import { parseClusterAddress } from '../../../../electron/contract/cluster-addre
 
 export const HOME = {
   addSystem: 'Add system…',
+  importPlan: 'Import your plan…',
   loading: { title: 'Systems', detail: 'Loading systems…' },
   /** @param alarmed The systems on hosts with signs of ransomware, which the start screen preselects. */
   recover: ([first, ...others]: readonly Pick<SystemRow, 'system'>[]) =>
@@ -84,7 +85,8 @@ export const GET_STARTED = {
   cluster: { title: 'From Kubernetes', detail: 'Read Helm releases and manifests from a cluster.' },
   file: { title: 'From a Compose file', detail: 'Use a local file. No access to production needed.' },
   lost: { title: 'From a backup', detail: 'Rebuild a server that is already lost.' },
-  add: { title: 'Start from a runbook', detail: 'Write one, or import a wiki page or script.' },
+  plan: { title: 'Import your plan', detail: 'Turn a document into a checklist to rehearse.' },
+  add: { title: 'Add a runbook', detail: 'Add a runbook file, or start from a template.' },
   kit: { detail: 'With the USB drive and share sheets of another laptop, you can recover its systems here.' },
   drop: { title: 'Test a backup', detail: 'Run a one-off restore test', typed: 'Enter a path or URL' },
 };

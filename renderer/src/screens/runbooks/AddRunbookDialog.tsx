@@ -166,14 +166,14 @@ function AddDialog({ path, onEdit, onAdded, onClose }: AddProps) {
   );
 }
 
-/** A file that is not a runbook opens the import instead. */
+/** A file that is not a runbook opens in the editor instead. */
 export function AddRunbookDialog(props: AddProps) {
   const { path } = props;
   const { go } = useNavigation();
   const { result, error } = useQuery('runbook.identify', { path });
   const needsImport = result?.needs_import === true;
   useEffect(() => {
-    if (needsImport) go({ screen: 'import', path });
+    if (needsImport) go({ screen: 'editor', source: { path } });
   }, [needsImport, go, path]);
   return needsImport || (result === null && error === null) ? null : <AddDialog {...props} />;
 }

@@ -1,5 +1,4 @@
-/** Adds a system from a runbook file, a template or five answers. It also lists the files that failed to load. */
-import { useState } from 'react';
+/** Adds a system from a runbook file, a plan, a template or an empty page. It also lists the files that failed to load. */
 import type { OpenFileRequest } from '../../../../electron/contract/bridge.ts';
 import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
 import { useNavigation } from '../../app/navigation.ts';
@@ -10,14 +9,13 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
-import { NewRunbookForm } from '../editor/NewRunbookForm.tsx';
 import { RunbookTable } from './RunbookTable.tsx';
 import { RUNBOOKS, TEMPLATES } from './texts.ts';
 import { useRunbookFiles } from './use-runbook-files.tsx';
 import { useRunbookList } from './use-runbook-list.ts';
 import '../system/system.css';
 
-function Sources({ onAdd, onCreate }: { onAdd(paths: string[]): void; onCreate(): void }) {
+function Sources({ onAdd }: { onAdd(paths: string[]): void }) {
   const { client, dialogs } = useEngine();
   const { go } = useNavigation();
   const templates = useQuery('runbook.templates', {});
@@ -30,10 +28,10 @@ function Sources({ onAdd, onCreate }: { onAdd(paths: string[]): void; onCreate()
     if (into !== null) onAdd([(await client.call('prove.starter', { name, into })).path]);
   });
   const actions = [
+    { key: 'p', label: RUNBOOKS.importPlan, run: () => go({ screen: 'editor' }) },
     { key: 'a', label: RUNBOOKS.addFile, run: () => choose.run(RUNBOOKS.chooseFile) },
     { key: 'f', label: RUNBOOKS.addFolder, run: () => choose.run(RUNBOOKS.chooseFolder) },
-    { key: 'p', label: RUNBOOKS.paste, run: () => go({ screen: 'import' }) },
-    { key: 'n', label: RUNBOOKS.create, run: onCreate },
+    { key: 'n', label: RUNBOOKS.create, run: () => go({ screen: 'editor', source: { empty: true } }) },
   ];
   useShortcuts(actions);
   return (
@@ -69,24 +67,14 @@ function Sources({ onAdd, onCreate }: { onAdd(paths: string[]): void; onCreate()
 export function AddRunbooks({ paths }: { paths: readonly string[] }) {
   const list = useRunbookList();
   const files = useRunbookFiles(paths);
-  const [isCreating, setCreating] = useState(false);
   const broken = list.result?.runbooks.filter(({ error }) => error !== null) ?? [];
-  const closeForm = (toAdd: string[]): void => {
-    setCreating(false);
-    files.add(toAdd);
-  };
-  const form = isCreating ? <NewRunbookForm onClose={closeForm} /> : null;
   return (
     <Page className="systempage">
       <Breadcrumbs current={RUNBOOKS.add} />
       <PageHead title={RUNBOOKS.addOrFix(broken.length)} detail={RUNBOOKS.addDetail} />
       <ErrorMessage error={list.error} />
-      {files.editor ?? form ?? (
-        <>
-          {broken.length > 0 && <RunbookTable rows={broken} onEdit={files.edit} onUpdate={files.add} />}
-          <Sources onAdd={files.add} onCreate={() => setCreating(true)} />
-        </>
-      )}
+      {broken.length > 0 && <RunbookTable rows={broken} onEdit={files.edit} onUpdate={files.add} />}
+      <Sources onAdd={files.add} />
       {files.dialog}
     </Page>
   );

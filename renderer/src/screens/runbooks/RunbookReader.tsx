@@ -1,5 +1,5 @@
 /** Shows a runbook's steps, prerequisites and lint results. */
-import { Fragment, useState } from 'react';
+import { Fragment } from 'react';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { linesOfRunbook } from '../../../../electron/contract/run/lines.ts';
 import { useNavigation } from '../../app/navigation.ts';
@@ -10,12 +10,11 @@ import { Prose } from '../../components/Prose.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useReloadOnReturn } from '../../use-reload-on-return.ts';
-import { AddStepDialog } from './AddStepDialog.tsx';
 import { LintFindings } from './LintFindings.tsx';
 import { RunbookFacts } from './RunbookFacts.tsx';
 import { StepArticle } from './StepArticle.tsx';
 import { RunbookSummary } from './RunbookSummary.tsx';
-import { ADD_STEP, LINTER, RUNBOOK, RUNBOOKS } from './texts.ts';
+import { LINTER, RUNBOOK, RUNBOOKS } from './texts.ts';
 import './runbooks.css';
 
 function goTo(id: string): void {
@@ -96,49 +95,35 @@ export function RunbookDocument({ runbook, numbers }: { runbook: Runbook; number
 
 export interface ReaderProps {
   id: string;
-  /** False for an example, and for files from a kit. */
-  isEditable: boolean;
   onSelect(id: string): void;
-  onEdit(path: string): void;
 }
 
-export function RunbookReader({ id, isEditable, onSelect, onEdit }: ReaderProps) {
-  const { start } = useNavigation();
+export function RunbookReader({ id, onSelect }: ReaderProps) {
+  const { go, start } = useNavigation();
   const query = useQuery('runbook.get', { id });
   const lint = useQuery('runbook.lint', { id });
   useReloadOnHomeChange(query);
   useReloadOnHomeChange(lint);
   useReloadOnReturn(query);
   useReloadOnReturn(lint);
-  const [isAdding, setAdding] = useState(false);
-  const [saved, setSaved] = useState<{ signed: boolean } | null>(null);
   const read = query.result;
-  const mayAddStep = isEditable && read?.runbook.part_of === undefined;
-  const actions = [
-    ...(mayAddStep ? [{ key: 's', label: ADD_STEP.open, run: () => setAdding(true) }] : []),
-    { key: 'e', label: RUNBOOKS.edit, run: () => read !== null && onEdit(read.runbook.path) },
-  ];
-  useShortcuts(actions);
+  const edit = (): void => {
+    const source = { runbook: read?.runbook.part_of ?? id };
+    go({ screen: 'editor', source, from: { screen: 'system', runbook: id, tab: 'runbooks' } });
+  };
+  useShortcuts([{ key: 'e', label: RUNBOOKS.edit, run: edit }]);
   if (read === null) return <ErrorMessage error={query.error} />;
   const { runbook } = read;
   const numbers = new Map(runbook.steps.map((step, index) => [step.id, index + 1]));
-  const close = (): void => setAdding(false);
-  const showSaved = (result: { signed: boolean }): void => {
-    setSaved(result);
-    close();
-  };
   return (
     <>
       <div className="row wrap runbook-head">
         <h2 className="grow">{runbook.front.title}</h2>
-        {actions.map(({ key, label, run }) => (
-          <Button key={key} letter={key.toUpperCase()} onPress={run}>
-            {label}
-          </Button>
-        ))}
+        <Button letter="E" onPress={edit}>
+          {RUNBOOKS.edit}
+        </Button>
         <PrimaryButton id="rehearse" label={RUNBOOKS.run} onPress={() => start({ runbook: id, mode: 'rehearsal' })} />
       </div>
-      {saved !== null && <Notice tone={saved.signed ? 'green' : 'amber'}>{ADD_STEP.saved(saved.signed)}</Notice>}
       {runbook.front.draft === true && <Notice tone="amber">{RUNBOOK.draft}</Notice>}
       {lint.result !== null && lint.result.errors + lint.result.warnings > 0 && (
         <details className="folded" open={lint.result.errors > 0}>
@@ -155,7 +140,6 @@ export function RunbookReader({ id, isEditable, onSelect, onEdit }: ReaderProps)
         <RunbookDocument runbook={runbook} numbers={numbers} />
         <RunbookFacts read={read} numbers={numbers} />
       </div>
-      {isAdding && <AddStepDialog runbook={runbook} onSaved={showSaved} onClose={close} />}
     </>
   );
 }

@@ -4,7 +4,6 @@ import type { KitChanges } from '../../../../electron/contract/kit.ts';
 import { durationSeconds } from '../../../../electron/contract/scalars.ts';
 import type { Approval } from '../../../../electron/contract/step.ts';
 import { formatBytes, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
-import type { NewStep } from '../../../../electron/contract/authoring.ts';
 
 export const durationText = (written: string): string => formatDuration(durationSeconds(written));
 
@@ -22,7 +21,7 @@ export const RUNBOOKS = {
   create: 'New runbook…',
   edit: 'Edit',
   addFile: 'Add file…',
-  paste: 'Paste a plan…',
+  importPlan: 'Import your plan…',
   addFolder: 'Add folder…',
   chooseFile: { title: 'Select a runbook, or a plan, script or job to import', kinds: [] },
   chooseFolder: { title: 'Select a runbook folder', kinds: [], folder: true },
@@ -34,38 +33,6 @@ export const TEMPLATES = {
   use: 'Use template…',
   named: (name: string) => `Use template ${name}`,
   chooseFolder: { title: 'Select a folder for the runbook and its system file', kinds: [], folder: true },
-};
-
-export const ADD_STEP = {
-  open: 'Add step…',
-  submit: 'Add step',
-  kind: 'Type',
-  kinds: [
-    { value: 'manual', label: 'Manual step' },
-    { value: 'command', label: 'Command' },
-  ] as const,
-  title: { label: 'Title', placeholder: 'Purge the CDN cache' },
-  text: { manual: 'Instructions (optional)', command: 'Shell command' },
-  position: 'Position',
-  before: (number: number, title: string) => `Before step ${number}: ${title}`,
-  atEnd: { value: '', label: 'At the end' },
-  target: 'Target',
-  laptop: { value: '', label: 'This laptop' },
-  rehearse: 'Also run in rehearsals',
-  inRehearsal: ({ kind, on, is_rehearsed }: NewStep): string => {
-    if (!is_rehearsed) return 'The step runs only in a live recovery, so no rehearsal tests it.';
-    if (kind === 'manual') return 'A rehearsal waits for a person at this step, so the nightly run cannot test it.';
-    return on === ''
-      ? 'A rehearsal that you start runs the command on this laptop, without a network, and lets it write only to the sandbox.'
-      : 'A rehearsal runs the command in the sandbox of this target, or simulates it if there is none.';
-  },
-  beforeRebuild: 'A rehearsal counts a skipped first step as not tested, so the system cannot become Ready.',
-  needTitle: 'Enter a title.',
-  needCommand: 'Enter a command.',
-  saved: (isSigned: boolean) =>
-    isSigned
-      ? 'Step added and signed.'
-      : 'Step added. The runbook is unsigned, so a live recovery will require a reason.',
 };
 
 export const ADDED = {
@@ -87,7 +54,7 @@ export const ADD = {
   editHere: 'Open in editor',
   checkAgain: 'Check again',
   correct: (errors: number) =>
-    `Fix ${pluralize(errors, 'error', 'errors')} in your editor and save the file. It is checked again when you return to this window.`,
+    `Fix ${pluralize(errors, 'error', 'errors')} in the editor, or in a text editor. The file is checked again when you return to this window.`,
   onlyCopy: 'The original was not found. Showing the copy on this laptop.',
   changes: ({ added, changed, removed }: KitChanges) =>
     Object.entries({ Changed: changed, New: added, Removed: removed })

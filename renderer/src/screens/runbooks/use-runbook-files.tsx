@@ -2,8 +2,8 @@
 import { useState } from 'react';
 import type { AddedRunbooks } from '../../../../electron/contract/added-runbooks.ts';
 import { useNavigation } from '../../app/navigation.ts';
+import type { Route } from '../../app/route.ts';
 import { useDroppedFiles } from '../../app/use-dropped-files.ts';
-import { RunbookEditor } from '../editor/RunbookEditor.tsx';
 import { AddRunbookDialog } from './AddRunbookDialog.tsx';
 
 /**
@@ -13,19 +13,18 @@ import { AddRunbookDialog } from './AddRunbookDialog.tsx';
 export function useRunbookFiles(first: readonly string[], shown?: string) {
   const { go } = useNavigation();
   const [[adding, ...waiting], add] = useState(first);
-  const [editing, edit] = useState<string | null>(null);
-  useDroppedFiles(editing === null, add);
+  useDroppedFiles(true, add);
   const showAdded = ({ runbooks }: AddedRunbooks): void => {
     add(waiting);
     const runbook = (runbooks.find(({ id }) => id === shown) ?? runbooks[0])?.id;
     if (waiting.length === 0 && runbook != null) go({ screen: 'system', runbook, tab: 'runbooks' });
   };
-  const closeEditor = (toAdd: string[]): void => {
-    edit(null);
-    add([...toAdd, ...waiting]);
-  };
-  const editor = editing === null ? null : <RunbookEditor source={editing} onClose={closeEditor} />;
-  const dialog = adding !== undefined && editing === null && (
+  const from: Route =
+    shown === undefined
+      ? { screen: 'add-system', runbooks: [] }
+      : { screen: 'system', runbook: shown, tab: 'runbooks' };
+  const edit = (path: string): void => go({ screen: 'editor', source: { path }, from });
+  const dialog = adding !== undefined && (
     <AddRunbookDialog
       key={adding}
       path={adding}
@@ -34,5 +33,5 @@ export function useRunbookFiles(first: readonly string[], shown?: string) {
       onClose={() => add(waiting)}
     />
   );
-  return { add, edit, editor, dialog };
+  return { add, edit, dialog };
 }

@@ -129,7 +129,7 @@ function System({ route, home, all, owner }: SystemProps) {
       <SystemOverview view={view} checks={checks} actions={actions} isAssessed={row !== undefined} onChanged={reload} />
     ),
     comparison: view && <ComparisonTab view={view} onChanged={reload} />,
-    runbooks: <RunbooksTab rows={files} id={runbook} isEditable={view?.fixed === null} onSelect={setRunbook} />,
+    runbooks: <RunbooksTab rows={files} id={runbook} onSelect={setRunbook} />,
     history: view && <HistoryTab view={view} runbooks={runbooks} />,
     settings: view && <SettingsTab view={view} systems={home.systems} fix={wanted.fix} onChanged={reload} />,
   };

@@ -1,0 +1,82 @@
+/** Edits the text of an item in place. While the user types it is one passage, and afterwards it is cut into blocks. */
+import type { Draft, Item, Passage } from '../../../../electron/contract/editor/draft.ts';
+import { createKeys } from '../../../../electron/contract/editor/edits.ts';
+import {
+  cutIntoPassages,
+  joinPassages,
+  plainTextOf,
+  toPassage,
+} from '../../../../electron/contract/editor/passages.ts';
+import { type Change, changeDraft, changeItems, type EditorState, findItem, FRONT_KEY } from './editor-state.ts';
+
+const fieldOf = (key: string): string => `${key} text`;
+
+export function passagesOf(item: Item): readonly Passage[] {
+  if (item.type === 'step') return item.passages;
+  return item.type === 'text' ? [item.passage] : [];
+}
+
+export function sourceOf(item: Item): string {
+  if (item.type === 'heading') return item.text;
+  return item.type === 'block' ? item.yaml : joinPassages(passagesOf(item));
+}
+
+function withSource(item: Item, text: string): Item {
+  if (item.type === 'heading') return { ...item, text: text.replaceAll('\n', ' ') };
+  if (item.type === 'block') return { ...item, yaml: text };
+  const passage = toPassage(text, passagesOf(item)[0]?.line);
+  return item.type === 'text' ? { ...item, passage } : { ...item, passages: [passage] };
+}
+
+function replaceItem({ items }: Draft, key: string, replace: (item: Item) => Item | Item[]): Item[] {
+  return items.flatMap((item) => (item.key === key ? replace(item) : item));
+}
+
+export const typeText =
+  (key: string, text: string): Change =>
+  (state) => {
+    if (key === FRONT_KEY) return changeDraft(state, { front: text }, fieldOf(key));
+    const items = replaceItem(state.draft, key, (item) => withSource(item, text));
+    return changeItems(state, items, fieldOf(key));
+  };
+
+function toItem(key: string, passage: Passage): Item {
+  const [marks] = /^#{1,6}(?= )/u.exec(passage.text) ?? [];
+  if (marks === undefined) return { type: 'text', key, passage };
+  return { type: 'heading', key, depth: marks.length, text: plainTextOf(passage), line: null, isRunbook: false };
+}
+
+function cutItem(item: Item, nextKey: () => string): Item[] {
+  const source = sourceOf(item);
+  if (item.type === 'step') return [{ ...item, passages: cutIntoPassages(source) }];
+  if (item.type !== 'text') return source.trim() === '' ? [] : [item];
+  return cutIntoPassages(source).map((passage, index) => toItem(index === 0 ? item.key : nextKey(), passage));
+}
+
+/** An item whose text was deleted is removed, unless it is a step. */
+export const finishText: Change = (state) => {
+  const { editing: key, draft, field } = state;
+  if (key === null) return state;
+  const nextKey = createKeys(draft.items);
+  const items = field === fieldOf(key) ? replaceItem(draft, key, (item) => cutItem(item, nextKey)) : draft.items;
+  return { ...changeItems(state, items, field), editing: null, field: null };
+};
+
+export function select(state: EditorState, key: string | null): EditorState {
+  return state.selected === key ? state : { ...finishText(state), selected: key, field: null };
+}
+
+export const editText: Change = (state) =>
+  state.selected === FRONT_KEY || findItem(state, state.selected) !== undefined
+    ? { ...state, editing: state.selected }
+    : state;
+
+/** Adds an empty passage below the selection, or at the end, and opens it. */
+export const addText: Change = (state) => {
+  const { items } = state.draft;
+  const key = createKeys(items)();
+  const at = items.findIndex((item) => item.key === state.selected);
+  const to = at < 0 && state.selected !== FRONT_KEY ? items.length : at + 1;
+  const added = items.toSpliced(to, 0, { type: 'text', key, passage: toPassage('') });
+  return { ...changeItems(state, added, fieldOf(key)), selected: key, editing: key };
+};
