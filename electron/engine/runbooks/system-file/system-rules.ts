@@ -111,8 +111,7 @@ function* checkBackup(name: string, backup: Backup, system: SystemFile): Iterabl
 
 function* checkPlace(path: string[], place: Target, all: Places, system: SystemFile): Iterable<SystemFault> {
   const name = path.at(-1) ?? '';
-  if (name === THIS_LAPTOP && place !== 'laptop')
-    yield { path, message: `The name ${name} is reserved.`, fix: 'Choose another name.' };
+  if (name === THIS_LAPTOP) yield { path, message: `The name ${name} is reserved.`, fix: 'Choose another name.' };
   if (place === 'laptop') return;
   // The address of a server created during the run comes from a capture. The name is validated where a step uses the
   // target.

@@ -75,7 +75,7 @@ it.each([
   ['that is imported', '', '', 'source: { document: mill.md, imported: true }'],
 ])('rehearses only the form of a step %s', async (_, on, onLaptop, source) => {
   const lab = openLab();
-  const places = 'places: { laptop: laptop, db: { ssh: db.invalid } }';
+  const places = 'places: { db: { ssh: db.invalid } }';
   if (on !== '')
     writeFileSync(join(lab.folder, 'books/system.yaml'), `blackstart: 1\nsystem: test\ntitle: T\n${places}\n`);
   const fields = `kind: run
@@ -95,6 +95,17 @@ modes: { rehearsal: { ${onLaptop}run: ${logs('"$1" "$(env | grep -c ^PG[HP])"')}
   expect(JSON.stringify(view)).not.toMatch(/dropdb|db7/u);
   const { files } = lintPaths([lab.write(body, front)], { at: new Date(2026, 11) });
   expect(files[0]?.findings.map(({ rule }) => rule)).toEqual(['shell']);
+});
+
+it('keeps a secret that only the live command names out of its form', async () => {
+  const fields = `kind: run
+run: [sh, -c, 'millctl "$TOKEN"']
+env: { TOKEN: { secret: token }, COLOUR: grey }
+modes: { rehearsal: { run: ${logs('"$(env | grep -e ^TOKEN= -e ^COLOUR=)"')} } }`;
+  const lab = openLab();
+  const front = `${PARAMS}\nsecrets: { token: { sources: [prompt] } }`;
+  await lab.drive(step('load', fields), { front, params: { sack: '5' } });
+  expect(logOf(lab)).toBe('COLOUR=grey\n');
 });
 
 it('refuses a default for a value that is asked for', async () => {

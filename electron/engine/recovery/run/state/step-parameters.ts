@@ -32,22 +32,25 @@ export function findBlank(run: RunState, step: StepState): [string, Param] | und
   return listParamsOfStep(run, step).find(([name]) => paramsInScope(run, step.plan.scope)[name] === undefined);
 }
 
+/** The editor keeps the angle brackets of a blank in its prompt. */
+const blankLabel = (name: string, { prompt = name }: Param): string => prompt.replace(/^<([^<>]+)>$/u, '$1');
+
 export function viewBlank(run: RunState, step: StepState): StepView['asks'] {
   const [name, param] = findBlank(run, step) ?? [];
   if (name === undefined || param === undefined) return null;
   return {
     kind: 'parameter',
     name: pathInScope(step.plan.scope, name),
-    label: param.prompt ?? name,
+    label: blankLabel(name, param),
     example: param.example ?? null,
     choices: param.type === 'enum' ? [...param.values] : [],
   };
 }
 
 export function viewEntered(run: RunState, step: StepState): Pick<StepView, 'entered'> {
-  const entered = listParamsOfStep(run, step).flatMap(([name, { prompt }]) => {
+  const entered = listParamsOfStep(run, step).flatMap(([name, param]) => {
     const value = paramsInScope(run, step.plan.scope)[name];
-    return value === undefined ? [] : { label: prompt ?? name, value };
+    return value === undefined ? [] : { label: blankLabel(name, param), value };
   });
   return entered.length === 0 ? {} : { entered };
 }

@@ -1,7 +1,7 @@
 /** A step's rehearsal form runs as the user has written it, without the confirmation and the settings of the live command. */
 import type { Param } from '../../../../contract/front-matter.ts';
 import type { Runbook, Step } from '../../../../contract/runbook.ts';
-import type { EnvValue, StepOf } from '../../../../contract/step.ts';
+import { type EnvValue, ownPrograms, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { isRunResource, redirectsRehearsal } from '../rules/rehearsal-rules.ts';
 import { variablesIn } from '../template.ts';
 import { isImported } from './imported-steps.ts';
@@ -11,9 +11,22 @@ type Settings = Pick<StepOf<'run'>, 'env' | 'cwd' | 'stdin'>;
 
 const CODE_BLOCK = /^ *(`{3,}|~{3,}).*\n[^]*?^ *\1 *$\n*/gmu;
 
+const shellVariablesIn = (command: unknown): string[] =>
+  [...JSON.stringify(command).matchAll(/\$\{?(\w+)/gu)].flatMap(([, name]) => name ?? []);
+
+/** A secret that only the live command reads by name is production's. */
+function withoutLiveSecrets({ env }: Settings, live: StepBlock, form: object): Settings {
+  const ofLive = shellVariablesIn(ownPrograms(live));
+  const ofForm = shellVariablesIn(form);
+  const kept = Object.entries(env ?? {}).filter(
+    ([name, value]) => typeof value === 'string' || !ofLive.includes(name) || ofForm.includes(name),
+  );
+  return { env: env && Object.fromEntries(kept) };
+}
+
 /** A form keeps the variables that it reads by name, and the settings that point at a sandbox. */
 export function settingsOfForm({ env = {}, cwd, stdin }: Settings, form: object, params: Params): Settings {
-  const named = [...JSON.stringify(form).matchAll(/\$\{?(\w+)/gu)].map(([, name]) => name);
+  const named = shellVariablesIn(form);
   const isSandbox = (value: EnvValue | undefined): boolean =>
     typeof value === 'string' &&
     variablesIn(value).some((name) => isRunResource(name) || redirectsRehearsal(params[name]));
@@ -36,9 +49,11 @@ export function withOnlyItsForm(runbook: Runbook, step: Step): Step {
   const form = step.block.modes?.rehearsal;
   if (typeof form !== 'object') return step;
   const block = { ...step.block, point_of_no_return: undefined };
-  const liveTarget = runbook.steps.find(({ id }) => id === step.id)?.block.at?.name ?? 'laptop';
-  const hasMoved = block.at?.name === 'laptop' && liveTarget !== 'laptop';
-  if (block.kind !== 'run' || !(hasMoved || isImported(runbook))) return { ...step, block };
+  if (block.kind !== 'run') return { ...step, block };
+  const live = runbook.steps.find(({ id }) => id === step.id)?.block ?? block;
+  const hasMoved = block.at?.name === 'laptop' && (live.at?.name ?? 'laptop') !== 'laptop';
+  if (!hasMoved && !isImported(runbook))
+    return { ...step, block: { ...block, ...withoutLiveSecrets(block, live, form) } };
   // On a sandbox target, the settings are already part of the compiled command.
   const settings = block.at?.confined === true ? {} : settingsOfForm(block, form, runbook.front.params ?? {});
   return {
