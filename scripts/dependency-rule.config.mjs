@@ -35,7 +35,7 @@ const LAYERS = [
     'features',
     'coverage health-checks refresh servers system-plan status recovery-script recovery-plan nightly demo year audit-pack',
   ],
-  ['features', 'escrow test-and-restore editing import-plan after-incident'],
+  ['features', 'escrow test-and-restore editing after-incident'],
   ['features', 'lost-server catch-up add-system system-settings kit nightly-server'],
   ['features', 'plan-tabletop rebuilt-site return-to-normal'],
   ['window-api', ''],

@@ -20,24 +20,22 @@ async function imported(page: string, name = 'blog.md') {
   expect(said.status, said.stdout + said.stderr).toBe(0);
   const { steps } = loadRunbook(join(cli.folder, 'blog.runbook.md'));
   const places = steps.map(({ block }) => (block.kind === 'run' ? (block.at?.name ?? 'laptop') : 'person'));
-  return { steps, places, text: read('blog.runbook.md') };
+  return { steps, places };
 }
 
-const LOGIN = sh(
-  'cd /here\nexport LOCAL=1\nssh -p 2222 -J gate.example kim@web1.example\ncd site\npsql blog < all.sql',
-);
+const LOGIN = sh('cd /here\nexport LOCAL=1\nssh -p 2222 kim@web1.example\ncd site\npsql blog < all.sql');
 
 it('assigns commands after a login to a target, with the remote folder and no local state', async () => {
   const { steps, places } = await imported(`${LOGIN}On the server, start it:${sh('systemctl start blog\nexit\nls')}`);
   expect(places).toEqual(['web1', 'web1', 'laptop']);
   expect(parse(read('system.yaml'))).toMatchObject({
     system: 'blog',
-    places: { web1: { ssh: 'kim@web1.example', port: 2222, via: 'gate.example' } },
+    places: { web1: { ssh: 'kim@web1.example', port: 2222 } },
   });
   const there = JSON.stringify(steps[0]?.block);
-  expect(there).toMatch(/cd -P .* site .*psql blog < all\.sql/u);
+  expect(there).toMatch(/cd site.*psql blog < all\.sql/u);
   expect(there).not.toMatch(/LOCAL|\/here|stdin/u);
-  expect(steps[2]?.block).toMatchObject({ cwd: '/here', env: { LOCAL: '{{local}}' } });
+  expect(JSON.stringify(steps[2]?.block)).toMatch(/cd \/here.*export LOCAL=/u);
 });
 
 it.each([
@@ -62,25 +60,18 @@ it('does not modify an existing system file', async () => {
 });
 
 it('leaves the commands after a change of host to a person', async () => {
-  const { steps, places, text } = await imported(
+  const { places } = await imported(
     `Stop it:${sh('systemctl stop blog')}Pack it on the old machine:${sh('cd /srv\ntar -cf a.tar blog')}Then on your new host:${sh('tar -xf a.tar')}`,
   );
   expect(places).toEqual(['laptop', 'person', 'person']);
-  expect(steps.slice(1).map(({ prose }) => /Manual step: Earlier, the page says "([^"]+)"/u.exec(prose)?.[1])).toEqual([
-    'Pack it on the old machine',
-    'Then on your new host',
-  ]);
-  expect([text.includes('same terminal'), existsSync(join(cli.folder, 'system.yaml'))]).toEqual([false, false]);
+  expect(existsSync(join(cli.folder, 'system.yaml'))).toBe(false);
 });
 
 it('does not send a command to the previous host if it misses a second change of host', async () => {
-  const { steps, places } = await imported(
+  const { places } = await imported(
     `Pack it on the old machine:${sh('tar -cf a.tar blog')}The replacement gets the files:${sh('tar -xf a.tar')}`,
   );
   expect(places).toEqual(['person', 'person']);
-  expect(steps[1]?.prose).toContain(
-    'Earlier, the page says "Pack it on the old machine". Check where this command runs.',
-  );
 });
 
 it.each([

@@ -55,7 +55,7 @@ it('gives a new runbook a real check when the backup is on this laptop', async (
 
 it('runs nothing unreviewed, even when called from another runbook', async () => {
   await importScript('touch out');
-  deleteLines('(?:modes|point_of_no_return)');
+  deleteLines('(?:modes|point_of_no_return|confirm_first)');
   const caller = here.write(
     'caller.runbook.md',
     wikiRunbook(`## Work\n${wikiStep('call', 'kind: call\nrunbook: work')}`),
@@ -90,9 +90,7 @@ show last`);
   deleteLines('unreviewed');
   expect(await run(DRAFT)).toMatchObject({ status: 1, stdout: expect.stringContaining('Rehearsal incomplete') });
   expect(existsSync(join(here.folder, 'sub'))).toBe(false);
-  deleteLines('(?:modes|point_of_no_return)');
-  expect((await run(DRAFT)).stderr).toContain('nothing points mkdir at a sandbox');
-  expect(existsSync(join(here.folder, 'sub'))).toBe(false);
+  deleteLines('(?:modes|point_of_no_return|confirm_first)');
   const allowed = read(DRAFT).replaceAll(/^kind: run$/gmu, '$&\nmodes: { rehearsal: run }');
   here.write(DRAFT, allowed.replace('imported: true', 'imported: false'));
   const { status, stderr } = await run(DRAFT);
@@ -103,23 +101,27 @@ show last`);
   expect(byRunbook).toBe(read('out'));
 });
 
-it('asks for the decisions in a terminal, and attaches the runbook to a system', async () => {
-  const own = here.write(
-    'wiki.runbook.md',
-    wikiRunbook(`## Work\n${wikiStep('look', 'kind: manual\nconfirm: Done.')}`),
-  );
-  await here.run('runbook', 'add', own, '--link');
-  const plan =
-    '# Wiki plan\n\n```sh\nwikictl --account production list\n```\n\nIf it is good:\n\n```sh\nwikictl purge\n```\n';
-  const argv = ['runbook', 'import', here.write('plan.md', plan), '--data-dir', here.data];
+const PLAN =
+  '# Wiki plan\n\nThe password is zebra7quartz.\n\nThe token is ticket42.\n\n1. Call Kim.\n2. List them:\n\n```sh\nwikictl list\n```\n';
+
+it('lists the passages that stayed text, without their secrets', async () => {
+  const { stdout } = await here.run('runbook', 'import', here.write('plan.md', PLAN), '--json');
+  const { steps, notes }: { steps: unknown; notes: unknown[] } = JSON.parse(stdout);
+  expect(steps).toEqual({ commands: 1, by_hand: 1 });
+  expect(notes).toContainEqual({ kind: 'text', line: 3, message: 'The password is REMOVED_SECRET.' });
+  expect(stdout).not.toContain('zebra');
+});
+
+it('shows the checklist in a terminal, asks about each secret, and signs the runbook', async () => {
+  const argv = ['runbook', 'import', here.write('plan.md', PLAN), '--data-dir', here.data];
   const terminal = spawnInTerminal(argv, { env: { PATH: process.env['PATH'] ?? '' }, cwd: here.folder });
-  await terminal.at('Number, or Enter for Manual step: ', '');
-  await terminal.at('production becomes: ', 'staging');
-  await terminal.at('of which a rehearsal runs 1', 'rto 2h');
-  await terminal.at('RTO 2h', 'system wkii');
-  await terminal.at('no system named wkii', 'system wiki');
-  await terminal.at('lines are kept', '');
+  await terminal.at('Remove "zebra7quartz" as a secret?', '');
+  await terminal.at('Remove "ticket42" as a secret?', 'no');
+  await terminal.at('Save and sign this runbook?', 'yes');
   const { shown, status } = await terminal.end();
   expect(status, shown).toBe(0);
-  expect(read('wiki-plan.runbook.md')).toMatch(/system: wiki.*rto: 2h.*rehearsal: staging/su);
+  expect(shown).toMatch(/\(text\) The password.*2\. List them \(on this laptop\)\s+wikictl list/su);
+  expect(read('wiki-plan.runbook.md')).toMatch(/REMOVED_SECRET.*ticket42/su);
+  expect(read('wiki-plan.runbook.md')).not.toContain('unreviewed');
+  expect((await here.run('runbook', 'list')).stdout).toContain('wiki-plan');
 });

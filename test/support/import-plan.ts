@@ -1,34 +1,49 @@
-/** Proposes the import of a text, and parses its runbooks. */
+/** Imports a text, and plans its runbook without writing it. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect } from 'vitest';
-import { type ImportChoices, type ImportedDocument, NO_CHOICES } from '../../electron/contract/plan-import.ts';
-import { openDocument } from '../../electron/engine/features/import-plan/import-plan.ts';
-import { checkRunbookText } from '../../electron/engine/runbooks/authoring/save-runbook.ts';
+import { parse } from 'yaml';
+import { Draft } from '../../electron/contract/editor/draft.ts';
+import { isStep } from '../../electron/contract/editor/edits.ts';
+import { planSaving } from '../../electron/engine/features/editor/plan-saving.ts';
+import { reviewPlan } from '../../electron/engine/features/editor/review-draft.ts';
+import { importDocument } from '../../electron/engine/runbooks/authoring/import/import-document.ts';
+import type { ImportedDocument } from '../../electron/engine/runbooks/authoring/import/read-source.ts';
 
 export const sh = (code: string, meta = ''): string => `\n\`\`\`sh ${meta}\n${code}\n\`\`\`\n`;
 
-export async function importPlan(document: ImportedDocument, choices: Partial<ImportChoices> = {}, isReviewed = true) {
-  const propose = await openDocument(document);
-  const plan = propose(
-    { ...NO_CHOICES, ...choices },
-    { isReviewed, withPlaces: false, hasSystemFile: false, taken: [] },
-  );
-  const parsed = plan.runbooks
-    .filter(({ steps }) => steps.length > 0)
-    .map(({ text }) => {
-      const { runbook, findings } = checkRunbookText(text, null, new Date());
-      expect(
-        findings.filter(({ severity, message }) => severity === 'error' && !message.includes('contacts.yaml')),
-        text,
-      ).toEqual([]);
-      return runbook;
-    });
-  const [runbook] = parsed;
+export function documentFolder() {
+  const folder = mkdtempSync(join(tmpdir(), 'documents-'));
   return {
-    ...plan,
-    ...plan.proposal,
-    drafts: plan.runbooks,
-    parsed,
-    runbook,
-    blocks: runbook?.steps.map(({ block }) => block) ?? [],
+    write(name: string, content: string | Buffer): string {
+      writeFileSync(join(folder, name), content);
+      return join(folder, name);
+    },
+    remove: () => rmSync(folder, { recursive: true }),
+  };
+}
+
+/** Fails the test if the draft cannot be saved as it is. */
+export async function importPlan(document: ImportedDocument) {
+  const { draft, notes, format } = await importDocument(document);
+  Draft.parse(draft);
+  const author = { owner: 'kim', now: new Date() };
+  const plan = planSaving(draft, { author, taken: [], isReviewed: true, into: () => '/nowhere/plan.runbook.md' });
+  const saved = plan.runbooks[0]?.text ?? '';
+  const steps = draft.items.filter(isStep);
+  const errors = reviewPlan(plan, author.now).problems.filter(({ severity }) => severity === 'error');
+  if (steps.length > 0) expect(errors, saved).toEqual([]);
+  const front: Record<string, Record<string, unknown>> = parse(draft.front) ?? {};
+  return {
+    ...draft,
+    notes,
+    format,
+    front,
+    saved,
+    steps,
+    secrets: plan.secrets,
+    titles: steps.map(({ title }) => title),
+    commands: steps.filter(({ kind }) => kind === 'command').map(({ command }) => command),
   };
 }

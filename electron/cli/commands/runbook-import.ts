@@ -1,41 +1,33 @@
-/** Commands that turn a team's own document into runbooks, and accept a draft that was imported without a terminal. */
+/** Commands that turn a team's own document into a runbook, and accept a draft that was imported without a terminal. */
 import { hash } from 'node:crypto';
-import { dirname, join } from 'node:path';
+import type { Draft } from '../../contract/editor/draft.ts';
+import { isStep } from '../../contract/editor/edits.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
-import { type ImportChoices, type ImportedDocument, NO_CHOICES } from '../../contract/plan-import.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { decodeTextOrThrow, readTextFile } from '../../engine/base/files/read-text-file.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
-import {
-  addImport,
-  findFolderOf,
-  openDocument,
-  type Proposer,
-  reviewedSetting,
-  saveImport,
-} from '../../engine/features/import-plan/import-plan.ts';
-import { summarise } from '../../engine/runbooks/authoring/proposal/format-draft.ts';
-import {
-  checkRunbookText,
-  findFreeSystemFile,
-  markReviewed,
-  saveRunbook,
-} from '../../engine/runbooks/authoring/save-runbook.ts';
+import { currentAuthor } from '../../engine/features/editing/runbooks.ts';
+import { planSaving, type SavingPlan, type SavingSetting } from '../../engine/features/editor/plan-saving.ts';
+import { reviewedSetting, saveDraft, writePlannedFiles } from '../../engine/features/editor/save-draft.ts';
+import type { ImportedDraft } from '../../engine/runbooks/authoring/import/import-document.ts';
+import type { ImportedDocument } from '../../engine/runbooks/authoring/import/read-source.ts';
+import { checkRunbookText, markReviewed, saveRunbook } from '../../engine/runbooks/authoring/save-runbook.ts';
 import { unreviewedSteps } from '../../engine/runbooks/format/unreviewed.ts';
-import { SYSTEM_FILE } from '../../engine/runbooks/system-file/read-system.ts';
-import { askImport } from '../ask-import.ts';
 import { CliCommand } from '../cli-command.ts';
+import { describeChecklist, describeFacts, listNotes, summariseNotes } from '../import-text.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
 import { newRunbookPath, OUT_OPTION } from '../runbook-file.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
 
+const CORRECTIONS = "To correct the steps, open the runbook in the window's editor.";
+
 export function runbookImportCommand(): CliCommand {
   return new CliCommand('import')
-    .description('turn a recovery plan, script or job into runbooks without running anything')
+    .description('turn a recovery plan, script or job into a runbook without running anything')
     .argument(
       '<file>',
       'Word file, text, Markdown, wiki or HTML page, Runme notebook, shell script or Rundeck job; - for stdin',
@@ -43,9 +35,16 @@ export function runbookImportCommand(): CliCommand {
     .option(...OUT_OPTION)
     .example('blackstart runbook import disaster-recovery.docx')
     .handle(async (session, file: string, { output }: { output?: string }) => {
-      const propose = await openDocument(documentOf(session, file));
+      // The parsers would slow down every start.
+      const { importDocument } = await import('../../engine/runbooks/authoring/import/import-document.ts');
+      const imported = await importDocument(documentOf(session, file));
+      if (!imported.draft.items.some(isStep))
+        throw new EngineError('refused', 'No steps were found in this document.', {
+          hint: 'Import it in the window and select them there, or put the instructions in a numbered list.',
+        });
+      const into: SavingSetting['into'] = ({ runbook }) => newRunbookPath(session, runbook, output);
       const canAsk = isInteractiveSession(session) && file !== '-';
-      return canAsk ? importWithReview(session, propose, output) : importDraft(session, propose, output);
+      return canAsk ? importWithReview(session, imported, into) : importDraft(session, imported, into);
     });
 }
 
@@ -56,64 +55,78 @@ function documentOf(session: Session, file: string): ImportedDocument {
   };
 }
 
-async function importWithReview(session: Session, propose: Proposer, output: string | undefined): Promise<ExitStatus> {
-  const entries = session.reader().library.list();
-  const planOf = (choices: ImportChoices) => propose(choices, reviewedSetting(entries, choices));
-  const choices = await askImport(session.io, (chosen) => planOf(chosen).proposal);
-  const plan = planOf(choices);
+async function importWithReview(
+  session: Session,
+  imported: ImportedDraft,
+  into: SavingSetting['into'],
+): Promise<ExitStatus> {
+  const { terminal } = session;
   const folder = session.writer();
-  const isNew = choices.facts.attach_to == null;
-  const id = plan.runbooks[0]?.id ?? plan.system;
-  const path = newRunbookPath(session, id, isNew ? output : findFolderOf(folder, plan.system));
-  const saved = saveImport(plan, path, isNew ? join(dirname(path), `${plan.system}.${SYSTEM_FILE}`) : null);
-  await addImport(folder, plan, saved, accountName());
-  for (const file of saved.runbooks) session.terminal.line(`Saved ${file}.`);
-  session.terminal.line(`To rehearse, run: ${session.command(['rehearse', id])}`);
+  const setting = { ...reviewedSetting(folder, imported.draft), into };
+  const { secrets } = planSaving(imported.draft, setting);
+  const questions = new Questions(session.io);
+  const notes = listNotes(imported, secrets).filter(({ kind }) => kind !== 'text' && kind !== 'secret');
+  const overview = [
+    ...describeChecklist(imported.draft, secrets),
+    '',
+    describeFacts(imported.draft),
+    ...summariseNotes(notes),
+  ];
+  questions.print(overview.join('\n'));
+  await questions.discardTypedLines();
+  const harmless: string[] = [];
+  for (const { before, value, after } of secrets) {
+    questions.print(`\n  ${before}${value}${after}`);
+    if (!(await askYesOrNo({ questions }, `Remove "${value}" as a secret?`, 'yes'))) harmless.push(value);
+  }
+  questions.print(`\nNothing has run. ${CORRECTIONS}`);
+  if (!(await askYesOrNo({ questions }, 'Save and sign this runbook?'))) {
+    terminal.line('Nothing was saved.');
+    return EXIT.waiting;
+  }
+  const { path, runbooks } = await saveDraft(folder, { ...imported.draft, harmless }, accountName(), setting);
+  terminal.line(`Saved ${path}.`);
+  terminal.line(`To rehearse, run: ${session.command(['rehearse', runbooks[0] ?? path])}`);
   return EXIT.good;
 }
 
-/** Nobody has seen the proposal, so its steps stay unreviewed. A system file is only written for its hosts. */
-function importDraft(session: Session, propose: Proposer, output: string | undefined): ExitStatus {
-  const { terminal } = session;
-  const setting = { isReviewed: false, hasSystemFile: false, taken: [] };
-  const placed = propose(NO_CHOICES, { ...setting, withPlaces: true });
-  const id = placed.runbooks[0]?.id ?? placed.system;
-  const path = newRunbookPath(session, id, output);
-  const hasHosts = placed.runbooks.some(({ places }) => Object.keys(places).length > 0);
-  const system_file = hasHosts ? findFreeSystemFile(path, placed.system) : null;
-  const isTaken = hasHosts && system_file === null;
-  const plan = isTaken ? propose(NO_CHOICES, { ...setting, withPlaces: false }) : placed;
-  const { runbooks } = saveImport(plan, path, system_file);
+/** Nobody has seen the draft, so an existing system file must not get its hosts. */
+function planUnreviewed(draft: Draft, into: SavingSetting['into']): { plan: SavingPlan; isTaken: boolean } {
+  const setting = { author: currentAuthor(), taken: [], isReviewed: false, into };
+  const plan = planSaving(draft, setting);
+  if (plan.systemFile === null || plan.created.includes(plan.systemFile)) return { plan, isTaken: false };
+  const items = draft.items.map((item) =>
+    isStep(item) && item.host !== '' ? { ...item, kind: 'manual' as const } : item,
+  );
+  return { plan: planSaving({ ...draft, items }, setting), isTaken: true };
+}
 
-  const { format, rows } = plan.proposal;
-  const all = plan.runbooks.flatMap((runbook) => runbook.steps);
-  const commands = all.filter(({ fields }) => fields !== null).length;
-  const doubts = rows.flatMap(({ line, question }) =>
-    question === null ? [] : { kind: 'changed' as const, line, message: question },
-  );
-  const notes = [...new Set([...plan.runbooks.flatMap((runbook) => runbook.notes), ...doubts])];
-  const linted = runbooks.map((file, index) => ({
-    file,
-    ...checkRunbookText(plan.runbooks[index]?.text ?? '', file, new Date()),
-  }));
-  const steps = { commands, by_hand: all.length - commands };
-  terminal.document({ id, path, system_file, format, steps, notes, findings: linted[0]?.findings ?? [], runbooks });
+function importDraft(session: Session, imported: ImportedDraft, into: SavingSetting['into']): ExitStatus {
+  const { terminal } = session;
+  const { draft, format } = imported;
+  const { plan, isTaken } = planUnreviewed(draft, into);
+  writePlannedFiles(plan);
+
+  const { id = plan.system, path = '', text = '' } = plan.runbooks[0] ?? {};
+  const { runbook, findings } = checkRunbookText(text, path, new Date());
+  const commands = runbook?.steps.filter(({ block }) => block.kind === 'run').length ?? 0;
+  const steps = { commands, by_hand: draft.items.filter(isStep).length - commands };
+  const notes = listNotes(imported, plan.secrets, plan.problems);
+  terminal.document({ id, path, system_file: plan.systemFile, format, steps, notes, findings, runbooks: [path] });
   terminal.line(
-    `Imported the ${format} as ${runbooks.join(', ')}: ${pluralize(commands, 'command', 'commands')}, ${pluralize(steps.by_hand, 'manual step', 'manual steps')}.`,
+    `Imported the ${format} as ${path}: ${pluralize(commands, 'command', 'commands')}, ${pluralize(steps.by_hand, 'manual step', 'manual steps')}.`,
   );
-  if (system_file !== null) terminal.line(`Its hosts are defined as targets in ${system_file}.`);
+  if (plan.systemFile !== null) terminal.line(`Its hosts are defined as targets in ${plan.systemFile}.`);
   if (isTaken)
     terminal.line(
       `A system file for ${plan.system} already exists and was not changed. Commands on other hosts were imported as manual steps.`,
     );
-  if (notes.length > 0) terminal.line('\nChanged or omitted during import:');
-  for (const note of summarise(notes)) terminal.line(`  ${note}`);
-  const errors = linted.flatMap(({ file, findings }) =>
-    findings.filter(({ severity }) => severity === 'error').map((finding) => ({ ...finding, file })),
-  );
-  for (const { file, line, message, fix } of errors)
-    terminal.line(`${file}:${line}: ${terminal.paint('red', 'error')} ${message} ${fix}`);
-  terminal.line(`\nReview the steps before running this runbook: ${session.command(['runbook', 'review', path])}`);
+  for (const line of summariseNotes(notes)) terminal.line(line);
+  const errors = findings.filter(({ severity }) => severity === 'error');
+  for (const { line, message, fix } of errors)
+    terminal.line(`${path}:${line}: ${terminal.paint('red', 'error')} ${message} ${fix}`);
+  terminal.line(`\n${CORRECTIONS}`);
+  terminal.line(`Review the steps before running this runbook: ${session.command(['runbook', 'review', path])}`);
   return errors.length === 0 ? EXIT.good : EXIT.bad;
 }
 
@@ -134,7 +147,7 @@ export function runbookReviewCommand(): CliCommand {
       terminal.line(
         isAccepted
           ? `All steps are reviewed. To rehearse the runbook, run: ${session.command(['rehearse', path])}`
-          : 'The steps were not accepted. To correct them, import the document again in a terminal or in the window.',
+          : `The steps were not accepted. ${CORRECTIONS}`,
       );
       return isAccepted ? EXIT.good : EXIT.waiting;
     });

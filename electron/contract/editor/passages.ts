@@ -62,13 +62,15 @@ export function cellsOf({ text, head }: Passage): { column: string; text: string
 export function plainTextOf(passage: Passage): string {
   if (passage.head !== undefined)
     return cellsOf(passage)
-      .map(({ text }) => text)
+      .map((cell) => cell.text)
       .join(' ');
+  // The parser drops a hard line break, which would join two words.
+  const text = isCode(passage) ? passage.text : passage.text.replace(/(?:\\| {2})\n/gu, '\n');
   const linesOf = (node: Nodes): string[] =>
     node.type === 'list' || node.type === 'listItem' || node.type === 'blockquote'
       ? node.children.flatMap(linesOf)
       : [toString(node)];
-  return parseBlocks(passage.text).flatMap(linesOf).join('\n');
+  return parseBlocks(text).flatMap(linesOf).join('\n');
 }
 
 /** Returns the commands that a sentence has in backticks. A single word is a name. */

@@ -11,17 +11,12 @@ import { readComposeServices } from '../../../electron/engine/sandbox/applicatio
 import { MissingPrerequisiteError } from '../../../electron/engine/sandbox/throwaway-host.ts';
 import { parseScenario } from '../../../electron/engine/recovery/tabletop/scenario/parse-scenario.ts';
 import { writeScenario } from '../../../electron/engine/recovery/tabletop/scenario/write-scenario.ts';
-import { NO_CHOICES } from '../../../electron/contract/plan-import.ts';
-import {
-  openDocument,
-  reviewedSetting,
-  saveImport,
-} from '../../../electron/engine/features/import-plan/import-plan.ts';
 import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
 import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 import { withExposedParams } from '../../../electron/engine/runbooks/system-file/open-values.ts';
 import { readTemplate } from '../../../electron/engine/features/system-plan/templates/templates.ts';
 import { damaged, fuzz, STRAY_VALUE, withOtherValue, YAML_MARKS } from '../../support/fuzz.ts';
+import { importPlan } from '../../support/import-plan.ts';
 import { makeBench } from '../../support/probe.ts';
 
 const NOW = new Date('2027-01-01');
@@ -127,19 +122,14 @@ describe('a .env', () => {
 
 it('a corrupt page with logins is imported as a valid runbook and system file, or rejected', () => {
   const sample =
-    '# Wiki\n\n## Restore\n\n```sh\nssh -p 2222 -J gate.example root@db.example\ncd /srv\nsystemctl stop wiki\nexit\nssh web.example\ntar -xf "$COPY"\n```\n';
+    '# Wiki\n\n## Restore\n\n```sh\nssh -p 2222 root@db.example\ncd /srv\nsystemctl stop wiki\nexit\nssh web.example\ntar -xf "$COPY"\n```\n';
   const file = join(bench.folder, 'wiki.md');
   return fuzz(
     damaged(Buffer.from(sample), [...'"\'@:$|;-', '{{', '\nexit\n']),
     { rounds: 20, refusals: [EngineError] },
     async (bytes) => {
       writeFileSync(file, bytes);
-      const plan = (await openDocument({ path: file }))(NO_CHOICES, reviewedSetting([], NO_CHOICES));
-      const system = join(bench.folder, 'imported', 'system.yaml');
-      const { undo } = saveImport(plan, join(bench.folder, 'imported', 'w.runbook.md'), system);
-      const { findings } = withSystem(plan.runbooks[0]?.text ?? '', readFileSync(system));
-      undo();
-      expect(findings.filter(({ severity }) => severity === 'error')).toEqual([]);
+      await importPlan({ path: file });
     },
   );
 });

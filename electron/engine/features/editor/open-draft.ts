@@ -3,6 +3,7 @@ import type { Draft } from '../../../contract/editor/draft.ts';
 import type { EditorSetting, EditorSource, ImportNote, OpenedDraft } from '../../../contract/editor/methods.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readSurroundings } from '../../runbooks/authoring/draft/surroundings.ts';
+import type { ImportedDocument } from '../../runbooks/authoring/import/read-source.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { needsImport } from '../../runbooks/own-runbooks/needs-import.ts';
 import type { System } from '../../runbooks/system-file/system.ts';
@@ -39,9 +40,10 @@ function openSaved(folder: DataFolder, given: string): OpenedDraft {
   return { draft, setting: describeSetting(folder, system, findReadOnlyReason(folder, given)), notes: [] };
 }
 
-/** IMPORT STUB: replace with importDocument from runbooks/authoring/import/import-document.ts. */
-async function importDocument(_: { path: string } | { text: string }): Promise<{ draft: Draft; notes: ImportNote[] }> {
-  return { draft: EMPTY, notes: [] };
+async function openDocument(document: ImportedDocument): Promise<{ draft: Draft; notes: ImportNote[] }> {
+  // The parsers would slow down every start.
+  const { importDocument } = await import('../../runbooks/authoring/import/import-document.ts');
+  return importDocument(document);
 }
 
 /** @throws EngineError `not-found`, or `refused` if it cannot be read */
@@ -51,6 +53,6 @@ export async function openDraft(folder: DataFolder, source: EditorSource): Promi
     return openSaved(folder, (entry ?? folder.library.find(source.runbook)).path);
   }
   if ('path' in source && !needsImport(source.path)) return openSaved(folder, source.path);
-  const { draft, notes } = 'empty' in source ? { draft: EMPTY, notes: [] } : await importDocument(source);
+  const { draft, notes } = 'empty' in source ? { draft: EMPTY, notes: [] } : await openDocument(source);
   return { draft, notes, setting: describeSetting(folder, null, null) };
 }

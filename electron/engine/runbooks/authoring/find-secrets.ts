@@ -6,9 +6,12 @@ const VALUE = String.raw`(?:\\?"(?<double>(?:[^"\\\n]|\\[^"\n]|\\"(?=\w))+)\\?"|
 const before = (lead: string, flags = ''): RegExp => new RegExp(`${lead}${VALUE}`, `dgmu${flags}`);
 
 const ANYWHERE = [
-  before(String.raw`${SECRET_NAME}(?:=(?!=)|["']? +=>? +|\\?["']: *|', *(?='))`, 'i'),
   before(
-    String.raw`--[\w-]{0,30}(?<!no-|ask-)(?:password|passphrase|token|secret-key|api-key)(?<!\b(?:psql|pg_\w+) .{0,200}) +(?![-<>|&\\])`,
+    String.raw`${SECRET_NAME}(?:(?<!\b(?:gcloud|kubectl|docker|podman)\b[^|;]{0,300}\s--secret)=(?!=)|["']? +=>? +|\\?["']: *|', *(?='))`,
+    'i',
+  ),
+  before(
+    String.raw`(?<![\w-])--[\w-]{0,30}(?<!no-|ask-|for-)(?:password|passphrase|token|secret-key|api-key)(?<!\b(?:psql|pg_\w+) .{0,200}) +(?![-<>|&\\])`,
   ),
   before(String.raw`\b(?:mysql|mariadb|7z)[^\n|;&]{0,300}?(?:\\\n[^\n|;&]{0,200}?){0,4}\s-p(?!\d+:)`),
   before(
@@ -31,6 +34,11 @@ const ANYWHERE = [
   /[\w*]:(?:\d{4,5}|\*):[\w*-]+:[a-z*][\w-]*:(?<bare>[^\s"':]+)(?=["' ]|$)/dgmu,
   /(?:Authorization: *(?:Bearer|Basic|token)|-(?:token|key):) +(?<bare>[\w.+/=~-]{6,})/dgiu,
   /\b(?<bare>(?:gh[pousr]\\?_|github_pat_|glpat-|xox[abp]-|hv[sb]\.|sk_live_|AGE-SECRET-KEY-|eyJ)[\w.-]{16,}|AKIA[A-Z0-9]{16})/dgu,
+  /\b(?:smbclient|rpcclient|smbget|net)\b[^\n|;]{0,300}?\s(?:-U|--user)[ =]?["']?[^\s%]+%(?<bare>[^\s"'`]+)/dgu,
+  new RegExp(
+    String.raw`\b(?:echo (?:-n )?|printf (?:['"]?%s(?:\\n)?['"]? )?)(?!['"]?\w+=)${VALUE} *(?:>>?|\| *(?:sudo )?tee) *\S{0,200}(?:pass(?:word|wd|phrase)?|secret|token|[._-]pw|[._-]key)(?:\.txt|[_-]?file)?(?![\w./-])`,
+    'dgiu',
+  ),
   /hooks\.slack\.com\/services\/(?<bare>[\w/]+)/dgu,
   /PRIVATE KEY(?: BLOCK)?-----\s+(?<bare>[^]{20,10000}?)\s+-----END/dgu,
 ];
@@ -41,13 +49,20 @@ const IN_OUTPUT = [
 ];
 const IN_CODE = [before(String.raw`^[ \t#-]{0,40}[\w.-]{0,60}${SECRET_NAME}: +`, 'i')];
 const LABEL = String.raw`(?:${SECRET_NAME}|\bpwd?|kennwort)(?: (?:for|of) [^\n:]{1,40}?)?[*\x60]{0,3}(?::| is:?| ist| to| =)\*{0,2} +\*{0,2}`;
+const SMALL_WORD = '(?:an?|the|in|on|at|by|to|of|for|from|with|and|or|not|is|our|your|see|ask)';
 /** These patterns are strict, because "the password is" is usually followed by an ordinary word. */
 const IN_SENTENCES = [
   /\b(?:login|credentials|password)\b[*: ]{2,6}`?[\w.@-]+`? \/ `?(?<bare>[^\s`]+)/dgiu,
   new RegExp(String.raw`(?:${LABEL}|\bpassword )[\x60"“'](?<bare>[^\s\x60"”'][^\n\x60"”']*)[\x60"”']`, 'dgiu'),
   new RegExp(
-    String.raw`(?:${LABEL}|\bpassword )(?!1Password)(?<bare>(?=\S{4})(?=\S*(?:[\d@#%]|[!_]\w))\w[^\s\x60"]*[^\s\x60".,;*)])`,
+    String.raw`(?:${LABEL}|(?<![\w-])password )(?!1Password)(?<bare>(?=\S{4})(?=\S*(?:[\d@#%]|[!_]\w))\w[^\s\x60"]*[^\s\x60".,;*)])`,
     'dgiu',
+  ),
+  /\b(?:borg|restic|backup|repo(?:sitory)?|recovery|gpg|luks|licen[cs]e) key\*{0,2}(?::| is:?)\*{0,2} +[`"]?(?<bare>(?=[\w+/=-]*\d)[\w+/=-]{8,})(?![\w.]*\w)/dgiu,
+  // A passphrase of words has none of the small words that a sentence about a passphrase has.
+  new RegExp(
+    String.raw`\bpass ?phrase\*{0,2}(?::| is:?)\*{0,2} +(?<bare>(?:(?!${SMALL_WORD}\b)[\w-]+ ){2,11}(?!${SMALL_WORD}\b)[\w-]+)(?=[.,;]?\\?$|\. )`,
+    'dgimu',
   ),
   new RegExp(String.raw`${SECRET_NAME}\*{0,2}:\*{0,2} +(?<bare>\w[^\s"']*?)\\?$`, 'dgimu'),
 ];
@@ -68,6 +83,31 @@ export interface FoundSecret {
   end: number;
 }
 
+/** A password such as "postgres" is also a user name, so it must not be replaced everywhere. */
+export const isDistinctive = (value: string): boolean =>
+  value.length >= 6 && !/^(?:[a-z_-]{0,15}|[A-Z_]+|[A-Z][a-z]+)$/u.test(value);
+
+/** Finds secrets in a Markdown table, in the column below a "Password" cell or in the cell next to it. */
+function findInTable(text: string): FoundSecret[] {
+  const rows = [...text.matchAll(/^[ \t]*\|.*\w.*/gmu)].map((row) =>
+    [...row[0].matchAll(/(?<=\|)((?:\\.|[^|\\])+)/gu)].map(({ 0: cell, index }) => {
+      const value = cell.replace(/^[\s*`]+/u, '').replace(/(?<![\s*`:])[\s*`:]+$/u, '');
+      const start = row.index + index + cell.indexOf(value);
+      return { value, start, end: start + value.length };
+    }),
+  );
+  const namesSecret = (cell: { value: string } | undefined): boolean => isSecretName(cell?.value ?? '');
+  return rows.flatMap((row, index) =>
+    row.flatMap(({ value, start, end }, column) => {
+      const isBelow = index > 0 && namesSecret(rows[0]?.[column]);
+      const isBeside = column === 1 && (index > 0 || isDistinctive(value)) && namesSecret(row[0]);
+      // A table of secrets usually lists their names, and where they are stored.
+      const isName = /^[A-Z]+(?:\\?_[A-Z]+)+$/u.test(value) || /^\\?\$/u.test(value) || NO_SECRET.test(value);
+      return /^\S{4,}$/u.test(value) && !isName && (isBelow || isBeside) ? [{ start, end }] : [];
+    }),
+  );
+}
+
 /** Returns non-overlapping matches in document order. */
 export function findSecrets(text: string): FoundSecret[] {
   const found = [...ANYWHERE, ...IN_OUTPUT, ...IN_CODE, ...IN_SENTENCES].flatMap((pattern) =>
@@ -81,7 +121,7 @@ export function findSecrets(text: string): FoundSecret[] {
     }),
   );
   const kept: FoundSecret[] = [];
-  for (const one of found.sort((a, b) => a.start - b.start || b.end - a.end))
+  for (const one of [...found, ...findInTable(text)].sort((a, b) => a.start - b.start || b.end - a.end))
     if (one.start >= (kept.at(-1)?.end ?? 0)) kept.push(one);
   return kept;
 }

@@ -1,7 +1,7 @@
 /** Saves a runbook to the user's folder without overwriting changes that they have not seen. */
 import { hash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { createFolderDurably, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -10,8 +10,6 @@ import { readRunbookBytes } from '../format/read-runbook.ts';
 import { lintRunbook } from '../format/lint.ts';
 import { parseOutline } from '../format/outline.ts';
 import { parseOrReuse } from '../format/parse-recent.ts';
-import { readBesideOnDisk } from '../format/includes.ts';
-import { findSystem, SYSTEM_FILE } from '../system-file/read-system.ts';
 import type { LintFinding, Runbook } from '../../../contract/runbook.ts';
 
 /**
@@ -93,18 +91,6 @@ export function markReviewed(text: string): string {
       .flatMap((line, index) => (line.startsWith('unreviewed:') ? fence.contentLine - 1 + index : [])),
   );
   return lines.filter((_, index) => !flags.includes(index)).join('\n');
-}
-
-/**
- * Returns the path for a new system file next to the runbook, or null if the system already has one, which must not be
- * modified.
- */
-export function findFreeSystemFile(runbook: string, system: string): string | null {
-  const { system: found, faults } = findSystem(system, readBesideOnDisk(runbook));
-  if (found !== null || faults.length > 0) return null;
-  const own = join(dirname(runbook), `${system}.${SYSTEM_FILE}`);
-  const plain = join(dirname(runbook), SYSTEM_FILE);
-  return [plain, own].find((path) => !existsSync(path)) ?? null;
 }
 
 /** Sorts runbooks last, so a power failure during a save cannot leave a runbook without the files it references. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readRundeck } from '../../../../electron/engine/runbooks/authoring/formats/rundeck.ts';
+import { readRundeck } from '../../../../electron/engine/runbooks/authoring/import/formats/rundeck.ts';
 
 const job = (command: string, more = ''): string =>
   `- name: Restore\n${more}  sequence:\n    commands:\n    - ${command}\n`;

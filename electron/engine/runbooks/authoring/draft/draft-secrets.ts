@@ -1,7 +1,7 @@
 /** Finds the suspected secrets in a draft, and removes those that the user has not declared harmless. */
 import type { Item, Passage } from '../../../../contract/editor/draft.ts';
 import type { SuspectedSecret } from '../../../../contract/editor/methods.ts';
-import { findSecrets, REMOVED_SECRET } from '../find-secrets.ts';
+import { findSecrets, isDistinctive, REMOVED_SECRET } from '../find-secrets.ts';
 
 const CONTEXT_CHARACTERS = 60;
 
@@ -49,10 +49,6 @@ export function listSuspectedSecrets(items: readonly Item[], savedText: string):
     });
   return [...found.values()];
 }
-
-/** A password such as "postgres" is also a user name, so it must not be replaced everywhere. */
-const isDistinctive = (value: string): boolean =>
-  value.length >= 6 && !/^(?:[a-z_-]{0,15}|[A-Z_]+|[A-Z][a-z]+)$/u.test(value);
 
 /** Allows for Markdown backslash escapes before any punctuation. */
 function patternOf(value: string): RegExp {

@@ -1,0 +1,33 @@
+/** Marks the placeholders in shell code. */
+
+/** A shell parses `<name>` as two redirections, so placeholders use different delimiters during parsing. */
+export const BLANK = /‹([^›]+)›/gu;
+
+/** An argument such as NAME_OF_SNAPSHOT, BACKUP_ID or [ZONE], or one that is cut short with dots. */
+const UNBRACKETED =
+  /(?<=[^\s#] +|[\w-]=)(?:(?:NAME_OF|YOUR|REPLACE|INSERT)_[A-Z\d_]+|[A-Z][A-Z_]*_(?:ID|NAME|IP|HOST|ARN|TIMESTAMP)|\[[A-Z][A-Z_-]{2,40}\]|\w[\w-]{3,40}\.{3})(?=\s|$)/gu;
+const DATE_PATTERN = /(?<![A-Za-z%‹])YYYY(?:[-_T:/ ]?(?:MM|DD|HH|SS|mm|ss))+(?![^‹]*›)/gu;
+/** These commands take the name of a variable or of a stored secret. */
+const TAKES_NAMES = /^\s*(?:#|(?:echo|unset|read|for|local) |export [^=]*$)|\b(?:grep|printenv|secrets?)\b/u;
+
+export function markPlaceholders(text: string): string {
+  const lines = text.split('\n').map((line) => (TAKES_NAMES.test(line) ? line : markUnbracketed(line)));
+  return lines
+    .join('\n')
+    .replace(/(?<!<)<([A-Za-z](?:[\w .,:'’/()-]{0,100}[\w)])?)>/gu, (all, name: string) =>
+      text.includes(`</${name.split(' ')[0]}>`) ? all : `‹${name.replace(/['’()]/gu, '').replaceAll(' ', '·')}›`,
+    );
+}
+
+function markUnbracketed(line: string): string {
+  const isQuoted = (at: number): boolean =>
+    /["'<]/u.test(line.slice(0, at).replace(/\\.|'[^']*'|"(?:\\.|[^"\\])*"|<[^<>]*>|<[ <(]/gu, ''));
+  const marked = line.replace(UNBRACKETED, (word: string, at: number) =>
+    isQuoted(at) ? word : `‹${word.replace(/^\[|\]$|\.{3}$/gu, '')}›`,
+  );
+  return /<\w|\b(?:to_char|to_date|format)\b/iu.test(line) ? marked : marked.replace(DATE_PATTERN, '‹$&›');
+}
+
+export function unmarkPlaceholders(text: string): string {
+  return text.replace(BLANK, (_all, name: string) => `<${name.replaceAll('·', ' ')}>`);
+}
