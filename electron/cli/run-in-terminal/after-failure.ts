@@ -136,7 +136,11 @@ function unblock({ folder }: TerminalPrompt, view: RunView, { id }: StepView): P
   };
 }
 
-function showOutput({ folder, questions }: TerminalPrompt, view: RunView, { id, output }: StepView): PromptResult {
+export function showOutput(
+  { folder, questions }: TerminalPrompt,
+  view: RunView,
+  { id, output }: StepView,
+): PromptResult {
   const size = output?.size ?? 0;
   if (size > SHOWN_BYTES) questions.say(`    Last ${SHOWN_BYTES} of ${size} bytes:`);
   const { bytes } = folder.runs.readOutput(view.id, id, Math.max(0, size - SHOWN_BYTES), SHOWN_BYTES);

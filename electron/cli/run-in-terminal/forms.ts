@@ -28,7 +28,7 @@ export async function askForm(at: TerminalPrompt, view: RunView, step: StepView)
     case 'point-of-no-return':
       return noReturn(at, step);
     case 'parameter':
-      return askParameter(at, step);
+      return askParameter(at, view, step);
     case 'confirm-first':
       return askToConfirmFirst(at, step);
     case 'approval':

@@ -12,3 +12,11 @@ export function actionsShown({ rows = [] }: Pick<StepView, 'rows'>): NonNullable
 export function programsShown(step: Shown): string[][] {
   return [...step.commands, ...actionsShown(step).flatMap(({ commands }) => commands)];
 }
+
+/** Returns the command that was the last to finish with output, apart from `shown`. */
+export function findLatestOutput(steps: readonly StepView[], shown: StepView): StepView | null {
+  const printed = steps.filter(
+    (step) => step.kind === 'run' && step.id !== shown.id && step.finished_at !== null && (step.output?.size ?? 0) > 0,
+  );
+  return printed.sort((a, b) => Date.parse(b.finished_at ?? '') - Date.parse(a.finished_at ?? ''))[0] ?? null;
+}

@@ -11,6 +11,7 @@ import {
 import { stepStatusLabel } from '../../../components/texts.ts';
 import { waitingLabel } from '../waiting-label.ts';
 import { LINE_PANEL, LINES } from './texts.ts';
+import { findLatestOutput } from '../../../../../electron/contract/run/step-commands.ts';
 
 /** These statuses take precedence over a stage's notifications and cleanup steps. */
 const ACTIVE: ReadonlySet<RunLine['status']> = new Set(['ready', 'running', 'waiting', 'failed', 'unknown']);
@@ -83,10 +84,7 @@ export function watchedStep({ steps }: RunView, shown: StepView | null): StepVie
   if (shown === null || isWorking(shown)) return null;
   const running = steps.find(isWorking);
   if (running !== undefined || shown.state !== 'waiting') return running ?? null;
-  const printed = steps.filter(
-    (step) => step.kind === 'run' && step.id !== shown.id && step.finished_at !== null && (step.output?.size ?? 0) > 0,
-  );
-  return printed.sort((a, b) => Date.parse(b.finished_at ?? '') - Date.parse(a.finished_at ?? ''))[0] ?? null;
+  return findLatestOutput(steps, shown);
 }
 
 /**
