@@ -22,7 +22,7 @@ const commandsOf = (fields: Fields): (readonly string[])[] =>
     .map(({ words }) => withoutSudo(words));
 
 /** Returns the command and its environment as one text, with each parameter replaced by `valueOf`. */
-export function commandText(fields: Fields, valueOf: (name: string) => string): string {
+function commandText(fields: Fields, valueOf: (name: string) => string): string {
   const variables = Object.entries(fields.env ?? {}).flatMap(([name, value]) =>
     typeof value === 'string' ? `${name}=${value}` : [],
   );
@@ -31,7 +31,7 @@ export function commandText(fields: Fields, valueOf: (name: string) => string): 
 }
 
 /** Returns the hosts and buckets that are the same in a rehearsal as in a live run. */
-export function listUnchangedRemotes(fields: Fields, params: Params): string[] {
+function listUnchangedRemotes(fields: Fields, params: Params): string[] {
   if (commandsOf(fields).every(onlyReadsLocally)) return [];
   // A parameter that only repeats its value is the author's statement that the sandbox has the same name.
   const valueIn = (mode: 'default' | 'rehearsal') => (name: string) =>
@@ -41,7 +41,7 @@ export function listUnchangedRemotes(fields: Fields, params: Params): string[] {
 }
 
 /** Returns a client whose only sandbox value is a file, which is its input or output, and not its server. */
-export function findUndirectedClient(fields: Fields, params: Params): string | undefined {
+function findUndirectedClient(fields: Fields, params: Params): string | undefined {
   const rehearsalValues = valuesFilledInto(fields).map((name) => params[name]?.rehearsal ?? '');
   const usesTemporaryServer = [...stagesOf(fields).flat(), ...rehearsalValues]
     .flatMap(variablesIn)

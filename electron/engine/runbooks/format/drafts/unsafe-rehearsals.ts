@@ -45,13 +45,11 @@ export function refuseUnsafeRehearsal(runbook: Runbook): void {
     throw new EngineError('refused', unsafe.message, { hint: unsafe.fix, at: { file: runbook.path } });
 }
 
+/** Returns why a rehearsal must not run this command. */
 function findRisk({ step, fields }: ImportedStep, params: Params): string | undefined {
   const rehearsed = step.rehearsed ?? step.block;
-  return isLeftOut(rehearsed) ? undefined : findCommandRisk(fields, params, rehearsed.at?.confined === true);
-}
-
-/** Returns why a rehearsal must not run this command. */
-export function findCommandRisk(fields: Fields, params: Params, isConfined = false): string | undefined {
+  if (isLeftOut(rehearsed)) return undefined;
+  const isConfined = rehearsed.at?.confined === true;
   const mode = fields.modes?.rehearsal;
   const isReplaced = typeof mode === 'object';
   const stages = stagesOf(isReplaced ? mode : fields);
