@@ -51,11 +51,11 @@ it('waits at each step, shows it on the projector, and ends with a report', asyn
   await page.getByLabel(DATA_TIME.field.label).fill('2 h ago');
   await page.getByRole('dialog').getByLabel(/name/iu).fill('Kim');
   await page.getByRole('button', { name: DATA_TIME.dialog.label }).last().click();
-  await page.getByText('RPO met').waitFor();
+  await page.getByText('stated by Kim, not measured').waitFor();
   expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete, confirmed by people');
   await takePictures(opened, pictures, 'result');
   await page.locator('[data-primary]').click();
-  await page.frameLocator('iframe').getByText('stated by Kim, not measured').waitFor();
+  await page.frameLocator('iframe').getByRole('columnheader', { name: 'Last rehearsal' }).waitFor();
   await takePictures(opened, pictures, 'report');
   expect(opened.complaints).toEqual([]);
 });

@@ -171,7 +171,7 @@ describe('a run', () => {
   });
 
   it('is handed over while a step runs, signed by both', async () => {
-    await expect.poll(() => primaryLabel(page)).toMatch(/^Confirm as done/u);
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Done/u);
     await pressEnter(page);
     await expect.poll(() => stepHeading(page)).toContain('Is the regulator');
     await tabTo(page, page.locator('.ask .radio input').first());

@@ -24,9 +24,9 @@ import { goalLabel, KEY_OPENS } from '../support/escrow-texts.ts';
 import { CUSTODY, ENROL_KEY, GOALS, START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
 import { CEREMONY, IN_RUN, VERDICT } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
 import { SECRET } from '../../renderer/src/screens/run/questions/texts.ts';
-import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { startRun } from '../support/start-run.ts';
 import { enterToHide, enterToShow } from '../support/press-once.ts';
+import { WALK_LABELS } from '../../electron/contract/run/walk.ts';
 
 const pictures = join(ROOT, 'screenshots', 'escrow');
 const secret = randomBytes(32);
@@ -443,7 +443,7 @@ describe('escrow in the window', () => {
     await heading(/^Recorded and signed by/u).waitFor();
     expect(await primaryLabel(page)).toContain(IN_RUN.deliver);
     await enterToHide(page, dialog());
-    await expect.poll(() => primaryLabel(page)).toContain(NEXT_ACTION.confirmAsDone);
+    await expect.poll(() => primaryLabel(page)).toContain(WALK_LABELS.done);
     await look('run-after');
   });
 

@@ -159,7 +159,7 @@ describe('a flood of output', () => {
     await pressEnter(page, 'Run step 2');
     await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
     // The step may already have finished, in which case the run waits at the next step, which shows no terminal.
-    await expect.poll(() => primaryLabel(page), { timeout: 90_000 }).toMatch(/^Confirm/u);
+    await expect.poll(() => primaryLabel(page), { timeout: 90_000 }).toMatch(/^Done/u);
     await page.locator('.line-step', { hasText: 'Flood' }).click();
     await expect.poll(() => page.locator('.xterm-rows').textContent()).toContain('2500000');
     expect(opened.complaints).toEqual([]);

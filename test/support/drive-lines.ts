@@ -107,6 +107,8 @@ class CountingKeyboard {
         return;
       case 'decision':
         return this.#choose(answers.decisions?.[step]);
+      case 'walk':
+        return answers.decisions?.[step] === undefined ? undefined : this.#choose(answers.decisions[step]);
       case 'point-of-no-return':
         return this.#type(answers.point_of_no_return?.[step]);
       case 'attestation':

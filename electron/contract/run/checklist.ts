@@ -4,6 +4,7 @@ import { shellPipeline } from '../quoting.ts';
 import { type RunView, StepStatus, type StepView } from '../run.ts';
 import { countedSteps, judgeRun } from './outcome.ts';
 import { describeWalk, WalkAnswer } from './walk.ts';
+import { PLAIN_STATEMENTS } from './confirm-statement.ts';
 
 export const ChecklistRow = z.object({
   number: z.int(),
@@ -21,7 +22,7 @@ export const ChecklistStep = z.object({
   planned_s: z.number().nullable(),
   started_at: z.string().nullable(),
   prose: z.string(),
-  /** What the step asks beyond its text: a question with its options, a message, or checklist items. */
+  /** What the step asks beyond its text: a question with its options, a message, or what to confirm. */
   details: z.array(z.string()),
   command: z.string().nullable(),
   advice: z.string().nullable(),
@@ -43,10 +44,11 @@ export const ProjectedRehearsal = z.object({
 export type ProjectedRehearsal = z.infer<typeof ProjectedRehearsal>;
 
 export function listStepDetails({ asks, title, prose }: StepView): string[] {
-  const isNew = (text: string): boolean => text.trim() !== '' && !`${title}\n${prose}`.includes(text.trim());
+  const known = [title, prose, ...Object.values(PLAIN_STATEMENTS)].join('\n');
+  const isNew = (text: string): boolean => !known.includes(text.trim());
   if (asks?.kind === 'decide') return [asks.question, ...asks.options.map(({ label }) => label)].filter(isNew);
   if (asks?.kind === 'notify') return [asks.draft].filter(isNew);
-  return asks?.kind === 'manual' ? asks.checklist : [];
+  return asks?.kind === 'manual' ? [asks.confirm, ...asks.checklist].filter(isNew) : [];
 }
 
 function toChecklistStep(step: StepView): ChecklistStep {

@@ -9,3 +9,6 @@ export function splitStatement(text: string): { statement: string; items: string
 }
 
 export const statementLines = (text: string): string[] => text.split(/\n(?=- )/u);
+
+/** The statements of the editor's manual steps. They add nothing to a step's text. */
+export const PLAIN_STATEMENTS = { step: 'This step is done.', check: 'The check has passed.' } as const;

@@ -140,8 +140,7 @@ function statusOf(steps: readonly StepView[]): LineStatus {
 /** A stage is only done if all of its steps actually succeeded. */
 function endOf(steps: readonly StepView[]): LineStatus {
   const work = steps.filter(({ id }) => !steps.some((other) => other.id.startsWith(`${id}/`)));
-  const isDone = ({ state, simulated, walked }: StepView): boolean =>
-    state === 'succeeded' && (!simulated || walked !== undefined);
+  const isDone = ({ state, simulated }: StepView): boolean => state === 'succeeded' && !simulated;
   const shortfall = steps.findLast((step) => step.shortfall !== undefined)?.shortfall;
   if (shortfall === 'not-restored' || (shortfall === 'partial' && work.some(isDone))) return shortfall;
   if (steps.every(isDone)) return steps.some(({ differs }) => differs !== undefined) ? 'different' : 'done';

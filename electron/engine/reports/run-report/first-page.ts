@@ -131,7 +131,7 @@ function resultBoxes({ results, execution, walk }: Report): Element {
       measured(results.rpo),
       hasUnrestored(results.coverage) ? statusMark('bad', NOT_RESTORED) : judged(results.rpo),
     ),
-    walk !== undefined
+    walk !== undefined && asserted.length === 0
       ? box(...countWalked(walk))
       : box(
           'Result checks',

@@ -23,7 +23,7 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { type StatusLabel, NOT_RESTORED_LABEL } from '../../components/texts.ts';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime, systemName } from '../../wording.ts';
-import { END, FIGURES, HEALTH_LABELS, noObjectiveLabel, objectiveLabel } from './texts.ts';
+import { END, FIGURES, HEALTH_LABELS, noObjectiveLabel, objectiveLabel, WITHIN_RTO_BY_PEOPLE } from './texts.ts';
 
 /** `view` is the system's last run. */
 type SystemResult = IncidentSystem & { view: RunView | undefined };
@@ -176,6 +176,8 @@ export function Figures({ summary, runs }: { summary: IncidentSummary; runs: rea
   const period = FIGURES.period(formatDayTime(summary.since, now), isDown ? null : time(last));
   // The time of a rehearsal means little without what it covered.
   const basis = describeRehearsals(runs);
+  const statedBy = runs.find(({ rpo }) => rpo.stated_by !== undefined)?.rpo.stated_by;
+  const isByPeople = systems.every(({ view }) => view?.coverage?.scope === 'attended' && view.rto.met === true);
   const unrestored = systems.flatMap(({ not_restored }) => not_restored ?? []);
   return (
     <div className="figures-trio">
@@ -184,6 +186,7 @@ export function Figures({ summary, runs }: { summary: IncidentSummary; runs: rea
         title={FIGURES.recoveryTime}
         value={isDown ? FIGURES.notRecovered : undefined}
         note={basis === null ? period : capitalize(basis)}
+        {...(isByPeople && { status: WITHIN_RTO_BY_PEOPLE })}
         rows={systems.map((result) => ({
           result,
           seconds: result.down_s,
@@ -194,7 +197,7 @@ export function Figures({ summary, runs }: { summary: IncidentSummary; runs: rea
       <Objective
         name="RPO"
         title={FIGURES.dataLoss}
-        note={FIGURES.restoredTo(time(oldest))}
+        note={FIGURES.restoredTo(time(oldest), statedBy)}
         value={systems.some(hasData) ? undefined : FIGURES.noData}
         {...(unrestored.length > 0 && {
           status: NOT_RESTORED_LABEL,

@@ -34,7 +34,10 @@ export const FIGURES = {
   notMeasured: 'Not measured',
   period: (from: string, to: string | null) =>
     to === null ? `The incident started at ${from} UTC` : `From the incident start at ${from} to ${to} UTC`,
-  restoredTo: (time: string | null) => (time === null ? '' : `Restored to ${time} UTC`),
+  restoredTo: (time: string | null, statedBy: string | undefined) => {
+    if (time === null) return '';
+    return `Restored to ${time} UTC${statedBy === undefined ? '' : `, stated by ${statedBy}, not measured`}`;
+  },
   objective: (name: Objective) => `Targets are each system’s ${SPELLED_OUT[name]}`,
   objectives: `Targets: ${SPELLED_OUT.RTO} and ${SPELLED_OUT.RPO}.`,
   target: (seconds: number | null) => (seconds === null ? 'no target' : `target ${formatDuration(seconds)}`),
@@ -51,6 +54,8 @@ export function objectiveLabel(name: Objective, isMet: boolean | null): StatusLa
     ? { word: `${name} met`, shape: 'sensed', tone: 'green' }
     : { word: `${name} missed`, shape: 'failed', tone: 'red' };
 }
+
+export const WITHIN_RTO_BY_PEOPLE: StatusLabel = { word: 'Within RTO', shape: 'confirmed', tone: 'green' };
 
 export const noObjectiveLabel = (name: Objective): StatusLabel => ({
   word: `No ${name}`,

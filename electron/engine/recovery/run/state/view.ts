@@ -34,7 +34,7 @@ import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { effectOf, ProductionComparison } from '../../../../contract/production-comparison.ts';
 import { listHealthReports, listImpliedHealth, loadHealthReport } from './health-results.ts';
 import { findJobsOnlyCheck, lacksServer, listOmittedRestores, listRestores } from './unrestored.ts';
-import { isWalked } from './walk.ts';
+import { isWalked, plannedExtraMs } from './walk.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
   if (run.finished !== null) return run.finished.state;
@@ -130,7 +130,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     slack_s:
       rto.target_s === null || expected === null || run.created.outage_at === null
         ? null
-        : wholeSeconds(Date.parse(run.created.outage_at) + rto.target_s * 1000 - expected),
+        : wholeSeconds(Date.parse(run.created.outage_at) + rto.target_s * 1000 - plannedExtraMs(run) - expected),
     messages: messageSchedule(run, (audience) => audience.when === undefined || sources.wanted?.(audience) !== false),
     audiences: viewAudiences(run, {
       now,

@@ -76,3 +76,9 @@ export function applyWalkAnswer(
   const reason = answer === 'done' ? null : WALK_LABELS[answer];
   finish(run, step, answer === 'failed' ? 'overridden' : 'succeeded', reason, at);
 }
+
+/** Returns how much longer the steps that were talked through would have taken than their discussion. */
+export function plannedExtraMs(run: RunState): number {
+  const { planned_s = 0, discussed_s = 0 } = summariseWalk(run) ?? {};
+  return (planned_s - discussed_s) * 1000;
+}

@@ -11,6 +11,7 @@ import { type CommandNames, compileCommand, isValidShell } from './command-text.
 import { findFreeName, type RunbookEntries, type SystemEntries, type TestedBackup } from './definitions.ts';
 import { readStepForm, readStoredFields } from './read-step.ts';
 import { asFields, type Fields, labelOfBlank, type Surroundings } from './surroundings.ts';
+import { PLAIN_STATEMENTS } from '../../../../contract/run/confirm-statement.ts';
 
 const ASSIGNED_SECRET = new RegExp(String.raw`(?<![\w-])([A-Z_][A-Z\d_]*)=(["']?)${REMOVED_SECRET}\2(?!\S)`, 'gu');
 /** These judge or replace the work of a step, so they do not survive a change of its kind. */
@@ -38,7 +39,7 @@ const isCommand = ({ kind, command }: StepForm): boolean =>
 
 const manual = ({ kind }: StepForm): Fields => ({
   kind: 'manual',
-  confirm: kind === 'health-check' ? 'The check has passed.' : 'This step is done.',
+  confirm: kind === 'health-check' ? PLAIN_STATEMENTS.check : PLAIN_STATEMENTS.step,
 });
 
 /** The two forms of a command share their blanks, and a stored step keeps the names of its own. */

@@ -115,7 +115,9 @@ function LineHead({ line, isOpen, isParallel, onOpen }: LineHeadProps) {
   const { status, elapsed_s, target_s, forecast_start } = line;
   const target = target_s === null ? '' : formatDuration(target_s);
   const isWordOnly = status === 'done' && line.steps.every((step) => stepStatusLabel(step).shape === 'confirmed');
-  const leftOut = line.steps.filter(({ state, simulated }) => simulated || state === 'skipped').length;
+  const leftOut = line.steps.filter(
+    ({ state, simulated, walked }) => (simulated && !walked) || state === 'skipped',
+  ).length;
   const label = lineStatusLabel(status);
   const { word, shape, tone } = isWordOnly ? { ...label, word: LINES.confirmed, shape: 'confirmed' as const } : label;
   return (
