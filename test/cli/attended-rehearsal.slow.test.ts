@@ -21,6 +21,7 @@ it('walks through a manual plan in a terminal, and reports what people have stat
   await answer('d');
   await kim.at('false restore ledger-db');
   await answer('t');
+  await kim.at('To: Regulator');
   await kim.at('do not send it');
   await answer('d', 'Print the phone number');
   await kim.at('Make this an action item?', 'y');

@@ -35,7 +35,7 @@ export async function askForm(at: TerminalPrompt, view: RunView, step: StepView)
       showCommands(at, step);
       return askApproval(at, view, step);
     case 'walk':
-      return askWalk(at, step);
+      return askWalk(at, view, step);
     case 'secret':
       return secret(at, step);
     case 'attestation':

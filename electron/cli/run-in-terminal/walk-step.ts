@@ -15,19 +15,19 @@ import { askYesOrNo, indent, type PromptResult, showCommands, type TerminalPromp
 const ANSWERS = { done: 'done', talked: 'talked', could: 'failed' } as const satisfies Record<string, WalkAnswer>;
 const PROMPT = '[d]one, [t]alked through or [c]ould not do it (? for more options): ';
 
-function showStep(at: TerminalPrompt, step: StepView): void {
+function showStep(at: TerminalPrompt, view: RunView, step: StepView): void {
   const { questions, terminal } = at;
   if (step.role !== null) questions.say(`  Owner: ${step.role}`);
   if (step.budget_s !== null) questions.say(`  Planned time: ${formatDuration(step.budget_s)}`);
   if (step.asks?.kind === 'decide') questions.say(`  ${step.asks.question}`);
-  else for (const detail of listStepDetails(step)) questions.say(indent(detail, '    '));
+  else for (const detail of listStepDetails(view, step)) questions.say(indent(detail, '    '));
   showCommands({ questions }, step);
   questions.say(`  ${terminal.paint('amber', describeWalk(step.kind))}`);
 }
 
-export async function askWalk(at: TerminalPrompt, step: StepView): Promise<PromptResult> {
+export async function askWalk(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { questions, signal } = at;
-  showStep(at, step);
+  showStep(at, view, step);
   const options = step.asks?.kind === 'decide' ? step.asks.options.map(({ id, label }) => ({ id, name: label })) : [];
   const option = options.length === 0 ? undefined : await chooseFrom(at, options, 'Select an option by number: ');
   if (option === null) return 'other-ways';

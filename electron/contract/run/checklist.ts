@@ -43,15 +43,18 @@ export const ProjectedRehearsal = z.object({
 });
 export type ProjectedRehearsal = z.infer<typeof ProjectedRehearsal>;
 
-export function listStepDetails({ asks, title, prose }: StepView): string[] {
+export function listStepDetails({ audiences }: RunView, { asks, title, prose }: StepView): string[] {
   const known = [title, prose, ...Object.values(PLAIN_STATEMENTS)].join('\n');
   const isNew = (text: string): boolean => !known.includes(text.trim());
   if (asks?.kind === 'decide') return [asks.question, ...asks.options.map(({ label }) => label)].filter(isNew);
-  if (asks?.kind === 'notify') return [asks.draft].filter(isNew);
+  if (asks?.kind === 'notify') {
+    const audience = audiences.find(({ id }) => id === asks.audience)?.title ?? asks.audience;
+    return [`To: ${audience}`, asks.draft].filter(isNew);
+  }
   return asks?.kind === 'manual' ? [asks.confirm, ...asks.checklist].filter(isNew) : [];
 }
 
-function toChecklistStep(step: StepView): ChecklistStep {
+function toChecklistStep(view: RunView, step: StepView): ChecklistStep {
   return {
     number: step.number,
     title: step.title,
@@ -59,7 +62,7 @@ function toChecklistStep(step: StepView): ChecklistStep {
     planned_s: step.budget_s,
     started_at: step.started_at,
     prose: step.prose,
-    details: listStepDetails(step),
+    details: listStepDetails(view, step),
     command: step.commands.length === 0 ? null : shellPipeline(step.commands),
     advice: step.is_walked === true ? describeWalk(step.kind) : null,
   };
@@ -74,7 +77,7 @@ export function toChecklist(view: RunView): Checklist {
     answer: walked?.answer ?? null,
     is_simulated: simulated,
   }));
-  return { rows, current: current === undefined ? null : toChecklistStep(current) };
+  return { rows, current: current === undefined ? null : toChecklistStep(view, current) };
 }
 
 /** Each step that was talked through moves the clock by the difference between its planned time and its discussion. */

@@ -85,7 +85,7 @@ function Body({ run, view, step, onDialog }: Pick<CurrentStepProps, 'run' | 'vie
     return (
       <>
         {head}
-        <WalkQuestion key={step.id} run={run} step={step} />
+        <WalkQuestion key={step.id} run={run} view={view} step={step} />
       </>
     );
   const gate = inlineConfirmation(view, step);

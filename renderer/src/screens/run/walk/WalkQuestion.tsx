@@ -1,6 +1,6 @@
 /** A step of an attended rehearsal that people do or talk through, with its three answers. */
 import { use, useState } from 'react';
-import type { StepView } from '../../../../../electron/contract/run.ts';
+import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { listStepDetails } from '../../../../../electron/contract/run/checklist.ts';
 import { describeWalk, MAX_WALK_NOTE_LENGTH, WALK_LABELS } from '../../../../../electron/contract/run/walk.ts';
 import { Button } from '../../../components/Buttons.tsx';
@@ -16,7 +16,7 @@ import { StepCommands } from '../StepCommands.tsx';
 import type { RunSession } from '../use-run.ts';
 import { WALK } from './texts.ts';
 
-export function WalkQuestion({ run, step }: { run: RunSession; step: StepView }) {
+export function WalkQuestion({ run, view, step }: { run: RunSession; view: RunView; step: StepView }) {
   const [note, setNote] = useState('');
   const [isActionItem, setActionItem] = useState(false);
   const [option, setOption] = useState('');
@@ -33,7 +33,7 @@ export function WalkQuestion({ run, step }: { run: RunSession; step: StepView })
   return (
     <>
       <Prose text={step.prose} />
-      {decision === null && listStepDetails(step).map((detail, index) => <Prose key={index} text={detail} />)}
+      {decision === null && listStepDetails(view, step).map((detail, index) => <Prose key={index} text={detail} />)}
       <StepCommands step={step} />
       <Notice tone="grey" shape="sim">
         {describeWalk(step.kind)}
