@@ -42,6 +42,7 @@ function StepActions({ step, steps, items, apply }: Props) {
     [passages, command, stored],
   );
   const offered = [
+    { ...ITEM_ACTIONS.editText, applies: stored?.isListed !== true },
     { ...ITEM_ACTIONS.split, applies: isSplittable },
     { ...ITEM_ACTIONS.join, applies: canJoin(items, step.key) },
     { ...ITEM_ACTIONS.makeText, applies: stored?.isListed !== true },

@@ -66,10 +66,12 @@ export function select(state: EditorState, key: string | null): EditorState {
   return state.selected === key ? state : { ...finishText(state), selected: key, field: null };
 }
 
-export const editText: Change = (state) =>
-  state.selected === FRONT_KEY || findItem(state, state.selected) !== undefined
-    ? { ...state, editing: state.selected }
-    : state;
+/** A listed step of a rebuild has no text. */
+export const editText: Change = (state) => {
+  const item = findItem(state, state.selected);
+  const hasText = item?.type === 'step' ? item.stored?.isListed !== true : item !== undefined;
+  return hasText || state.selected === FRONT_KEY ? { ...state, editing: state.selected } : state;
+};
 
 /** Adds an empty passage below the selection, or at the end, and opens it. */
 export const addText: Change = (state) => {
