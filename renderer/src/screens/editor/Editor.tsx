@@ -55,8 +55,6 @@ export function Editor({ opened, from }: { opened: OpenedDraft; from: Route }) {
       <EditorHead state={state} systems={setting.systems} parts={parts} shownIndex={shownIndex} apply={apply} />
       <div className="editor-notices">
         {setting.readOnly !== null && <Notice tone="amber">{setting.readOnly}</Notice>}
-        <ErrorMessage error={review.error} />
-        <Problems problems={problems.get(null)} />
         <Secrets secrets={review.result?.secrets ?? []} harmless={draft.harmless} apply={apply} />
       </div>
       <div className="editor-panes">
@@ -89,6 +87,11 @@ export function Editor({ opened, from }: { opened: OpenedDraft; from: Route }) {
             />
           )}
         </Checklist>
+      </div>
+      {/* These come and go, so they must not shift the passages under the pointer. An empty checklist has its own advice. */}
+      <div className="editor-notices">
+        <ErrorMessage error={review.error} />
+        {steps.length > 0 && <Problems problems={problems.get(null)} />}
       </div>
       <EditorFoot
         draft={draft}
