@@ -4,8 +4,9 @@ import { commandFolder, wikiRunbook } from '../support/command-folder.ts';
 import { LEDGER_FRONT, LEDGER_STEPS } from '../support/ledger-plan.ts';
 
 it('walks through a manual plan in a terminal, and reports what people have stated', async () => {
-  const cli = commandFolder();
+  const cli = commandFolder({ PASS: 'amber buoys drift slowly' });
   onTestFinished(() => cli.remove());
+  await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
   const text = wikiRunbook(`## Recover\n\n${LEDGER_STEPS}`).replace('targets: { rto: 1h }', LEDGER_FRONT);
   const argv = ['rehearse', cli.write('plan.runbook.md', text), '--data-dir', cli.data];
   const kim = spawnInTerminal(argv, { cwd: cli.folder, env: { PATH: process.env['PATH'] ?? '' } });
@@ -33,4 +34,7 @@ it('walks through a manual plan in a terminal, and reports what people have stat
   const { stdout } = await cli.run('report', 'last', '--format', 'md');
   expect(stdout).toContain('stated by Kim, not measured');
   expect(stdout).toMatch(/Print the phone number \| Compliance officer/u);
+  await cli.run('report', 'sign', 'last', '--as', 'kim', '--passphrase-env', 'PASS');
+  await cli.run('report', 'last', '--output', 'report.html');
+  expect(await cli.run('report', 'verify', 'report.html')).toMatchObject({ status: 0 });
 });
