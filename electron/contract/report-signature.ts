@@ -1,6 +1,7 @@
 /** Report signatures (signer, role and revision) and the result of verifying them. */
 import { z } from 'zod';
 import { formatUtcDateTime, pluralize } from './wording.ts';
+import { ActionItem } from './after-action.ts';
 
 /** All fields except `vkey` are part of the signed note. */
 export const ReportSignature = z.object({
@@ -44,6 +45,8 @@ export const ReportStatus = z.object({
   ),
   /** Fields that have been neither entered nor measured. */
   open: z.array(z.string()),
+  /** The items of a tabletop exercise's improvement plan that need an owner or a due date before it can be signed. */
+  unassigned: z.array(ActionItem.pick({ id: true, runbook: true, title: true, owner: true, due: true })).optional(),
 });
 export type ReportStatus = z.infer<typeof ReportStatus>;
 

@@ -15,7 +15,7 @@ import { expectAccessible, takePictures } from '../support/look.ts';
 import { CONTACTS } from '../../renderer/src/screens/people/texts.ts';
 import { CONTACT, NOTIFY } from '../../renderer/src/screens/run/comms/texts.ts';
 import { ABORT, HANDOVER } from '../../renderer/src/screens/run/dialogs/texts.ts';
-import { startRun } from '../support/start-run.ts';
+import { startRun, startTabletop } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 import { goTo } from '../support/go-to.ts';
 import { enterToHide, enterToShow, pressEnter, pressToShow } from '../support/press-once.ts';
@@ -246,10 +246,7 @@ describe('a run', () => {
 describe('a tabletop', () => {
   it('sends nothing, follows the exercise clock, marks its messages and hides phone numbers', async () => {
     await goTo(page, 'Systems');
-    await startRun(page, { runbook, mode: 'tabletop' });
-    expect(await readRow('Partners and clients')).toContain('nothing due');
-    await expect.poll(() => primaryLabel(page)).toMatch(/^Start exercise/u);
-    await enterToHide(page, page.getByRole('button', { name: /^Start exercise/u }));
+    await startTabletop(page, runbook);
     await page.keyboard.press('p');
     await page.getByText(/^paused, started at/u).waitFor();
     expect(await readRow('Partners and clients')).toMatch(/in 1[45] min/u);

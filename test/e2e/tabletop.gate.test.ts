@@ -2,27 +2,35 @@
  * Runs a full tabletop exercise in the real app by keyboard: two windows, three injects, responses, an absence, the end
  * and the report.
  */
-import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import { primaryLabel, tabTo, typeHere } from '../support/drive-console.ts';
+import { goAnywhere, primaryLabel, tabTo, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { pick, press, write } from '../support/fill-in.ts';
 import { expectAccessible, resizeWindow, setTheme, wantsPictures } from '../support/look.ts';
 import { ACTIONS, CLOCKS, INJECT_FORM, NOTE } from '../../renderer/src/screens/tabletop/texts.ts';
-import { ADD_INJECT, END, PLAN } from '../../renderer/src/screens/tabletop/dialogs/texts.ts';
+import { ADD_INJECT, APPROVE, END, PLAN } from '../../renderer/src/screens/tabletop/dialogs/texts.ts';
 import { ENDED, FACTS } from '../../renderer/src/wall/texts.ts';
 import { MAX_PLAN_BYTES } from '../../electron/contract/tabletop/plan.ts';
 import { expectNothingCut } from '../support/projector.ts';
-import { startRun } from '../support/start-run.ts';
+import { CHOICE, INVITE } from '../../renderer/src/screens/drills/plan/texts.ts';
+import { PRACTISE } from '../../renderer/src/screens/drills/texts.ts';
+import { SYSTEMS } from '../../renderer/src/screens/home/texts.ts';
+import { ASSIGN, REPORT, SIGN_REPORT } from '../../renderer/src/screens/record/texts.ts';
+import { PLAN_ONLY } from '../../renderer/src/screens/system/texts.ts';
+import { FORM } from '../../renderer/src/components/texts.ts';
+import { commandFolder } from '../support/command-folder.ts';
+import { systemText } from '../support/system-folder.ts';
 import { TEXTS } from '../support/texts.ts';
 import { enterToHide, enterToShow, pressEnter, pressToShow } from '../support/press-once.ts';
 
-const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-tabletop-'));
+const PASSPHRASE = 'a long passphrase of Ruth';
+const here = commandFolder({ PASSPHRASE });
+const dataDir = here.data;
 const pictures = join(ROOT, 'screenshots', 'tabletop');
 const FIXTURE = join(ROOT, 'test', 'fixtures', 'tabletop');
 let opened: LaunchedConsole;
@@ -33,6 +41,13 @@ let dialog: Locator;
 beforeAll(async () => {
   mkdirSync(pictures, { recursive: true });
   cpSync(FIXTURE, join(dataDir, 'runbooks', 'harbour'), { recursive: true });
+  writeFileSync(
+    join(dataDir, 'runbooks', 'harbour', 'system.yaml'),
+    systemText({ system: 'harbour', title: 'Harbour' }),
+  );
+  mkdirSync(join(dataDir, 'scenarios'));
+  writeFileSync(join(dataDir, 'scenarios', 'fire.scenario.md'), SCENARIO);
+  await here.run('people', 'enroll', 'Ruth Adeyemi', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
   opened = await launchConsole({ dataDir });
   page = opened.page;
   dialog = page.getByRole('dialog');
@@ -43,7 +58,7 @@ afterEach(async ({ task }) => {
 });
 afterAll(async () => {
   await opened.close();
-  rmSync(dataDir, { recursive: true, force: true });
+  here.remove();
 });
 
 /** Takes screenshots of a window at both sizes and in both themes, and runs axe on it. */
@@ -76,11 +91,6 @@ async function note(key: string, words: string): Promise<void> {
   await typeHere(page, words);
   await saveNote(words);
 }
-async function person(name: string, role: string): Promise<void> {
-  await write(page, dialog.getByLabel('Name', { exact: true }), name);
-  await write(page, dialog.getByLabel('Role', { exact: true }), role);
-  await enterToShow(page, dialog.getByRole('cell', { name, exact: true }));
-}
 const clock = async (): Promise<string> => (await page.locator('.clock.big .v').textContent()) ?? '';
 const wallText = async (): Promise<string> => (await wall.locator('body').innerText()).replace(/\s+/gu, ' ');
 async function act(label: RegExp): Promise<void> {
@@ -94,43 +104,52 @@ async function jumpTo(time: string): Promise<void> {
   await enterToHide(page, dialog);
 }
 
+const PARTICIPANTS = 'Jonas Weidmann, operator\nHelena Brandt, vp';
+/** The team's own scenario has one late inject, so that the runbook's injects keep their order. */
+const SCENARIO = `# Fire\n\nLength: 60 min\n\n## Story\n\nThe hall of {{system|the port}} burned down last night.\n\n## Objectives\n\n- Keep the port open\n\n## 600 min: The insurer calls back\n\nThey ask for the logs.\n`;
+
 async function startTabletop(): Promise<void> {
-  await startRun(page, { runbook: 'Bring the harbour back', mode: 'tabletop' });
+  await goAnywhere(page, 'Exercises');
+  await press(page, page.getByRole('button', { name: PRACTISE.talkNamed('Bring the harbour back after a fire') }));
+  expect(await dialog.getByLabel(INVITE.runbook).inputValue()).toBe('harbour-table');
+  expect(await dialog.getByLabel(CHOICE.legend, { exact: true }).inputValue()).toBe('region-lost');
+  await dialog.getByLabel(CHOICE.legend, { exact: true }).selectOption('fire');
+  await dialog.getByLabel(INVITE.facilitator).fill('Ruth Adeyemi');
+  await dialog.getByLabel(INVITE.people, { exact: true }).fill(PARTICIPANTS);
+  await look(page, 'form');
+  await dialog.getByRole('button', { name: INVITE.start }).click();
   await page.locator('.inj').waitFor();
 }
 
 describe('a tabletop', () => {
-  it('is started from any screen, planned, and given participants', async () => {
+  it('of a plan is offered beside its rehearsals, and opens with the story', async () => {
+    await page.getByRole('button', { name: SYSTEMS.rehearseNamed('harbour') }).waitFor();
+    await look(page, 'plan-only-home');
+    await page.getByRole('region', { name: SYSTEMS.label }).getByText('Harbour').click();
+    await page.getByRole('region', { name: PLAN_ONLY.title }).waitFor();
+    await look(page, 'plan-only-system');
     await startTabletop();
-    await page.keyboard.press('g');
-    await dialog.waitFor();
+    await page.getByText('The hall of Harbour burned down last night.').waitFor();
+    await look(page, 'opening');
+    await pressToShow(page, 'g', dialog);
     expect(await dialog.getByLabel(PLAN.objectives).inputValue()).toBe(
-      'Find the key that fits the backup\nNobody guesses',
+      'Keep the port open\nFind the key that fits the backup\nNobody guesses',
     );
-    await write(page, dialog.getByLabel('Facilitator', { exact: true }), 'Ruth Adeyemi');
-    await write(page, dialog.getByLabel(PLAN.story), 'The hall burned down last night.');
-    await write(page, dialog.getByLabel(PLAN.lengthOptional), '60 min');
-    await look(page, 'plan');
-    await enterToHide(page, dialog);
-    await page.keyboard.press('r');
-    await dialog.waitFor();
-    await person('Jonas Weidmann', 'operator');
-    await person('Helena Brandt', 'vp');
-    await page.keyboard.press('Escape');
+    await dialog.getByLabel(PLAN.objectives).fill('Find the key that fits the backup\nNobody guesses');
+    await dialog.getByRole('button', { name: PLAN.submit }).click();
     await closes();
-    await look(page, 'planned');
   });
 
   it('opens a read-only second window for the projector', async () => {
     const coming = opened.app.waitForEvent('window');
     await page.keyboard.press('w');
     wall = await coming;
-    await wall.getByRole('heading', { name: 'Keys at the table' }).waitFor();
+    await wall.getByRole('heading', { name: 'Fire', exact: true }).waitFor();
     for (const words of [
-      'The hall burned down last night.',
+      'The hall of Harbour burned down last night.',
+      'Call the harbour master at ‹contact hidden›',
       'Nobody guesses',
       'no one outside the room',
-      'Time left 1:00:00',
     ])
       expect(await wallText()).toContain(words);
     expect(await wall.evaluate('document.body.dataset.mode')).toBe('tabletop');
@@ -140,8 +159,8 @@ describe('a tabletop', () => {
     await page.getByText('Participants see the story').waitFor();
   });
 
-  it('starts, walks through a step, and masks contact details', async () => {
-    await act(/^Start exercise/u);
+  it('walks through a step, and masks contact details', async () => {
+    await pressToShow(page, 't', page.locator('.prose'));
     await expect.poll(clock).not.toBe('H+0:00:00');
     await page.keyboard.press('p');
     await page.getByText(/^paused, started at/u).waitFor();
@@ -220,7 +239,7 @@ describe('a tabletop', () => {
     expect(await wallText()).not.toContain('phone list');
   });
 
-  it('blocks approval by an unreachable person, and continues once they are reachable', async () => {
+  it('takes the approval of a stand-in while the approver is unreachable', async () => {
     await page.keyboard.press('r');
     await dialog.waitFor();
     await tabTo(page, dialog.getByRole('button', { name: 'Edit Helena Brandt' }));
@@ -236,20 +255,7 @@ describe('a tabletop', () => {
     await enterToShow(page, dialog);
     await dialog.getByText('Unavailable: Helena Brandt (on a plane)').waitFor();
     await look(page, 'approval');
-    await page.keyboard.press('Escape');
-    await closes();
-    await page.keyboard.press('r');
-    await dialog.waitFor();
-    await tabTo(page, dialog.getByRole('button', { name: 'Edit Helena Brandt' }));
-    await page.keyboard.press('Enter');
-    await pick(page, dialog.getByLabel('Status'), 'present');
-    await write(page, dialog.getByLabel('Reason (optional)'), 'landed early');
-    await enterToShow(page, dialog.getByText('present: landed early'));
-    await page.keyboard.press('Escape');
-    await closes();
-    await enterToShow(page, dialog);
-    await tabTo(page, dialog.locator('.radio input').first());
-    await page.keyboard.press('Space');
+    await write(page, dialog.getByLabel(APPROVE.instead.label), 'Jonas Weidmann');
     await enterToHide(page, dialog);
     await jumpTo('H+2:10');
     await page.getByText(CLOCKS.timeLeft(true, false, 3600).label).waitFor();
@@ -295,6 +301,7 @@ describe('a tabletop', () => {
       'They compare the fingerprint with the register',
       'Find the key that fits the backup',
       'Jonas Weidmann',
+      'Bring the harbour back after a fire',
       'The paper phone list has two old numbers',
     ])
       expect(text).toContain(words);
@@ -302,10 +309,21 @@ describe('a tabletop', () => {
     expect(opened.complaints).toEqual([]);
   });
 
+  it('is signed once its action items have owners and dates', async () => {
+    await press(page, page.getByRole('button', { name: REPORT.sign }));
+    await dialog.getByLabel(FORM.passphrase).fill(PASSPHRASE);
+    await dialog.getByText(ASSIGN.needOwner).waitFor();
+    await dialog.getByLabel(ASSIGN.owner).first().fill('Helena Brandt');
+    await look(page, 'sign');
+    await dialog.getByRole('button', { name: ASSIGN.rest('Ruth Adeyemi') }).click();
+    await dialog.getByRole('button', { name: SIGN_REPORT.dialog.label }).click();
+    await closes();
+    await page.locator('.signed').getByText('Ruth Adeyemi').waitFor();
+  });
+
   it('shows the longest allowed inject without truncation, and stores its response', async () => {
     await startTabletop();
     await page.keyboard.press('w');
-    await act(/^Start exercise/u);
     await wall.getByText('Situation').waitFor();
     await pressToShow(page, 'i', dialog);
     const sentence = 'The insurer asks for the logs of last night, and for the name of the person who decides. ';

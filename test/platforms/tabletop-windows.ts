@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT } from '../../scripts/places.mjs';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
-import { startRun } from '../support/start-run.ts';
+import { startTabletop } from '../support/start-run.ts';
 
 /** Returns the environment for a program that uses this Wayland socket and no X server. */
 export const waylandEnv = (folder: string, socket: string): Record<string, string> => ({
@@ -31,8 +31,7 @@ export async function openConsole(env: Record<string, string>): Promise<Launched
 
 export async function openParticipantsWindow({ app, page }: LaunchedConsole): Promise<void> {
   await page.getByRole('navigation', { name: 'Main' }).waitFor();
-  await startRun(page, { runbook: 'Bring the harbour back', mode: 'tabletop' });
-  await page.locator('.inj').waitFor();
+  await startTabletop(page, 'Bring the harbour back');
   const [wall] = await Promise.all([app.waitForEvent('window'), page.keyboard.press('w')]);
-  await wall.getByRole('heading', { name: 'Keys at the table' }).waitFor();
+  await wall.getByRole('heading', { name: 'Ransomware' }).waitFor();
 }

@@ -1,7 +1,8 @@
 /** Starts a run from Home by keyboard. Every e2e test that needs a run uses this. */
 import type { Locator, Page } from 'playwright';
 import { vi } from 'vitest';
-import type { Mode } from '../../electron/contract/vocabulary.ts';
+import type { StartMode } from '../../renderer/src/app/route.ts';
+import { INVITE, PLANNER } from '../../renderer/src/screens/drills/plan/texts.ts';
 import { PRACTISE } from '../../renderer/src/screens/drills/texts.ts';
 import { setExamplesHidden } from '../../electron/engine/runbooks/format/examples.ts';
 import { EXAMPLES } from '../../renderer/src/screens/home/texts.ts';
@@ -14,7 +15,7 @@ import { enterToHide, isEnterReady } from './press-once.ts';
 export interface StartAnswers {
   /** Search text whose first match is the runbook, such as its ID. */
   runbook: string;
-  mode: Mode;
+  mode: StartMode;
   /** Incident start in UTC. Required for a live run. */
   outage?: string;
   operator?: string;
@@ -27,10 +28,7 @@ export async function answerStart(
   page: Page,
   { runbook, mode, outage, operator, values = {} }: StartAnswers,
 ): Promise<Locator> {
-  if (mode === 'tabletop') {
-    await goAnywhere(page, 'Exercises');
-    await press(page, page.getByRole('button', { name: PRACTISE.chooseExample }));
-  } else await goAnywhere(page, 'Start recovery');
+  await goAnywhere(page, 'Start recovery');
   const screen = page.locator('.startpage');
   const search = screen.getByLabel(PICKER.search);
   await screen.locator('.start-actions').waitFor();
@@ -80,6 +78,19 @@ export async function submitStart(page: Page): Promise<void> {
 export async function startRun(page: Page, answers: StartAnswers): Promise<void> {
   await answerStart(page, answers);
   await submitStart(page);
+}
+
+/** @param runbook A part of its title. */
+export async function startTabletop(page: Page, runbook: string): Promise<void> {
+  await goAnywhere(page, 'Exercises');
+  await press(page, page.getByRole('button', { name: PLANNER.plan }));
+  const form = page.getByRole('dialog');
+  const select = form.getByLabel(INVITE.runbook);
+  await select.selectOption(await select.locator('option', { hasText: runbook }).first().getAttribute('value'));
+  await form.getByLabel(INVITE.facilitator).fill('Ruth Adeyemi');
+  await form.getByLabel(INVITE.people, { exact: true }).fill('Kim Lee, IT');
+  await form.getByRole('button', { name: INVITE.start }).click();
+  await page.locator('.inj').waitFor();
 }
 
 /** Starts the practice run, which needs nothing on the laptop, and waits for the run screen. */

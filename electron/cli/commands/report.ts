@@ -26,6 +26,7 @@ import { reportProofCommand } from './report-proof.ts';
 import { reportYearCommand } from './report-year.ts';
 import { wholeNumber } from '../option-values.ts';
 import { notEndedRefusal } from '../../engine/reports/run-report/reports.ts';
+import { refuseUnassigned } from '../../engine/reports/run-report/unassigned-items.ts';
 
 interface Options {
   format: ReportFormat | 'pdf';
@@ -184,7 +185,9 @@ function signCommand(): CliCommand {
         throw new EngineError('refused', `"${options.as}" is not enrolled.`, {
           hint: 'To list enrolled people and their IDs, run: blackstart people list',
         });
-      const role = options.role ?? onlyRole(reports.status(view), options.as);
+      const status = reports.status(view);
+      const role = options.role ?? onlyRole(status, options.as);
+      refuseUnassigned(status.unassigned);
       return printStatus(
         session.terminal,
         await reports.sign(view, {

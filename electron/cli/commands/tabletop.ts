@@ -5,9 +5,8 @@ import { AskedFact, GivenFacts } from '../../contract/scenario/facts.ts';
 import { listUsedFacts } from '../../contract/scenario/fill-scenario.ts';
 import { fillText } from '../../contract/scenario/fill-text.ts';
 import { SCENARIO_SUFFIX } from '../../contract/scenario/scenario.ts';
-import { readCompany } from '../../engine/features/plan-tabletop/company-facts.ts';
 import { createUnattendedTabletop, planTabletop } from '../../engine/features/plan-tabletop/start-tabletop.ts';
-import { createScenarioExercise, toPaperSource } from '../../engine/recovery/tabletop/scenario/scenario-exercise.ts';
+import { toPaperSource } from '../../engine/recovery/tabletop/scenario/scenario-exercise.ts';
 import {
   findScenario,
   listScenarios,
@@ -24,8 +23,10 @@ import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../w
 import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
 import { findSystem, listSystems } from '../../engine/data-folder/open/find-system.ts';
 import { RUNBOOK_SUFFIX, runbooksIn } from '../../engine/runbooks/format/library.ts';
-import { type RunOptions, withRunOptions } from '../run-options.ts';
+import { readRunParams, type RunOptions, withRunOptions } from '../run-options.ts';
 import { startExercise } from './run.ts';
+import { chooseRunbook } from '../system-argument.ts';
+import type { ActionItem } from '../../contract/after-action.ts';
 
 const SCENARIO_ARGUMENT = ['<scenario>', 'scenario ID or path'] as const;
 const FACT_OPTION = [
@@ -34,8 +35,11 @@ const FACT_OPTION = [
   appendParam,
 ] as const;
 
+const RUNBOOK_OPTION = ['--runbook <name>', 'walk through this system or runbook during the scenario'] as const;
+
 interface FactOptions {
   fact?: Record<string, string>;
+  runbook?: string;
 }
 
 export function tabletopCommand(): CliCommand {
@@ -51,6 +55,13 @@ const isPath = (name: string): boolean => /[/\\.]/u.test(name);
 
 function openScenario({ dataDir, path }: Session, named: string): ScenarioFile {
   return isPath(named) ? readScenarioFile(path(named)) : findScenario(dataDir, named);
+}
+
+async function findWalked(session: Session, { runbook: name }: FactOptions) {
+  if (name === undefined) return undefined;
+  const { library } = session.reader();
+  const id = await chooseRunbook(session, library, name);
+  return { id, runbook: library.find(id).runbook };
 }
 
 function readGivenFacts({ fact = {} }: FactOptions): GivenFacts {
@@ -92,15 +103,22 @@ function showCommand(): CliCommand {
     .description('validate a scenario and preview it with facts from this laptop; no exercise is started')
     .argument(...SCENARIO_ARGUMENT)
     .option(...FACT_OPTION)
+    .option(...RUNBOOK_OPTION)
     .option(...SHEET_OPTION)
     .option(...HANDOUT_OPTION)
     .example('blackstart tabletop show ransomware --fact insurer="Example Mutual"')
     .handle(async (session, named: string, options: FactOptions & PaperFiles) => {
       const { terminal, folderOptions } = session;
       const file = openScenario(session, named);
-      const company = await readCompany(folderOptions, readGivenFacts(options));
-      const { facts } = company;
-      const source = toPaperSource(createScenarioExercise(file, company, {}, folderOptions.clock.now()), []);
+      const walked = await findWalked(session, options);
+      const exercise = await planTabletop(
+        folderOptions,
+        file,
+        {},
+        { given: readGivenFacts(options), runbook: walked?.runbook },
+      );
+      const { facts } = exercise;
+      const source = toPaperSource(exercise, []);
       const { plan, injects } = source;
       const unknown = listUsedFacts(file.scenario).filter((name) => facts[name] === undefined);
       const isOnPaper = (options.sheet ?? options.handout) !== undefined;
@@ -130,7 +148,7 @@ function copyCommand(): CliCommand {
 
 type ExerciseOptions = FactOptions & RunOptions & { facilitator?: string };
 
-const SCENARIO_FLAGS = ['--fact', '--facilitator'];
+const SCENARIO_FLAGS = ['--fact', '--facilitator', '--runbook'];
 const SHARED_FLAGS = ['--answers', '--json-lines'];
 
 function runCommand(): CliCommand {
@@ -140,21 +158,55 @@ function runCommand(): CliCommand {
     )
     .argument('<name>', 'scenario, system or runbook')
     .option(...FACT_OPTION)
+    .option(...RUNBOOK_OPTION)
     .option('--facilitator <name>', 'name of the facilitator');
   return withRunOptions(command, 'tabletop')
-    .note('A scenario takes --answers, --fact and --facilitator. The other options are for a system or runbook.')
+    .note(
+      'A scenario takes --answers, --fact, --facilitator and --runbook with --param. The other options are for a system or runbook.',
+    )
     .example('blackstart tabletop ransomware --answers table.yaml --facilitator "Kim Lee"')
-    .handle((session, name: string, options: ExerciseOptions) => {
+    .example('blackstart tabletop region-lost --runbook shop --answers table.yaml --facilitator "Kim Lee"')
+    .handle(async (session, name: string, options: ExerciseOptions) => {
       const isScenario = namesScenario(session, name);
+      const shared = options.runbook === undefined ? SHARED_FLAGS : [...SHARED_FLAGS, '--param'];
       const stray = givenFlags(command).find(
-        (flag) => !SHARED_FLAGS.includes(flag) && SCENARIO_FLAGS.includes(flag) !== isScenario,
+        (flag) => !shared.includes(flag) && SCENARIO_FLAGS.includes(flag) !== isScenario,
       );
       if (stray !== undefined)
         throw new EngineError('usage', `${stray} cannot be used with a ${isScenario ? 'scenario' : 'runbook'}.`, {
           hint: `Omit ${stray}.`,
         });
-      return isScenario ? runScenario(session, name, options) : startExercise(session, name, 'tabletop', options);
+      const before = session.reader().improvementPlan().findings;
+      const status = isScenario
+        ? await runScenario(session, name, options)
+        : await startExercise(session, name, 'tabletop', options);
+      await printNewItems(session, before);
+      return status;
     });
+}
+
+/** Shows the owners and dates, because an answers file may have left them to the defaults. */
+async function printNewItems({ terminal, command, signing }: Session, before: readonly ActionItem[]): Promise<void> {
+  const known = new Set(before.map(({ run }) => run));
+  const items = (await signing()).actionItems.plan().findings.filter(({ run }) => run !== null && !known.has(run));
+  if (items.length === 0) return;
+  terminal.progress('Improvement plan:');
+  for (const { id, title, owner, due } of items)
+    terminal.progress(`  ${id}: ${title} (${owner ?? 'no owner'}, due ${due ?? 'unset'})`);
+  const change = [
+    'action-items',
+    'change',
+    'ID',
+    '--owner',
+    'NAME',
+    '--due',
+    'DATE',
+    '--by',
+    'NAME',
+    '--reason',
+    'TEXT',
+  ];
+  terminal.progress(`To change an item before you sign the report, run: ${command(change)}`);
 }
 
 /** A name that matches nothing also counts as a scenario, so the error lists the available ones. */
@@ -175,10 +227,15 @@ async function runScenario(session: Session, name: string, options: ExerciseOpti
     throw new EngineError('usage', 'Option --answers is required for a scenario.', {
       hint: 'Provide a YAML file with participants, scores, ratings and notes, or run the exercise in the window.',
     });
-  const exercise = await planTabletop(session.folderOptions, file, options, readGivenFacts(options));
+  const found = await findWalked(session, options);
+  const walked = found && { id: found.id, params: readRunParams(session, found.runbook, 'tabletop', options) };
+  const exercise = await planTabletop(session.folderOptions, file, options, {
+    given: readGivenFacts(options),
+    runbook: found?.runbook,
+  });
   const folder = await session.signing();
   return runInTerminal(session, folder, options, (answers) => {
     requireTabletopAnswers(answers, answersFile);
-    return createUnattendedTabletop(folder, exercise, answers);
+    return createUnattendedTabletop(folder, exercise, walked, answers);
   });
 }

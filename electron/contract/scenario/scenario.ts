@@ -1,4 +1,4 @@
-/** Schemas and RPC methods for scenarios. A scenario is the script of a tabletop exercise that needs no runbook. */
+/** Schemas and RPC methods for scenarios. A scenario is the script of a tabletop exercise. */
 import { z } from 'zod';
 import { ErrorEnvelope } from '../errors.ts';
 import { none } from '../method-shapes.ts';
@@ -60,6 +60,8 @@ export const TabletopRequest = z.strictObject({
   title: z.string().trim().min(1).max(200),
   facilitator: z.string().trim().max(200),
   participants: Participants,
+  /** The runbook that the team walks through during the scenario. */
+  runbook: z.strictObject({ id: z.string(), params: z.record(z.string(), z.string()) }).optional(),
 });
 export type TabletopRequest = z.infer<typeof TabletopRequest>;
 

@@ -60,6 +60,8 @@ export const EXERCISE_EVENTS = [
     text: z.string(),
     reason: z.string().nullable(),
     gap: z.enum(['partly', 'action']).optional(),
+    owner: z.string().optional(),
+    due: z.string().optional(),
   }),
   defineEvent('exercise.ended', { ...when, why: z.enum(['over', 'real-emergency']), reason: z.string() }),
 ] as const;

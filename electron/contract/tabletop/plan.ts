@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { InjectBlock } from '../runbook.ts';
 import { Day, durationSeconds, Id } from '../scalars.ts';
 import { parseTypedDuration } from '../typed-duration.ts';
+import { DAY_MS, iso } from '../wording.ts';
 
 /** Maximum size of the plan settings or of one inject, as UTF-8 JSON. Each must fit in a single journal event. */
 export const MAX_PLAN_BYTES = 12 * 1024;
@@ -94,6 +95,14 @@ const noteFields = {
   due: Day.optional(),
 };
 
+export const Assignment = z.strictObject(noteFields).pick({ owner: true, due: true });
+export type Assignment = z.infer<typeof Assignment>;
+
+const USUAL_DUE_DAYS = 30;
+
+/** Returns the due date that is proposed for an action item. */
+export const proposeDueDate = (now: number): string => iso(now + USUAL_DUE_DAYS * DAY_MS).slice(0, 10);
+
 /** Facilitator actions. Times are in milliseconds on the exercise clock. */
 export const FacilitatorAction = z.discriminatedUnion('act', [
   z.strictObject({ act: z.literal('plan'), plan: ExercisePlan }),
@@ -145,9 +154,18 @@ export const FacilitatorAction = z.discriminatedUnion('act', [
   /** During the debrief, no injects fire, and participants see the ratings, decisions, strengths and lessons. */
   z.strictObject({ act: z.literal('debrief'), open: z.boolean() }),
   z.strictObject({ act: z.literal('rate'), objective: Id, rating: Rating, reason: words.optional() }),
-  /** A participant approves a step. No credential is required, because nothing is executed. */
-  z.strictObject({ act: z.literal('approve'), step: z.string().max(400), person: z.string() }),
-  z.strictObject({ act: z.literal('end'), reason: words.optional() }),
+  /**
+   * A participant approves a step. No credential is required, because nothing is executed. With `instead`, anyone can
+   * stand in for the approver.
+   */
+  z.strictObject({
+    act: z.literal('approve'),
+    step: z.string().max(400),
+    person: z.string(),
+    instead: z.boolean().optional(),
+  }),
+  /** `assign` applies to the action items that the end raises. */
+  z.strictObject({ act: z.literal('end'), reason: words.optional(), assign: Assignment.optional() }),
   /** Ends the exercise immediately because of a real emergency. */
   z.strictObject({ act: z.literal('stop'), reason: words.optional() }),
 ]);

@@ -12,7 +12,7 @@ import { writeReport } from '../reports/run-report/write-report.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import { readCompany } from '../features/plan-tabletop/company-facts.ts';
 import { keepPreparation } from '../recovery/tabletop/scenario/preparation.ts';
-import { planTabletop, startTabletop } from '../features/plan-tabletop/start-tabletop.ts';
+import { planRequestedTabletop, startTabletop } from '../features/plan-tabletop/start-tabletop.ts';
 import type { Handlers } from './serve-page.ts';
 
 export function scenarioHandlers(folder: DataFolder) {
@@ -35,7 +35,7 @@ export function scenarioHandlers(folder: DataFolder) {
       return {};
     },
     'scenario.paper': async ({ paper, ...request }) => {
-      const exercise = await planTabletop(options, findScenario(dataDir, request.id), request);
+      const exercise = await planRequestedTabletop(folder, request);
       return { html: folder.exportPaper(exercisePaper(paper, toPaperSource(exercise, request.participants))) };
     },
     'scenario.start': async (request) => ({ run: (await startTabletop(folder, request)).id }),

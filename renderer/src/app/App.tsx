@@ -118,8 +118,12 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
         leaveScreen(() => setRoute(to));
         setOverlay(null);
       },
-      start: (what: StartRequest) => {
-        leaveScreen(() => setRoute((old) => ({ screen: 'start', ...what, from: routeBack(old) })));
+      start: ({ runbook, mode }: StartRequest) => {
+        const toForm = (old: Route): Route =>
+          mode === 'tabletop'
+            ? { screen: 'drills', tabletop: runbook ?? '' }
+            : { screen: 'start', runbook, mode, from: routeBack(old) };
+        leaveScreen(() => setRoute(toForm));
         setOverlay(null);
       },
     }),

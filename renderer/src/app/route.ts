@@ -31,7 +31,7 @@ export interface ScreenParams {
   proof: { id: string; report?: true };
   services: object;
   incident: { id: string; member?: string }; // `member` is the runbook of the system to show first.
-  drills: object;
+  drills: { tabletop?: string }; // Opens the tabletop form with this runbook.
   /** Without a source, it asks for a plan to import. Closing it returns to `from`. */
   editor: { source?: EditorSource; from?: Route };
   findings: object;
@@ -43,7 +43,7 @@ export interface ScreenParams {
   laptop: object;
   report: { run: string; ask?: 'hot-wash' }; // `ask` opens that dialog on arrival.
   kit: object;
-  start: StartRequest & { from: Route }; // Esc returns to `from`.
+  start: { runbook: string | null; mode: StartMode; from: Route }; // Esc returns to `from`.
   'recover-from-kit': { folder?: string }; // Without a folder, it continues with the imported kit.
   run: { run: string };
 }
@@ -62,7 +62,9 @@ export function routeKey(route: Route): string {
   return JSON.stringify(route);
 }
 
-/** Initial selection of the start screen. A null runbook lets the user pick one. */
+export type StartMode = Exclude<Mode, 'tabletop'>;
+
+/** Initial selection of the form for this mode. A null runbook lets the user pick one. */
 export interface StartRequest {
   runbook: string | null;
   mode: Mode;

@@ -109,7 +109,7 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
 };
 
 /**
- * Returns the sidebar entry for a route. Starting a rehearsal or tabletop exercise belongs to Exercises, not Recover.
+ * Returns the sidebar entry for a route. Starting a rehearsal belongs to Exercises, not Recover.
  */
 export function entryOf(route: Route): EntryName | null {
   return route.screen === 'start' && route.mode !== 'live' ? 'exercises' : SCREENS[route.screen].entry;

@@ -43,7 +43,14 @@ const DebriefRecorded = z.object({ by: z.string(), said: Blob });
 const Completed = z.object({ by: z.string(), facts: Blob, reason: z.string().nullable() });
 const Lesson = z.object({ text: z.string(), by: z.string(), owner: z.string().nullable(), due: z.string().nullable() });
 const Gap = z.enum(['objective', 'partly', 'action']).default('objective');
-const Unmet = z.object({ text: z.string(), by: z.string(), reason: z.string().nullable(), gap: Gap });
+const Unmet = z.object({
+  text: z.string(),
+  by: z.string(),
+  reason: z.string().nullable(),
+  gap: Gap,
+  owner: z.string().optional(),
+  due: z.string().optional(),
+});
 const GAP_TITLES = { objective: 'Objective not met', partly: 'Objective partly met', action: 'Not done' };
 const Created = z.object({ runbook: z.object({ id: z.string() }) });
 
@@ -192,7 +199,8 @@ function fromUnmetObjective(recorded: ActionItemHistory, origin: ItemOrigin, { d
   if (unmet === undefined) return;
   const description = toItemLine(unmet.reason ?? '');
   const title = toItemLine(`${GAP_TITLES[unmet.gap]}: ${unmet.text}`);
-  const set = { title, status: 'open', ...(description === '' ? {} : { description }) } as const;
+  const assigned = { owner: toItemLine(unmet.owner ?? '') || null, due: unmet.due ?? null };
+  const set = { title, status: 'open', ...assigned, ...(description === '' ? {} : { description }) } as const;
   add(
     recorded,
     { ...origin, source: 'raised', own: true },

@@ -244,7 +244,7 @@ function systemsHeadline(systems: readonly SystemRow[], isFresh: boolean): Headl
   }
   if (systems.every(isShownAsPlan))
     return systems.length === 1
-      ? { headline: `${name} has a recovery plan`, detail: worst.because }
+      ? { headline: `${name} has a recovery plan`, detail: 'Its backups are not tested.' }
       : { headline: `${systems.length} systems have a recovery plan`, detail: 'Their backups are not tested.' };
   const ready = systems.filter(({ verdict }) => verdict === 'ready').length;
   // The findings follow the headline, so it gives no reason.

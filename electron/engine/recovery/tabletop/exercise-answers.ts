@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { InjectBlock } from '../../../contract/runbook.ts';
 import { Day, Id } from '../../../contract/scalars.ts';
 import {
+  Assignment,
   ExerciseTime,
   NoteKind,
   Participant,
@@ -46,6 +47,8 @@ export const ExerciseAnswers = z.strictObject({
       }),
     )
     .optional(),
+  /** The owner and due date of the action items that have none. By default, the facilitator and 30 days. */
+  action_items: Assignment.optional(),
   /** The end time. By default, the exercise ends after all steps, timed injects and scored responses. */
   end: ExerciseTime.optional(),
 });

@@ -9,6 +9,7 @@ import type { ClockReading } from '../../../contract/run/clock-reading.ts';
 import { expectationsOf } from '../../../contract/runbook.ts';
 import { SCHEDULER_ACTOR } from '../run/state/tabletop/reduce-exercise.ts';
 import {
+  type Assignment,
   type FacilitatorAction,
   type ExerciseInject,
   formatExerciseTime,
@@ -116,9 +117,9 @@ function rule(context: ActContext, act: ResolvedAct): CommandDecision {
         data: { h_ms, by, objective: act.objective, rating: act.rating, reason: act.reason ?? null },
       });
     case 'approve':
-      return approve(context, act.step, act.person);
+      return approve(context, act);
     case 'end':
-      return accept(...unmetEvents(context), {
+      return accept(...unmetEvents(context, act.assign), {
         type: 'exercise.ended',
         data: {
           h_ms,
@@ -137,7 +138,7 @@ function objectivesOf({ exercise, runState }: ActContext): ExercisePlan['objecti
 }
 
 /** A rating can change until the exercise ends, so a gap only becomes an action item then. */
-function unmetEvents(context: ActContext): RunEventBody[] {
+function unmetEvents(context: ActContext, assign: Assignment = {}): RunEventBody[] {
   const { exercise, h_ms, by } = context;
   const objectives = objectivesOf(context).flatMap(({ id, text }) => {
     const { rating, reason = null } = exercise.ratings.get(id) ?? {};
@@ -150,7 +151,7 @@ function unmetEvents(context: ActContext): RunEventBody[] {
       given?.verdict === 'missed' ? { objective: one.inject.id, text, reason: given.note, gap: 'action' as const } : [],
     ),
   );
-  return [...objectives, ...actions].map((gap) => ({ type: 'exercise.unmet', data: { h_ms, by, ...gap } }));
+  return [...objectives, ...actions].map((gap) => ({ type: 'exercise.unmet', data: { h_ms, by, ...gap, ...assign } }));
 }
 
 /** Stops the exercise immediately for a real emergency. The audit log shows that it did not end normally. */
@@ -411,38 +412,46 @@ function correct({ exercise, h_ms, by }: ActContext, act: Extract<ResolvedAct, {
 
 const AWAY = { absent: 'is unreachable in this exercise', gone: 'has left the exercise', missing: 'did not attend' };
 
-/** No credential is required because nothing runs, but an unreachable participant still cannot approve. */
-function approve({ runState, exercise }: ActContext, path: string, named: string): CommandDecision {
+type Approval = Extract<ResolvedAct, { act: 'approve' }>;
+type Requirement = NonNullable<ReturnType<typeof approvalRequirement>>;
+
+const NAME_STAND_IN = 'Name who approves instead. In an answers file, add "instead: true" to that approval.';
+
+/** Returns why this person is not the approver whom the runbook names. */
+function refuseApprover(
+  { runState, exercise }: ActContext,
+  { step, person: named }: Approval,
+  wanted: Requirement,
+): string | null {
+  const who = exercise.people.get(personIdAmong(named, exercise.people));
+  if (who === undefined) return `Participant "${named}" not found.`;
+  if (who.presence !== 'here')
+    return `${who.name} ${AWAY[who.presence]}${who.reason === null ? '' : ` (${who.reason})`} and cannot approve ${step}.`;
+  if (!wanted.by.includes(who.role))
+    return `${who.name} has the role ${who.role}, but ${step} requires one of: ${wanted.by.join(', ')}.`;
+  if (wanted.not_self && who.id === runState.operator?.id)
+    return `${who.name} is the operator of this run and cannot also approve ${step}.`;
+  return null;
+}
+
+/** No credential is required because nothing runs. A stand-in is recorded as one, so the report shows the gap. */
+function approve(context: ActContext, act: Approval): CommandDecision {
+  const { runState, exercise } = context;
+  const { step: path, instead = false } = act;
   const step = runState.steps.get(path);
   const wanted = step === undefined ? null : approvalRequirement(step);
   if (step === undefined || wanted === null) return reject(`Step ${path} does not require approval.`);
   if (step.waitingFor !== 'approval') return reject(`Step ${path} is not waiting for approval.`);
-  const who = exercise.people.get(personIdAmong(named, exercise.people));
-  if (who === undefined) return reject(`Participant "${named}" not found.`);
-  if (who.presence !== 'here')
-    return reject(
-      `${who.name} ${AWAY[who.presence]}${who.reason === null ? '' : ` (${who.reason})`} and cannot approve ${path}.`,
-      'Ask the deputy, or choose another way to continue.',
-    );
-  if (!wanted.by.includes(who.role))
-    return reject(`${who.name} has the role ${who.role}, but ${path} requires one of: ${wanted.by.join(', ')}.`);
-  if (wanted.not_self && who.id === runState.operator?.id)
-    return reject(
-      `${who.name} is the operator of this run and cannot also approve ${path}.`,
-      'Ask another person to approve.',
-    );
-  if (approvers(step).includes(who.id))
-    return reject(`${who.name} has already approved ${path}. Approval from another person is required.`);
+  const refusal = refuseApprover(context, act, wanted);
+  if (refusal !== null && !instead) return reject(refusal, NAME_STAND_IN);
+  const by = personIdAmong(act.person, exercise.people);
+  const known = exercise.people.get(by);
+  const name = known?.name ?? parsePersonName(act.person);
+  if (approvers(step).includes(by))
+    return reject(`${name} has already approved ${path}. Approval from another person is required.`);
+  const role = refusal === null && known !== undefined ? known.role : `stand-in for ${wanted.by.join(' or ')}`;
   return accept({
     type: 'step.approved',
-    data: {
-      step: path,
-      by: who.id,
-      name: who.name,
-      role: who.role,
-      unattended: false,
-      statement: null,
-      signature: null,
-    },
+    data: { step: path, by, name, role, unattended: false, statement: null, signature: null },
   });
 }

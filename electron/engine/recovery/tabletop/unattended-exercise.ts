@@ -5,7 +5,12 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { StepState } from '../run/state/state.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
-import { parseExerciseTime, type FacilitatorAction } from '../../../contract/tabletop/plan.ts';
+import {
+  type Assignment,
+  parseExerciseTime,
+  proposeDueDate,
+  type FacilitatorAction,
+} from '../../../contract/tabletop/plan.ts';
 import {
   activeInjects,
   type ExerciseState,
@@ -96,9 +101,10 @@ export class UnattendedExercise {
       this.#advanceClockTo(pendingTimedInjects(this.#exercise).at(-1)?.due_ms ?? 0);
       this.#advanceClockTo(this.#lastAnswerTime());
     } else this.#advanceClockTo(parseExerciseTime(end) ?? 0);
-    this.#judge();
+    const assign = this.#assignment();
+    this.#judge(assign);
     const hasSteps = this.#run.runState.order.length > 0;
-    this.#act({ act: 'end', reason: hasSteps ? 'All steps have ended' : 'The scenario has ended' });
+    this.#act({ act: 'end', reason: hasSteps ? 'All steps have ended' : 'The scenario has ended', assign });
     return true;
   }
 
@@ -108,8 +114,18 @@ export class UnattendedExercise {
     return Math.max(0, ...scores.map(({ at }) => parseExerciseTime(at ?? '') ?? 0));
   }
 
-  #judge(): void {
-    for (const note of this.#answers.notes ?? []) this.#act({ act: 'note', ...note });
+  /** Nobody can be asked, and the report cannot be signed without owners and dates. */
+  #assignment(): Assignment {
+    const owner = this.#exercise.plan?.facilitator ?? this.#run.runState.operator?.name;
+    const due = proposeDueDate(this.#run.now().wall);
+    return { ...(owner !== undefined && { owner }), due, ...this.#answers.action_items };
+  }
+
+  #judge({ due }: Assignment): void {
+    for (const note of this.#answers.notes ?? []) {
+      const isActionItem = note.kind === 'lesson' && note.owner !== undefined;
+      this.#act({ act: 'note', ...(isActionItem && { due }), ...note });
+    }
     for (const [inject, scores] of Object.entries(this.#answers.scores ?? {})) {
       const known = findInject(this.#exercise, inject);
       if (known?.fired == null || known.withdrawn !== null) continue; // The inject never fired, so there is nothing to score.

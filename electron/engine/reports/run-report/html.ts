@@ -9,7 +9,7 @@ import type { Paper } from '../../base/document/paper.ts';
 import { renderPart } from '../../base/document/render-part.ts';
 import { toCanonicalJson } from '../../base/files/canonical-json.ts';
 import { afterActionPages } from './after-action/pages.ts';
-import { afterActionTitle, isTabletopReport } from './after-action/tabletop-report.ts';
+import { hasRunbook, afterActionTitle, isTabletopReport } from './after-action/tabletop-report.ts';
 import { firstPage } from './first-page.ts';
 import { incidentPage } from './incident-page.ts';
 import { outageParts } from './outage-parts.ts';
@@ -65,9 +65,14 @@ function signersOf({ approval, people, identity }: Report): NonNullable<Paper['s
   });
 }
 
-function describeSource({ approval: { revision }, identity: { runbook }, exercise, generated_at }: Report): string {
-  const scenario = exercise?.plan.scenario;
-  const source = scenario === undefined ? `Runbook ${runbook.id}` : `Scenario ${scenario}`;
+function describeSource(report: Report): string {
+  const {
+    approval: { revision },
+    identity: { runbook },
+    exercise,
+    generated_at,
+  } = report;
+  const source = hasRunbook(report) ? `Runbook ${runbook.id}` : `Scenario ${exercise?.plan.scenario ?? ''}`;
   const status =
     revision.issued_at === null
       ? `Draft of revision ${revision.number}, generated ${formatUtcDateTime(generated_at)}`

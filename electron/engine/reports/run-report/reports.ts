@@ -25,6 +25,7 @@ import { toRevisionSignatures, type ReportRevision } from './report-history.ts';
 import { readRunFacts } from './run-facts.ts';
 import { signerTitle } from './trust-parts.ts';
 import { nameKey } from '../../audit-log/people/person-name.ts';
+import { listUnassigned, refuseUnassigned } from './unassigned-items.ts';
 
 export interface ReportCompletion {
   /** The name of the person who adds the details. */
@@ -94,8 +95,8 @@ export class ReportManager {
   }
 
   /**
-   * Throws EngineError `refused` if the run has not ended, the person cannot sign in that role or the passphrase is
-   * wrong, and `not-found` for an unknown person.
+   * Throws EngineError `refused` if the run has not ended, the person cannot sign in that role, the passphrase is
+   * wrong or an action item of a tabletop exercise is unassigned, and `not-found` for an unknown person.
    */
   async sign(view: RunView, { person: id, role, passphrase }: SignReportRequest): Promise<ReportStatus> {
     const { reader: journal, clock } = this.#record;
@@ -105,8 +106,10 @@ export class ReportManager {
     const person = this.#people.require(id);
     // Check again, because another window may have signed or corrected the report while the passphrase was being
     // verified.
-    const again = signRefusal(readReportedRun(this.#record, view), person, role);
+    const run = readReportedRun(this.#record, view);
+    const again = signRefusal(run, person, role);
     if (again !== null) throw again;
+    refuseUnassigned(listUnassigned(this.#record, run));
     const revision = this.#revisionToSign(view);
     const at = new Date(clock.now()).toISOString();
     const said = { person: id, name: toNoteLine(person.name), role, at, enrolled_at: person.enrolled_at };
@@ -262,6 +265,7 @@ export function readReportStatus(
           .map(({ id, name }) => ({ id, name })),
       })),
     open: view.mode === 'tabletop' ? [] : openFields(run),
+    ...(view.mode === 'tabletop' && { unassigned: listUnassigned(record, run) }),
   };
 }
 

@@ -19,6 +19,7 @@ import { startDemo, startPractice } from '../home/first-steps.ts';
 import { Results } from './Results.tsx';
 import { CALENDAR, EXERCISES, EXERCISE_KINDS, dueState, inDays, RESULTS, TABLETOPS, PRACTISE } from './texts.ts';
 import { TabletopPlanner } from './plan/TabletopPlanner.tsx';
+import type { ScreenProps } from '../../app/route.ts';
 import './drills.css';
 
 type Exercise = ScheduledExercise | TriggeredExercise;
@@ -128,7 +129,7 @@ function LateExercises({
   );
 }
 
-export function ExercisesScreen() {
+export function ExercisesScreen({ route }: ScreenProps<'drills'>) {
   const { result, error, reload } = useQuery('drill.calendar', {});
   const list = useQuery('scenario.list', {});
   const company = useQuery('scenario.company', {});
@@ -148,7 +149,13 @@ export function ExercisesScreen() {
       {list.result === null || company.result === null ? (
         <PageHead title={EXERCISES.title} />
       ) : (
-        <TabletopPlanner scenarios={list.result.scenarios} company={company.result} now={now} onChanged={reloadPlanner}>
+        <TabletopPlanner
+          scenarios={list.result.scenarios}
+          company={company.result}
+          runbook={route.tabletop}
+          now={now}
+          onChanged={reloadPlanner}
+        >
           <LateExercises drills={result.drills} systems={company.result.systems} />
         </TabletopPlanner>
       )}
@@ -231,14 +238,6 @@ function Practise() {
           </span>
           <Button onPress={() => startDemo(navigation, demo)}>{PRACTISE.startDemo}</Button>
           <Button onPress={() => startPractice(navigation)}>{PRACTISE.startPractice}</Button>
-        </li>
-        <li>
-          <span className="grow">
-            <b className="med">{PRACTISE.examples}</b> <span className="t2">{PRACTISE.aboutExamples}</span>
-          </span>
-          <Button onPress={() => navigation.start({ runbook: null, mode: 'tabletop' })}>
-            {PRACTISE.chooseExample}
-          </Button>
         </li>
       </ul>
     </Card>

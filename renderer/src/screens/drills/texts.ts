@@ -30,9 +30,6 @@ export const PRACTISE = {
   aboutDemo: 'Recover a sample web shop, without touching your systems.',
   startDemo: 'Run the demo',
   startPractice: 'Practise a failed step',
-  examples: 'Examples',
-  aboutExamples: 'Run a tabletop exercise with a built-in runbook.',
-  chooseExample: 'Select runbook…',
 };
 
 const NO_BREAK = '\u00a0';

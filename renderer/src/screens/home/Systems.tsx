@@ -25,7 +25,7 @@ export function Systems({ label, systems }: { label: string; systems: readonly S
   const hasOnlyPlans = systems.every(({ plan_only }) => plan_only !== undefined);
   return (
     <section className="card scroll-x" aria-label={label}>
-      <table className="table sys">
+      <table className={hasOnlyPlans ? 'table sys of-plans' : 'table sys'}>
         <TableHead columns={hasOnlyPlans ? SYSTEMS.planColumns : SYSTEMS.columns} />
         {[...Map.groupBy(systems, ({ site }) => site)].map(([site, rows]) => (
           <tbody key={site}>
@@ -96,7 +96,7 @@ function RehearsalCell({ row, plan, span }: { row: SystemRow; plan: PlanOnly; sp
   const { start } = useNavigation();
   const runbook = plan.next_rehearsal?.runbook ?? row.main_runbook;
   return (
-    <td colSpan={span}>
+    <td className="rehearsals" colSpan={span}>
       <div className="row">
         <span className="grow t2">{describeRehearsals(plan, (at) => formatShortDay(at, now))}</span>
         <Button label={SYSTEMS.rehearseNamed(row.system)} onPress={() => start({ runbook, mode: 'rehearsal' })}>

@@ -183,7 +183,7 @@ export function CheckList({ readiness, runbook, runbooks, params, held, checks, 
     setDialog(wanted);
   };
   return (
-    <div className="check-list">
+    <div className="check-results">
       <BackupLadder checks={checks} selected={selected} rto={rto} />
       <div className="split2">
         <CheckTable checks={checks} selected={selected.id} running={readiness.running} onSelect={onSelect} />

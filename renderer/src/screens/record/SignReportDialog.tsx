@@ -8,11 +8,12 @@ import { FORM } from '../../components/texts.ts';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { unsignedRoles } from './signing.ts';
 import { SIGN_REPORT } from './texts.ts';
+import { AssignItems, useAssignments } from './AssignItems.tsx';
 
 interface SignReportProps {
   status: ReportStatus;
   isDemo: boolean;
-  onClose(signed: boolean): void;
+  onClose(isChanged: boolean): void;
 }
 
 export function SignReportDialog({ status, isDemo, onClose }: SignReportProps) {
@@ -23,7 +24,11 @@ export function SignReportDialog({ status, isDemo, onClose }: SignReportProps) {
   const [chosen, setPerson] = useState('');
   const person = may.some(({ id }) => id === chosen) ? chosen : (may[0]?.id ?? '');
   const passphrase = usePassphrase();
+  const signer = may.find(({ id }) => id === person)?.name ?? '';
+  const assignments = useAssignments(status);
+  const hasItems = assignments.rows.length > 0;
   const sign = useAction(async () => {
+    await assignments.save(signer);
     await client.call('report.sign', { run: status.run, person, role, passphrase: passphrase.take() });
     onClose(true);
   });
@@ -32,12 +37,14 @@ export function SignReportDialog({ status, isDemo, onClose }: SignReportProps) {
   return (
     <FormDialog
       {...SIGN_REPORT.dialog}
-      onClose={() => onClose(false)}
+      wide={hasItems}
+      onClose={() => onClose(hasItems)}
       id={`sign ${status.run} ${role} ${person}`}
-      missing={missing}
+      missing={assignments.missing ?? missing}
       submit={sign}
     >
       <p>{fresh ? SIGN_REPORT.firstSignature : SIGN_REPORT.laterSignature(status.issued?.number ?? '')}</p>
+      {hasItems && <AssignItems run={status.run} signer={signer} {...assignments} />}
       <SelectField
         label={SIGN_REPORT.role}
         value={role}
@@ -54,7 +61,7 @@ export function SignReportDialog({ status, isDemo, onClose }: SignReportProps) {
         key={`${role} ${person}`}
         label={FORM.passphrase}
         hint={isDemo && isDemoUser(person) ? SIGN_REPORT.demoPassphrase(DEMO_PASSPHRASE) : undefined}
-        autoFocus={chosen === '' && role === roles[0]?.role}
+        autoFocus={!hasItems && chosen === '' && role === roles[0]?.role}
         {...passphrase.field}
       />
     </FormDialog>

@@ -367,6 +367,17 @@ export const SIGN_REPORT = {
   demoPassphrase: (passphrase: string) => `The demo passphrase is ${passphrase}.`,
 };
 
+export const ASSIGN = {
+  title: 'Improvement plan',
+  detail: 'Each action item needs an owner and a due date.',
+  rest: (name: string) => `Assign the rest to ${name}`,
+  owner: 'Owner',
+  due: 'Due date',
+  needOwner: 'Enter an owner for each action item.',
+  dateFormat: 'Enter the date as YYYY-MM-DD.',
+  reason: 'Assigned before the report was signed',
+};
+
 export const DEBRIEF = {
   title: 'Debrief',
   introduction:

@@ -18,11 +18,9 @@ import { RecoveryForm } from './RecoveryForm.tsx';
 import { EMPTY_START_DRAFT, type StartDraft } from './start-draft.ts';
 import { selectPreset, type StartPreset } from './start-preset.ts';
 import { SystemPicker } from './SystemPicker.tsx';
-import { TabletopForm } from './TabletopForm.tsx';
 import { MODES, PICKER, START, DEMO } from './texts.ts';
 import './start.css';
 
-/** Tabletop exercises are started from the Exercises screen, so they are not offered here. */
 const OTHER_MODE = { live: 'rehearsal', rehearsal: 'live' } as const;
 
 type StartProps = ScreenProps<'start'> & { preset?: StartPreset | undefined };
@@ -72,10 +70,10 @@ function preselect({ route: { runbook, mode }, home, catalog }: LoadedProps): st
 }
 
 /** With one system and one way to recover it, there is nothing to select. */
-function selectOnlySystem({ route: { mode }, home, rows }: LoadedProps): string[] {
+function selectOnlySystem({ home, rows }: LoadedProps): string[] {
   const own = rows.filter(({ example, id }) => example !== true && id !== DEMO_ID);
   const [only, ...others] = withPairsMerged(own, PICKER.pairTitle);
-  if (mode === 'tabletop' || only?.error !== null || others.length > 0) return [];
+  if (only?.error !== null || others.length > 0) return [];
   const members = (home.incidents ?? []).flatMap((incident) => incident.members);
   const isHandled = members.some(
     ({ system, state }) => system === only.system && ['open', 'recovered'].includes(state),
@@ -105,7 +103,7 @@ function Start(props: LoadedProps) {
     </Button>
   );
   const choose = (ids: string[]): void => {
-    if (ids.includes(DEMO_ID) && mode !== 'tabletop') return start({ runbook: DEMO_ID, mode: 'rehearsal' });
+    if (ids.includes(DEMO_ID)) return start({ runbook: DEMO_ID, mode: 'rehearsal' });
     setSelected(ids);
     setPicking(false);
     const { outage, what, isAttack, locations, addresses, servers } = draft;
@@ -125,13 +123,6 @@ function Start(props: LoadedProps) {
     );
   }
   const changeButton = <Button onPress={() => setPicking(true)}>{MODES[mode].change}</Button>;
-  if (mode === 'tabletop')
-    return (
-      <TabletopForm runbook={selected[0] ?? ''} rows={rows}>
-        {cancelButton}
-        {changeButton}
-      </TabletopForm>
-    );
   const switchMode = (): void => {
     setMode(OTHER_MODE[mode]);
     // An exercise covers as much as it can.

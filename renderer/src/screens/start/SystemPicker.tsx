@@ -5,7 +5,7 @@ import { compareCodeUnits } from '../../../../electron/contract/compare-code-uni
 import { DEMO_ID } from '../../../../electron/contract/demo.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import { isMeasuredRecovery } from '../../../../electron/contract/run/summary.ts';
-import type { Mode } from '../../../../electron/contract/vocabulary.ts';
+import type { StartMode } from '../../app/route.ts';
 import { PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { CheckField, TextField } from '../../components/Fields.tsx';
@@ -14,7 +14,7 @@ import { useAnswerFocus } from './answer-focus.ts';
 import { MODES, PICKER } from './texts.ts';
 
 interface SystemPickerProps {
-  mode: Mode;
+  mode: StartMode;
   rows: readonly RunbookRow[];
   initial: readonly string[];
   onChoose(ids: string[]): void;
@@ -38,7 +38,7 @@ export function SystemPicker({ mode, rows, initial, onChoose, children }: System
     ({ example, system, id }, index) => example !== true && id !== DEMO_ID && found[index - 1]?.system !== system,
   );
   const tick = (row: RunbookRow, isOn: boolean): void => {
-    const others = mode === 'tabletop' ? [] : ticked.filter(({ system }) => system !== row.system);
+    const others = ticked.filter(({ system }) => system !== row.system);
     setTicked(isOn ? [...others, row] : others);
   };
   const tickAll = (): void =>
@@ -55,7 +55,7 @@ export function SystemPicker({ mode, rows, initial, onChoose, children }: System
       <section className="card system-picker" aria-label={PICKER.list}>
         <div className="row">
           <TextField label={PICKER.search} placeholder={PICKER.placeholder} value={search} onChange={setSearch} />
-          {mode !== 'tabletop' && own.length > 1 && <Button onPress={tickAll}>{PICKER.all}</Button>}
+          {own.length > 1 && <Button onPress={tickAll}>{PICKER.all}</Button>}
           {ticked.length > 1 && <Button onPress={() => setTicked([])}>{PICKER.none}</Button>}
         </div>
         {found.map((row) => (

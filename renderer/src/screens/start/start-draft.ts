@@ -85,7 +85,7 @@ export function needsConfirmation({ confirm = [] }: RunPreparation, mode: Mode):
   return confirm.length > 0 && mode !== 'tabletop';
 }
 
-function missingParameter({ questions }: RunPreparation): string[] {
+export function missingParameter({ questions }: RunPreparation): string[] {
   return questions.flatMap(({ prompt, required, value, problem }) => {
     if ((required || problem !== null) && (value ?? '').trim() === '') return MISSING.value(prompt);
     return problem === null ? [] : MISSING.validValue(prompt, problem);

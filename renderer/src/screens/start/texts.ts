@@ -72,13 +72,6 @@ export const MODES = {
     start: 'Start rehearsal',
     instead: 'Switch to rehearsal',
   },
-  tabletop: {
-    title: 'Start a tabletop exercise',
-    select: 'Select a runbook.',
-    change: 'Change runbook…',
-    detail: 'Nothing is executed in a tabletop exercise. Participants describe what they would do.',
-    start: 'Start exercise',
-  },
 };
 
 /** If no restore test has read the latest row, only the backup time is known, so the data loss is a lower bound. */
@@ -125,7 +118,6 @@ export const HEADLINE = {
 export const START = {
   listing: 'Listing the backups…',
   starting: 'Starting…',
-  tabletop: (runbook: string) => `Tabletop exercise: ${runbook}`,
   incident: 'Incident',
   knownCause: (what: string) => `Summary: ${what}`,
   happened: { label: 'Incident summary (optional)', placeholder: 'e.g. disk failure on the database server' },

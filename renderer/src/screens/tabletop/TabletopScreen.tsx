@@ -13,7 +13,6 @@ import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { maskContacts } from '../../../../electron/contract/tabletop/mask-contacts.ts';
 import { ExerciseClocks } from './ExerciseClocks.tsx';
-import { ExerciseTimeline } from './ExerciseTimeline.tsx';
 import { FacilitatorBar } from './FacilitatorBar.tsx';
 import { DebriefPanel } from './DebriefPanel.tsx';
 import { InjectList } from './InjectList.tsx';
@@ -135,7 +134,6 @@ export function TabletopScreen({ run, view, exercise }: { run: RunSession; view:
         </main>
       )}
       <TabletopSidePanel table={table} editor={editor} onTell={(audience) => open({ kind: 'tell', audience })} />
-      {view.steps.length > 0 && <ExerciseTimeline table={table} />}
       {dialog !== null && <TabletopDialogs table={table} dialog={dialog} onClose={() => open(null)} />}
     </>
   );

@@ -21,18 +21,22 @@ export function selectableRows(view: RunView, exercise: ExerciseView): ListSelec
 
 /** The current position in the exercise. The selection is kept until one of these fields changes. */
 export interface TablePosition {
-  part: 'planned' | 'playing' | 'debrief';
+  /** The opening lasts until the first inject or the end of the first step, so that the story is read first. */
+  part: 'opening' | 'playing' | 'debrief';
   inject: string | null;
   step: string | null;
 }
 
-export function tablePosition({ current }: Pick<RunView, 'current'>, exercise: ExerciseView): TablePosition {
+export function tablePosition(
+  { current, steps }: Pick<RunView, 'current' | 'steps'>,
+  exercise: ExerciseView,
+): TablePosition {
   const isDebrief = exercise.in_debrief || exercise.ended !== null;
-  return {
-    part: isDebrief ? 'debrief' : exercise.clock.state === 'planned' ? 'planned' : 'playing',
-    inject: latestInject(exercise)?.id ?? null,
-    step: current,
-  };
+  const inject = latestInject(exercise)?.id ?? null;
+  const hasBegun =
+    inject !== null || steps.some(({ state }) => state === 'succeeded' || state === 'failed' || state === 'unknown');
+  const beforeDebrief = hasBegun && exercise.clock.state !== 'planned' ? 'playing' : 'opening';
+  return { part: isDebrief ? 'debrief' : beforeDebrief, inject, step: current };
 }
 
 /**
@@ -40,7 +44,8 @@ export function tablePosition({ current }: Pick<RunView, 'current'>, exercise: E
  * that order.
  */
 export function selectionAt({ part, inject, step }: TablePosition, before: TablePosition | null): ListSelection {
-  if (part !== 'playing') return part === 'debrief' ? DEBRIEF_ROW : STORY_ROW;
+  if (part === 'debrief') return DEBRIEF_ROW;
+  if (part === 'opening' && (before === null || before.step === step)) return STORY_ROW;
   const isNew = before !== null && before.inject !== inject;
   if (inject !== null && (isNew || step === null)) return { kind: 'inject', id: inject };
   return step === null ? STORY_ROW : { kind: 'step', id: step };

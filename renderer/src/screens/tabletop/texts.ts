@@ -301,20 +301,6 @@ export const SIDE_PANEL = {
   planHasNone: 'The plan has no objectives.',
 };
 
-export const TIMELINE = {
-  timeline: 'Timeline',
-  exerciseTime: 'Exercise time',
-  fired: 'announced',
-  planned: 'planned',
-  steps: 'steps',
-  summary: (now: string, count: number) => `Now ${now}; ${count} injects announced`,
-  injects: 'Injects',
-  stepLane: 'Steps',
-  now: (time: string) => `Now ${time}`,
-  next: (time: string) => `Next ${time}`,
-  target: (time: string) => `RTO ${time}`,
-};
-
 export const SHORTCUTS = {
   fire: (title: string) => `Announce “${title}”`,
   markMet: 'Mark next expected action as met',

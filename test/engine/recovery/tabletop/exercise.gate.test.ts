@@ -487,6 +487,17 @@ describe('tabletop participants', () => {
     });
   });
 
+  it('can have a stand-in, who is recorded as one', async () => {
+    const table = await open(GATED, 'roles: { vp: { approves: true }, cto: { approves: true } }');
+    await table.do({ act: 'person', name: 'Priya Raman', role: 'dba', presence: 'here' }, { act: 'start' });
+    await table.lab.runs.executeCommand(table.live.id, { do: 'start', step: 'gate' });
+    await table.do({ act: 'approve', step: 'gate', person: 'Ola Berg', instead: true });
+    expect(table.live.view().steps[0]).toMatchObject({
+      state: 'succeeded',
+      approvals: [{ name: 'Ola Berg', role: 'stand-in for vp or cto' }],
+    });
+  });
+
   it('are not asked for approval if there are none', async () => {
     const table = await open(GATED, 'roles: { vp: { approves: true }, cto: { approves: true } }');
     await table.do({ act: 'start' });

@@ -13,8 +13,12 @@ import { currentCheckId } from '../../../checks/readiness/current-check-id.ts';
 import { Fingerprint } from '../../../../contract/host-key.ts';
 import { parsePersonName, personId } from '../../../audit-log/people/person-name.ts';
 
-/** Approvers do not authenticate in a tabletop exercise, so the credential is optional. */
-const Approval = z.strictObject({ by: z.string(), credential_env: z.string().optional() });
+/** Approvers do not authenticate in a tabletop exercise, so the credential is optional. There, `instead` marks a stand-in. */
+const Approval = z.strictObject({
+  by: z.string(),
+  credential_env: z.string().optional(),
+  instead: z.boolean().optional(),
+});
 const Failure = z.strictObject({
   do: z.enum(['retry', 'skip', 'defer', 'override', 'done', 'goto', 'abort']),
   reason: z.string().min(1),

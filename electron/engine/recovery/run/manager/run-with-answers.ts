@@ -267,11 +267,11 @@ class RemainingAnswers {
 
   #approval({ runState }: LiveRun, step: StepState): Answer | null {
     const path = step.plan.path;
-    for (const [index, { by, credential_env }] of (this.#answers.approvals?.[path] ?? []).entries()) {
+    for (const [index, { by, credential_env, instead }] of (this.#answers.approvals?.[path] ?? []).entries()) {
       const key = `approval ${path} ${index}`;
       if (this.#used.has(key)) continue;
       if (runState.exercise !== null)
-        return this.#once(key, { do: 'exercise', act: { act: 'approve', step: path, person: by } }, by);
+        return this.#once(key, { do: 'exercise', act: { act: 'approve', step: path, person: by, instead } }, by);
       const passphrase = this.#options.env[credential_env ?? ''] ?? '';
       return this.#once(key, { do: 'approve', step: path, person: by, passphrase }, by);
     }

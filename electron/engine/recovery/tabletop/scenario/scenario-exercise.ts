@@ -1,16 +1,24 @@
-/** Converts a scenario into the inputs for a run: a plan, and a runbook that has injects but no steps. */
+/** Converts a scenario into the inputs for a run: a plan, and the team's runbook or one that has injects but no steps. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { fillScenario, listUsedFacts } from '../../../../contract/scenario/fill-scenario.ts';
 import type { CompanyView } from '../../../../contract/scenario/scenario.ts';
-import { ExercisePlan, formatExerciseTime, MAX_PLAN_BYTES } from '../../../../contract/tabletop/plan.ts';
+import {
+  type ExerciseInject,
+  ExercisePlan,
+  formatExerciseTime,
+  MAX_PLAN_BYTES,
+} from '../../../../contract/tabletop/plan.ts';
 import { iso } from '../../../../contract/wording.ts';
 import type { PaperSource } from '../exercise-papers.ts';
 import type { ScenarioFile } from './scenario-files.ts';
+import { defaultExercisePlan } from '../../run/state/tabletop/view-exercise.ts';
 
 export interface ScenarioExercise {
   runbook: Runbook;
   plan: ExercisePlan;
+  /** The injects that the exercise has besides those of its runbook. */
+  added: ExerciseInject[];
 }
 
 export interface ExerciseHead {
@@ -27,6 +35,16 @@ const RULES = [
   'We are testing the plan, not the people. “I do not know” is a useful answer.',
   'In a real emergency, the exercise ends immediately.',
 ];
+
+const isTooLong = (part: ExercisePlan | ExerciseInject): boolean =>
+  Buffer.byteLength(JSON.stringify(part)) > MAX_PLAN_BYTES;
+
+function tooLong(file: string): EngineError {
+  return new EngineError('refused', 'The scenario is too long for the audit log after its placeholders are expanded.', {
+    hint: 'Shorten the title, summary, story, objectives, note or longest inject.',
+    at: { file },
+  });
+}
 
 /** @throws EngineError `refused` if the expanded text is too long for the journal. */
 export function createScenarioExercise(
@@ -54,15 +72,7 @@ export function createScenarioExercise(
     ...(facilitator === undefined ? {} : { facilitator }),
     ...(facts.organisation === undefined ? {} : { organisation: facts.organisation }),
   });
-  if (plan === undefined || Buffer.byteLength(JSON.stringify(plan)) > MAX_PLAN_BYTES)
-    throw new EngineError(
-      'refused',
-      'The scenario is too long for the audit log after its placeholders are expanded.',
-      {
-        hint: 'Shorten the title, summary, story, objectives or note.',
-        at: { file: path },
-      },
-    );
+  if (plan === undefined || isTooLong(plan)) throw tooLong(path);
   const front = {
     blackstart: 1,
     id: `scenario-${id}`.slice(0, 64),
@@ -74,11 +84,30 @@ export function createScenarioExercise(
     scenario: story,
   } as const;
   const empty = { introduction: '', phases: [], steps: [], checks: [], symptoms: [], audiences: [], findings: [] };
-  return { plan, runbook: { path, sha256, front, injects, ...empty } };
+  return { plan, added: [], runbook: { path, sha256, front, injects, ...empty } };
 }
 
-export function toPaperSource({ plan, runbook }: ScenarioExercise, people: PaperSource['people']): PaperSource {
-  return { plan, story: runbook.front.scenario, injects: runbook.injects, people, stages: [] };
+/**
+ * The run counts as the runbook's scheduled tabletop exercise, so it also has the objectives of that one.
+ * @throws EngineError like `createScenarioExercise`.
+ */
+export function withRunbook({ plan, runbook: scenario }: ScenarioExercise, runbook: Runbook): ScenarioExercise {
+  const texts = [...plan.objectives, ...defaultExercisePlan(runbook).objectives].map(({ text }) => text);
+  const objectives = [...new Set(texts)].map((text, index) => ({ id: `objective-${index + 1}`, text }));
+  const combined = ExercisePlan.safeParse({ ...plan, objectives, systems: [runbook.front.system] }).data;
+  const taken = new Set(runbook.injects.map(({ id }) => id));
+  const added = scenario.injects.map((inject) =>
+    taken.has(inject.id) ? { ...inject, id: `scenario-${inject.id}`.slice(0, 64) } : inject,
+  );
+  if (combined === undefined || [combined, ...added].some(isTooLong)) throw tooLong(scenario.path);
+  return { plan: combined, runbook, added };
+}
+
+export function toPaperSource({ plan, runbook, added }: ScenarioExercise, people: PaperSource['people']): PaperSource {
+  const stages = runbook.phases
+    .map(({ id, title }) => ({ title, steps: runbook.steps.filter(({ phase }) => phase === id) }))
+    .filter(({ steps }) => steps.length > 0);
+  return { plan, story: plan.story ?? '', injects: [...added, ...runbook.injects], people, stages };
 }
 
 /** Fields set in the answers file override those in the scenario's plan. */

@@ -78,7 +78,7 @@ function stepEntries({ exercise, execution }: TabletopReport): Entry[] {
     const h_ms = exercise.steps.find((step) => step.id === id)?.to_ms ?? null;
     if (h_ms === null || state === 'not_executed') return [];
     const how = state === 'succeeded' ? 'discussed' : state;
-    const approvals = approvers.map(({ verdict, name }) => `, ${verdict} by ${name}`).join('');
+    const approvals = approvers.map(({ verdict, name, role }) => `, ${verdict} by ${name} (${role})`).join('');
     const text = `${title}: ${how}${approvals}.${state === 'succeeded' || deviation === null ? '' : ` ${deviation}`}`;
     return [{ h_ms, at: finished_at, kind: `Step ${number}`, text }];
   });

@@ -16,6 +16,7 @@ import { formatFact } from '../report-history.ts';
 import { approvalPart, integrityPart } from '../trust-parts.ts';
 import { courseBlocks, expectedActionBlocks } from './course.ts';
 import {
+  hasRunbook,
   afterActionTitle,
   attendanceOf,
   authorOf,
@@ -111,7 +112,7 @@ function scenario(report: TabletopReport): ReportBlock {
   const { identity, exercise, scope } = report;
   const { plan } = exercise;
   const { id, version, sha256 } = identity.runbook;
-  const isOfRunbook = plan.scenario === undefined;
+  const isOfRunbook = hasRunbook(report);
   return withoutEmptyRows(
     pairs([
       ['Description', exercise.scenario],
@@ -122,7 +123,8 @@ function scenario(report: TabletopReport): ReportBlock {
       ['Rules', plan.rules.join(' ')],
       ['Ratings', exercise.objectives.length === 0 ? null : RATING_SCALE],
       ['Facilitator', facilitatorOf(report)],
-      isOfRunbook ? ['Runbook', `${identity.title} (${id}), ${version}`] : ['Scenario', plan.scenario ?? null],
+      ['Scenario', plan.scenario ?? null],
+      ['Runbook', isOfRunbook ? `${identity.title} (${id}), ${version}` : null],
       ['Source SHA-256', sha256],
       ['Requirements', scope.compliance.join(', ')],
       ['Plan copied from run', plan.reused_from ?? null],

@@ -18,6 +18,10 @@ export function isTabletopReport(report: Report): report is TabletopReport {
   return report.exercise !== null && report.exercise !== undefined;
 }
 
+/** A scenario alone has no steps. */
+export const hasRunbook = ({ exercise, timeline }: Report): boolean =>
+  exercise?.plan.scenario === undefined || timeline.lanes.length > 0;
+
 export function afterActionTitle({ exercise }: TabletopReport): string {
   return `After-action report: ${exercise.plan.title}`;
 }

@@ -1,28 +1,37 @@
-/** The last step before a tabletop exercise starts: enter the participants and print the handouts. */
+/** The form that plans a tabletop exercise: a scenario, optionally a runbook, and the participants. */
 import { Plus, Printer } from 'lucide-react';
 import { useState } from 'react';
 import { fillScenario } from '../../../../../electron/contract/scenario/fill-scenario.ts';
 import {
   type CompanyView,
   Preparation,
-  type Scenario,
+  type ScenarioEntry,
   TabletopRequest,
 } from '../../../../../electron/contract/scenario/scenario.ts';
 import { ExercisePaper } from '../../../../../electron/contract/tabletop/papers.ts';
 import { useNavigation } from '../../../app/navigation.ts';
 import { Button } from '../../../components/Buttons.tsx';
-import { TextArea, TextField } from '../../../components/Fields.tsx';
+import { SelectField, TextArea, TextField } from '../../../components/Fields.tsx';
 import { filledLines, firstMissing, FormDialog } from '../../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../../components/NameField.tsx';
 import { SavedNotice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { useSavePage } from '../../../use-save-page.ts';
 import type { Participant } from '../../../../../electron/contract/tabletop/plan.ts';
-import { FACTS, INVITE } from './texts.ts';
+import { CHOICE, FACTS, INVITE, NEW_SCENARIO } from './texts.ts';
+import type { RunbookRow } from '../../../../../electron/contract/methods.ts';
+import { fillText } from '../../../../../electron/contract/scenario/fill-text.ts';
+import { useTypedParams } from '../../start/param-values.ts';
+import { SystemParameters } from '../../start/parameters/SystemParameters.tsx';
+import { missingParameter } from '../../start/start-draft.ts';
+import { usePreparedStart } from '../../start/use-prepared-start.ts';
+import { DEMO_ID } from '../../../../../electron/contract/demo.ts';
 
 interface InviteDialogProps {
-  id: string;
-  scenario: Scenario;
+  /** The initial selection. An empty `runbook` means none. */
+  first: { scenario: string; runbook: string };
+  scenarios: readonly ScenarioEntry[];
+  runbooks: readonly RunbookRow[];
   company: CompanyView;
   onClose(): void;
 }
@@ -58,16 +67,49 @@ function KnownPeople({
   );
 }
 
-export function InviteDialog({ id, scenario, company: { facts, people, preparation }, onClose }: InviteDialogProps) {
+/** The user's own runbooks come before the examples. */
+function listRunbookOptions(rows: readonly RunbookRow[]) {
+  const options = rows
+    .filter(({ id }) => id !== DEMO_ID)
+    .toSorted((a, b) => Number(a.example === true) - Number(b.example === true))
+    .flatMap((row) =>
+      [row, ...(row.parts ?? [])].map(({ id, title }) => ({ value: id, label: INVITE.runbookOption(row, title) })),
+    );
+  return [INVITE.noRunbook, ...options];
+}
+
+function useWalkedRunbook(first: string) {
+  const [id, select] = useState(first);
+  const values = useTypedParams('tabletop');
+  const { shown, error } = usePreparedStart(id || null, 'tabletop', values.judgedOf(id));
+  const run = id === '' || shown === null ? null : values.withTyped(id, shown);
+  return {
+    id,
+    select,
+    error,
+    request: id === '' ? undefined : { id, params: values.typedOf(id) },
+    missing: run === null ? undefined : missingParameter(run)[0],
+    parameters: run !== null && run.questions.length > 0 && (
+      <SystemParameters mode="tabletop" run={run} values={values.of(id)} />
+    ),
+  };
+}
+
+export function InviteDialog({ first, scenarios, runbooks, company, onClose }: InviteDialogProps) {
+  const { facts, people, preparation } = company;
   const { client } = useEngine();
   const { go } = useNavigation();
-  const filled = fillScenario(scenario, facts);
-  const [title, setTitle] = useState((preparation.scenario === id ? preparation.title : undefined) ?? filled.title);
+  const [id, setId] = useState(first.scenario);
+  const walked = useWalkedRunbook(first.runbook);
+  const scenario = scenarios.find((one) => one.id === id)?.scenario ?? null;
+  const filled = fillScenario(scenario ?? NEW_SCENARIO, facts);
+  const [ownTitle, setTitle] = useState(preparation.scenario === id ? preparation.title : undefined);
+  const title = ownTitle ?? filled.title;
   const [organisation, setOrganisation] = useState(preparation.given.organisation ?? '');
   const [facilitator, setFacilitator] = useYourName();
   const [lines, setLines] = useState(preparation.participants.map(writeParticipantLine).join('\n'));
   const participants = readParticipantLines(lines);
-  const request = { id, title, facilitator, participants };
+  const request = { id, title, facilitator, participants, runbook: walked.request };
   const keep = async (): Promise<void> => {
     const own = title.trim() === '' || title === filled.title ? {} : { title };
     const given = { ...preparation.given, ...(organisation.trim() === '' ? {} : { organisation }) };
@@ -86,6 +128,7 @@ export function InviteDialog({ id, scenario, company: { facts, people, preparati
   });
   const roles = [...new Set(filled.injects.flatMap((inject) => inject.for ?? []))];
   const missing = firstMissing(
+    [scenario !== null, CHOICE.invalid],
     [title, INVITE.needTitle],
     [facilitator, INVITE.needFacilitator],
     [participants.length > 0, INVITE.needPeople],
@@ -98,11 +141,26 @@ export function InviteDialog({ id, scenario, company: { facts, people, preparati
       id={`start ${id}`}
       label={INVITE.start}
       escape={INVITE.escape}
-      missing={missing}
+      missing={missing ?? walked.missing}
       submit={start}
-      error={print.error}
+      error={print.error ?? walked.error}
       onClose={() => void close.run()}
     >
+      <div className="pair2">
+        <SelectField
+          label={CHOICE.legend}
+          value={id}
+          onChange={setId}
+          options={scenarios.map((one) => ({ value: one.id, label: fillText(one.scenario?.title ?? one.id, facts) }))}
+        />
+        <SelectField
+          label={INVITE.runbook}
+          value={walked.id}
+          onChange={walked.select}
+          options={listRunbookOptions(runbooks)}
+        />
+      </div>
+      {walked.parameters}
       <TextField label={INVITE.exerciseTitle} value={title} onChange={setTitle} />
       <div className="pair2">
         <TextField
@@ -112,7 +170,7 @@ export function InviteDialog({ id, scenario, company: { facts, people, preparati
         />
         <NameField label={INVITE.facilitator} value={facilitator} onChange={setFacilitator} autoFocus />
       </div>
-      <TextArea label={INVITE.people} hint={INVITE.peopleHint} rows={7} value={lines} onChange={setLines} />
+      <TextArea label={INVITE.people} hint={INVITE.peopleHint} rows={5} value={lines} onChange={setLines} />
       <KnownPeople people={people} text={lines} onChange={setLines} />
       <p className="s13 t2">
         {roles.length > 0 && INVITE.roles(roles)} {INVITE.nothingYet}

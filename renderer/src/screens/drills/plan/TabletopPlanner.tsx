@@ -5,7 +5,7 @@ import { useNavigation } from '../../../app/navigation.ts';
 import { PageHead } from '../../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
-import { useCall, useAction, useEngine } from '../../../engine-context.ts';
+import { useCall, useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { type Facts, AskedFact } from '../../../../../electron/contract/scenario/facts.ts';
 import { fillText } from '../../../../../electron/contract/scenario/fill-text.ts';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
@@ -15,12 +15,15 @@ import { InviteDialog } from './InviteDialog.tsx';
 import { ScenarioEditor } from './ScenarioEditor.tsx';
 import { ScenarioPreview } from './ScenarioPreview.tsx';
 import { CHOICE, NEW_SCENARIO, PLANNER, REMOVE, FACTS } from './texts.ts';
+import { fitScenario } from './fit-scenario.ts';
 import '../../start/start.css';
 import './plan.css';
 
 interface TabletopPlannerProps {
   scenarios: readonly ScenarioEntry[];
   company: CompanyView;
+  /** Opens the form with this runbook. */
+  runbook: string | undefined;
   now: number;
   onChanged(): void;
   /** Content shown between the header and the scenario list. */
@@ -69,8 +72,9 @@ function RemoveDialog({ entry: { id, source, path }, onClose }: { entry: Scenari
   );
 }
 
-export function TabletopPlanner({ scenarios, company, now, onChanged, children }: TabletopPlannerProps) {
-  const { start } = useNavigation();
+export function TabletopPlanner({ scenarios, company, runbook, now, onChanged, children }: TabletopPlannerProps) {
+  const { go, start } = useNavigation();
+  const runbooks = useQuery('runbook.list', {}).result?.runbooks.filter(({ error }) => error === null);
   const [chosen, setChosen] = useState(company.preparation.scenario);
   const [dialog, setDialog] = useState<'invite' | 'facts' | 'edit' | 'write' | 'remove' | null>(null);
   const entry = scenarios.find(({ id }) => id === chosen) ?? scenarios[0];
@@ -79,8 +83,10 @@ export function TabletopPlanner({ scenarios, company, now, onChanged, children }
   const close = (choose: string | null = null): void => {
     if (choose !== null) setChosen(choose);
     setDialog(null);
+    if (runbook !== undefined) go({ screen: 'drills' });
     onChanged();
   };
+  const walked = runbooks?.find((row) => row.id === runbook || row.parts?.some((part) => part.id === runbook));
   return (
     <>
       <PageHead title={PLANNER.title(company.last_tabletop_at, now)} detail={PLANNER.detail}>
@@ -119,8 +125,14 @@ export function TabletopPlanner({ scenarios, company, now, onChanged, children }
       {scenario !== null && dialog === 'facts' && (
         <FactsDialog scenario={scenario} company={company} onClose={() => close()} />
       )}
-      {scenario !== null && dialog === 'invite' && (
-        <InviteDialog id={id} scenario={scenario} company={company} onClose={() => close()} />
+      {runbooks !== undefined && (dialog === 'invite' || runbook !== undefined) && (
+        <InviteDialog
+          first={{ scenario: walked === undefined ? id : fitScenario(walked), runbook: runbook ?? '' }}
+          scenarios={scenarios}
+          runbooks={runbooks}
+          company={company}
+          onClose={() => close()}
+        />
       )}
     </>
   );

@@ -4,7 +4,8 @@ import { type AskedFact, FACT_LABELS, type FactName } from '../../../../../elect
 import { type Scenario, USUAL_MINUTES } from '../../../../../electron/contract/scenario/scenario.ts';
 import { parseExerciseTime } from '../../../../../electron/contract/tabletop/plan.ts';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
-import { formatShortDay } from '../../../wording.ts';
+import { formatShortDay, systemName } from '../../../wording.ts';
+import type { RunbookRow } from '../../../../../electron/contract/methods.ts';
 
 export const PLANNER = {
   title: (last: string | null, now: number): string => {
@@ -13,7 +14,7 @@ export const PLANNER = {
     return `Your annual tabletop exercise ${due.getTime() < now ? 'was' : 'is'} due by ${formatShortDay(due.toISOString(), now)}`;
   },
   detail:
-    'A tabletop exercise is a one-hour discussion of a disaster scenario. It needs no runbook and does not touch your systems.',
+    'A tabletop exercise is a one-hour discussion of a disaster scenario. It can follow one of your runbooks, and does not touch your systems.',
   rehearse: 'Rehearse a recovery…',
   plan: 'Plan exercise',
 };
@@ -79,6 +80,10 @@ export const FACTS = {
 
 export const INVITE = {
   title: 'Plan a tabletop exercise',
+  runbook: 'Runbook to walk through (optional)',
+  noRunbook: { value: '', label: 'None' },
+  runbookOption: ({ system, example }: RunbookRow, title: string) =>
+    `${systemName(system)}${example === true ? ' (example)' : ''}: ${title}`,
   exerciseTitle: 'Title',
   facilitator: 'Facilitator (your name)',
   people: 'Participants',

@@ -1,4 +1,4 @@
-/** Edits the exercise plan (objectives, scope, rules and end condition), or copies it from a past exercise. */
+/** Edits the exercise plan (objectives, scope, rules and end condition). */
 import { useState } from 'react';
 import {
   type ExercisePlan,
@@ -7,9 +7,8 @@ import {
   parseTypedExerciseTime,
 } from '../../../../../electron/contract/tabletop/plan.ts';
 import { formatDuration } from '../../../../../electron/contract/wording.ts';
-import { SelectField, TextArea, TextField } from '../../../components/Fields.tsx';
+import { TextArea, TextField } from '../../../components/Fields.tsx';
 import { FormDialog, filledLines } from '../../../components/FormDialog.tsx';
-import { useQuery } from '../../../engine-context.ts';
 import { submission, type TabletopDialogProps } from '../use-exercise.ts';
 import { PLAN, PLACEHOLDERS } from './texts.ts';
 
@@ -22,12 +21,7 @@ function toObjectives(typed: string, before: readonly Objective[]): Objective[] 
 }
 
 export function ExercisePlanDialog({ table, onClose }: TabletopDialogProps) {
-  const { plan, clock, scenario, end_ms } = table.exercise;
-  const runs = useQuery('run.list', {});
-  const earlier = (runs.result?.runs ?? []).filter(
-    (run) => run.mode === 'tabletop' && run.id !== table.view.id && run.runbook.id === table.view.runbook.id,
-  );
-  const [reuse, setReuse] = useState('');
+  const { plan, scenario, end_ms } = table.exercise;
   const [title, setTitle] = useState(plan.title);
   const [scope, setScope] = useState(plan.scope);
   const [objectives, setObjectives] = useState(plan.objectives.map(({ text }) => text).join('\n'));
@@ -39,8 +33,7 @@ export function ExercisePlanDialog({ table, onClose }: TabletopDialogProps) {
   const [facilitator, setFacilitator] = useState(plan.facilitator ?? table.view.operator?.name ?? '');
   const length = parseTypedExerciseTime(until);
   const badEnd = until.trim() !== '' && (length ?? 0) === 0;
-  const missing =
-    reuse !== '' ? undefined : title.trim() === '' ? PLAN.enterTitle : badEnd ? PLAN.endFormat : undefined;
+  const missing = title.trim() === '' ? PLAN.enterTitle : badEnd ? PLAN.endFormat : undefined;
   const { note: _note, ...kept } = plan;
   const next: ExercisePlan = {
     ...kept,
@@ -58,36 +51,24 @@ export function ExercisePlanDialog({ table, onClose }: TabletopDialogProps) {
       title={PLAN.title}
       wide
       onClose={onClose}
-      id={`plan ${reuse}`}
-      label={PLAN.submit(reuse === '')}
+      id="plan"
+      label={PLAN.submit}
       missing={missing}
-      submit={submission(table, onClose, reuse === '' ? { act: 'plan', plan: next } : { act: 'reuse', run: reuse })}
+      submit={submission(table, onClose, { act: 'plan', plan: next })}
     >
-      {clock.state === 'planned' && earlier.length > 0 && (
-        <SelectField
-          label={PLAN.copyPlan}
-          value={reuse}
-          onChange={setReuse}
-          options={[PLAN.noCopy, ...earlier.map((run) => ({ value: run.id, label: `${run.id} ${run.title}` }))]}
-        />
-      )}
-      {reuse === '' && (
-        <>
-          <div className="pair2">
-            <TextField label={PLAN.planTitle} value={title} onChange={setTitle} autoFocus />
-            <TextField label={PLAN.facilitator} value={facilitator} onChange={setFacilitator} />
-          </div>
-          <TextArea label={PLAN.story} value={story} onChange={setStory} rows={3} />
-          <TextArea label={PLAN.objectives} value={objectives} onChange={setObjectives} rows={3} />
-          <TextArea label={PLAN.scope} value={scope} onChange={setScope} rows={2} />
-          <TextArea label={PLAN.rules} value={rules} onChange={setRules} rows={3} />
-          <div className="pair2">
-            <TextField label={PLAN.lengthOptional} value={until} onChange={setUntil} placeholder={PLACEHOLDERS.end} />
-            <TextField label={PLAN.endsWhen} value={when} onChange={setWhen} />
-          </div>
-          <TextArea label={PLAN.note} value={note} onChange={setNote} rows={2} />
-        </>
-      )}
+      <div className="pair2">
+        <TextField label={PLAN.planTitle} value={title} onChange={setTitle} autoFocus />
+        <TextField label={PLAN.facilitator} value={facilitator} onChange={setFacilitator} />
+      </div>
+      <TextArea label={PLAN.story} value={story} onChange={setStory} rows={3} />
+      <TextArea label={PLAN.objectives} value={objectives} onChange={setObjectives} rows={3} />
+      <TextArea label={PLAN.scope} value={scope} onChange={setScope} rows={2} />
+      <TextArea label={PLAN.rules} value={rules} onChange={setRules} rows={3} />
+      <div className="pair2">
+        <TextField label={PLAN.lengthOptional} value={until} onChange={setUntil} placeholder={PLACEHOLDERS.end} />
+        <TextField label={PLAN.endsWhen} value={when} onChange={setWhen} />
+      </div>
+      <TextArea label={PLAN.note} value={note} onChange={setNote} rows={2} />
     </FormDialog>
   );
 }

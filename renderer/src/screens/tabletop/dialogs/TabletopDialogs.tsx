@@ -54,14 +54,17 @@ export function TabletopDialogs({ table, dialog, onClose }: TabletopDialogProps 
 }
 
 /**
- * Selects the approving participant. No passphrase is needed because nothing is executed. Unavailable participants
- * cannot be selected.
+ * Selects the approving participant. No passphrase is needed because nothing is executed. If nobody with the role is
+ * there, the facilitator names a stand-in.
  */
 function ApproveDialog({ table, step: id, onClose }: TabletopDialogProps & { step: string }) {
   const [person, setPerson] = useState('');
+  const [standIn, setStandIn] = useState('');
+  const instead = standIn.trim() !== '';
   const step = table.view.steps.find((one) => one.id === id);
   const roles = step?.approvals_needed?.by ?? [];
-  const able = table.exercise.people.filter(({ role, presence }) => roles.includes(role) && presence === 'here');
+  const present = table.exercise.people.filter(({ presence }) => presence === 'here');
+  const able = present.filter(({ role }) => roles.includes(role));
   const away = table.exercise.people.filter(({ role, presence }) => roles.includes(role) && presence !== 'here');
   return (
     <FormDialog
@@ -69,17 +72,18 @@ function ApproveDialog({ table, step: id, onClose }: TabletopDialogProps & { ste
       onClose={onClose}
       {...APPROVE.dialog}
       id={`approve ${id} ${person}`}
-      missing={person === '' ? APPROVE.needApprover(able.length > 0) : undefined}
-      submit={submission(table, onClose, { act: 'approve', step: id, person })}
+      missing={person === '' && !instead ? APPROVE.needApprover : undefined}
+      submit={submission(table, onClose, { act: 'approve', step: id, person: instead ? standIn : person, instead })}
     >
       <p>{APPROVE.needed(roles.join(', '))}</p>
-      {able.length === 0 ? (
-        <p>{APPROVE.noApprover}</p>
-      ) : (
+      {able.length > 0 && (
         <RadioField
           legend={APPROVE.whoApproves}
-          value={person}
-          onChange={setPerson}
+          value={instead ? '' : person}
+          onChange={(chosen) => {
+            setPerson(chosen);
+            setStandIn('');
+          }}
           autoFocus
           options={able.map(({ id: who, name, role }) => ({
             value: who,
@@ -89,6 +93,13 @@ function ApproveDialog({ table, step: id, onClose }: TabletopDialogProps & { ste
         />
       )}
       {away.length > 0 && <p className="s13 t2 gap-top">{APPROVE.absent(away.map(APPROVE.absentPerson).join(', '))}</p>}
+      <TextField
+        {...APPROVE.instead}
+        value={standIn}
+        onChange={setStandIn}
+        suggestions={present.map(({ name }) => name)}
+        autoFocus={able.length === 0}
+      />
     </FormDialog>
   );
 }

@@ -8,8 +8,6 @@ const quoteAll = (texts: readonly string[]): string => texts.map((text) => `“$
 
 export const PLAN = {
   title: 'Exercise plan',
-  copyPlan: 'Copy plan from a past exercise',
-  noCopy: { value: '', label: 'None (use the plan below)' },
   planTitle: 'Title',
   facilitator: 'Facilitator',
   objectives: 'Objectives, one per line',
@@ -21,7 +19,7 @@ export const PLAN = {
   endsWhen: 'End condition',
   enterTitle: 'Enter a title.',
   endFormat: 'Enter a duration such as 60 min.',
-  submit: (isOwn: boolean) => (isOwn ? 'Save plan' : 'Copy plan'),
+  submit: 'Save plan',
 };
 
 export const PEOPLE = {
@@ -99,20 +97,22 @@ export const APPROVE = {
   dialog: { escape: 'decide later', label: 'Record approval' },
   title: (number: number | string) => `Approve step ${number}`,
   needed: (roles: string) => `Required role: ${roles}. Nothing is executed, so no passphrase is needed.`,
-  noApprover:
-    'No participant can approve this step. Press Esc, then add a participant with this role or defer the step.',
   whoApproves: 'Approver',
   absentPerson: ({ name, reason }: { name: string; reason: string | null }) =>
     reason === null ? name : `${name} (${reason})`,
   absent: (names: string) => `Unavailable: ${names}`,
-  needApprover: (canChoose: boolean) => (canChoose ? 'Select an approver.' : 'Add a participant with this role first.'),
+  instead: {
+    label: 'Approved instead by',
+    hint: 'Anyone whom the team would ask. The report shows them as a stand-in.',
+  },
+  needApprover: 'Select the approver, or enter who approved instead.',
 };
 
 export const END = {
   dialog: { title: 'End exercise', escape: 'continue exercise', label: 'End exercise' },
   unplayed: 'No inject was played, so the exercise cannot pass.',
   unmet: (count: number) =>
-    `${pluralize(count, 'objective was not met and will become an action item', 'objectives were not met and will become action items')}. Assign an owner before you sign the report.`,
+    `${pluralize(count, 'objective was not met and will become an action item', 'objectives were not met and will become action items')}. You assign the owners when you sign the report.`,
   unscored: (count: number, injects: readonly string[]) =>
     `${pluralize(count, 'expected action is', 'expected actions are')} not scored: see ${quoteAll(injects)}.`,
   unrated: (objectives: readonly string[]) =>
