@@ -34,7 +34,8 @@ const hold = (answers: object, ...more: string[]) =>
     ...more,
   );
 
-const listItems = async () => ImprovementPlan.pick({ findings: true }).parse((await good('action-items', 'list', '--json')).json()).findings;
+const listItems = async () =>
+  ImprovementPlan.pick({ findings: true }).parse((await good('action-items', 'list', '--json')).json()).findings;
 
 it('has the story, objectives and injects of both, and takes the approval of a stand-in', async () => {
   const drills = [{ kind: 'tabletop', title: 'Talk', every: '1y', objective: 'Know the steps' }];

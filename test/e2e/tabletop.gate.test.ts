@@ -105,8 +105,8 @@ async function jumpTo(time: string): Promise<void> {
 }
 
 const PARTICIPANTS = 'Jonas Weidmann, operator\nHelena Brandt, vp';
-/** The team's own scenario has one late inject, so that the runbook's injects keep their order. */
-const SCENARIO = `# Fire\n\nLength: 60 min\n\n## Story\n\nThe hall of {{system|the port}} burned down last night.\n\n## Objectives\n\n- Keep the port open\n\n## 600 min: The insurer calls back\n\nThey ask for the logs.\n`;
+/** The team's own scenario has no timed inject, so that the runbook's injects keep their order. */
+const SCENARIO = `# Fire\n\nLength: 60 min\n\n## Story\n\nThe hall of {{system|the port}} burned down last night.\n\n## Objectives\n\n- Keep the port open\n\n## By hand: The insurer calls back\n\nThey ask for the logs.\n`;
 
 async function startTabletop(): Promise<void> {
   await goAnywhere(page, 'Exercises');

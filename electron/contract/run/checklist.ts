@@ -54,7 +54,7 @@ export function listStepDetails({ audiences }: RunView, { asks, title, prose }: 
   return asks?.kind === 'manual' ? [asks.confirm, ...asks.checklist].filter(isNew) : [];
 }
 
-function toChecklistStep(view: RunView, step: StepView): ChecklistStep {
+export function toChecklistStep(view: RunView, step: StepView): ChecklistStep {
   return {
     number: step.number,
     title: step.title,

@@ -1,4 +1,4 @@
-/** Schemas for the facilitator's and the participants' views of an exercise. */
+/** Schemas for the facilitator's view of an exercise. */
 import { z } from 'zod';
 import { Id } from '../scalars.ts';
 import { NoteKind, ExercisePlan, Presence, Rating, ExpectationVerdict } from './plan.ts';
@@ -81,7 +81,7 @@ export const ObjectiveView = z.object({
 });
 
 /** The clock at the time the view was built. It advances at `speed` thousandths of real time. */
-const ExerciseClockView = z.object({
+export const ExerciseClockView = z.object({
   h_ms: Ms,
   at: z.string(),
   speed: z.int(),
@@ -120,46 +120,10 @@ export const ExerciseView = z.object({
 export type ExerciseView = z.infer<typeof ExerciseView>;
 
 /** The debrief results as shown to participants. */
-const DebriefView = z.object({
+export const DebriefView = z.object({
   objectives: z.array(z.object({ text: z.string(), rating: Rating.nullable() })),
   decisions: z.array(z.string()),
   strengths: z.array(z.string()),
   lessons: z.array(z.object({ text: z.string(), owner: z.string().nullable(), due: z.string().nullable() })),
 });
 export type DebriefView = z.infer<typeof DebriefView>;
-
-/**
- * The projector view: story, clock, current step, fired injects and debrief. It must not contain answers, observations,
- * hints, expected actions, facilitator notes or the names of anything still to come.
- */
-export const ParticipantsView = z.object({
-  run: z.string(),
-  title: z.string(),
-  exercise: z.string(),
-  scenario: z.string(),
-  objectives: z.array(z.string()),
-  rules: z.array(z.string()),
-  day: z.string(),
-  clock: ExerciseClockView,
-  end_ms: Ms.nullable(),
-  debrief: DebriefView.nullable(),
-  target_ms: Ms.nullable(),
-  step: z.object({ number: z.int(), total: z.int(), title: z.string() }).nullable(),
-  phases: z.array(z.object({ title: z.string(), steps: z.int(), done: z.int(), current: z.boolean() })),
-  injects: z.array(
-    z.object({
-      heading: z.string(),
-      text: z.string().nullable(),
-      for: z.array(z.string()),
-      questions: z.array(z.string()),
-      h_ms: Ms,
-      withdrawn: z.boolean(),
-    }),
-  ), // latest last
-  dead: z.array(z.string()),
-  alive: z.array(z.string()),
-  unknown: z.array(z.string()), // steps whose outcome is unknown
-  absent: z.array(z.string()), // names of the people who are simulated as unreachable
-  ended: z.object({ why: z.enum(['over', 'real-emergency']), h_ms: Ms, at: z.string() }).nullable(),
-});
-export type ParticipantsView = z.infer<typeof ParticipantsView>;

@@ -11,7 +11,7 @@ import { basename } from 'node:path';
 import { describeError } from '../../contract/errors.ts';
 import type { EngineEvent } from '../../contract/methods.ts';
 import type { Runbook } from '../../contract/runbook.ts';
-import type { ParticipantsView } from '../../contract/tabletop/view.ts';
+import type { ParticipantsView } from '../../contract/tabletop/participants.ts';
 import { readLinkedFacts } from '../features/status/linked-facts.ts';
 import { viewParticipants } from '../recovery/run/state/tabletop/view-exercise.ts';
 import type { Greeting, HomeView } from '../../contract/home.ts';

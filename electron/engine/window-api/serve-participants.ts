@@ -3,7 +3,7 @@
  * messages.
  */
 import type { Port } from '../../contract/rpc.ts';
-import type { ParticipantsView } from '../../contract/tabletop/view.ts';
+import type { ParticipantsView } from '../../contract/tabletop/participants.ts';
 import type { ProjectedRehearsal } from '../../contract/run/checklist.ts';
 
 export interface ParticipantsSource {

@@ -6,7 +6,7 @@ import { type CSSProperties, useEffect, useState } from 'react';
 import type { ConnectionState, ParticipantsBridge } from '../../../electron/contract/bridge.ts';
 import { EventBatch } from '../../../electron/contract/rpc.ts';
 import { formatExerciseTime } from '../../../electron/contract/tabletop/plan.ts';
-import { ParticipantsView } from '../../../electron/contract/tabletop/view.ts';
+import { ParticipantsView } from '../../../electron/contract/tabletop/participants.ts';
 import { formatClock, formatDuration, formatUtcTime } from '../../../electron/contract/wording.ts';
 import { ThemeSwitch } from '../app/TopBar.tsx';
 import { Glyph, type GlyphShape, type GlyphTone } from '../components/Glyph.tsx';
@@ -17,6 +17,7 @@ import { Slide } from './Slides.tsx';
 import { ENDED, FACTS, REHEARSAL, WALL } from './texts.ts';
 import { RehearsalPage } from './RehearsalPage.tsx';
 import { ProjectedRehearsal } from '../../../electron/contract/run/checklist.ts';
+import { StepSlide } from './Checklist.tsx';
 
 interface Seen {
   view: ParticipantsView;
@@ -92,6 +93,11 @@ function Situation({ seen: { view, received } }: { seen: Seen }) {
         <section className="inject" aria-live="polite">
           <Slide view={view} />
         </section>
+        {view.debrief === null && view.step !== null && (
+          <section className="inject beside" aria-live="polite">
+            <StepSlide step={view.step} />
+          </section>
+        )}
         {view.debrief === null && <KnownFacts view={view} />}
       </main>
       <footer className="floor">
@@ -206,14 +212,7 @@ function Progress({ view }: { view: ParticipantsView }) {
   return (
     <div className="walk">
       <span>
-        {view.step === null ? (
-          <b>{FACTS.allDone}</b>
-        ) : (
-          <>
-            <b>{FACTS.step(view.step.number, view.step.total)}</b>
-            &ensp;{view.step.title}
-          </>
-        )}
+        <b>{view.step === null ? FACTS.allDone : FACTS.step(view.step.number, view.step.total)}</b>
       </span>
       <ol aria-label={FACTS.phases}>
         {view.phases.map(({ title, steps, done, current }) => (

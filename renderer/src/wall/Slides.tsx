@@ -1,7 +1,8 @@
 /** The main slide of the projector view: the opening, the latest inject or the debrief. */
 import type { ReactNode } from 'react';
 import { formatExerciseTime, RATING_WORDS } from '../../../electron/contract/tabletop/plan.ts';
-import type { DebriefView, ParticipantsView } from '../../../electron/contract/tabletop/view.ts';
+import type { DebriefView } from '../../../electron/contract/tabletop/view.ts';
+import type { ParticipantsView } from '../../../electron/contract/tabletop/participants.ts';
 import { Glyph } from '../components/Glyph.tsx';
 import { RATING_TONES } from '../wording.ts';
 import { FitText } from './FitText.tsx';

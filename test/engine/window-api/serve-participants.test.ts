@@ -1,6 +1,6 @@
 /** Tests that the projector shows no answers, notes or upcoming content, and that its port is one-way. */
 import { describe, expect, it, vi } from 'vitest';
-import { ParticipantsView } from '../../../electron/contract/tabletop/view.ts';
+import { ParticipantsView } from '../../../electron/contract/tabletop/participants.ts';
 import { viewParticipants } from '../../../electron/engine/recovery/run/state/tabletop/view-exercise.ts';
 import { ExercisePlan, type FacilitatorAction } from '../../../electron/contract/tabletop/plan.ts';
 import { serveParticipants } from '../../../electron/engine/window-api/serve-participants.ts';

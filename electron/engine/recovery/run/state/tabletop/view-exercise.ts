@@ -1,5 +1,5 @@
 /** Builds the facilitator's and the participants' views from the exercise state. */
-import type { RunView } from '../../../../../contract/run.ts';
+import type { RunView, StepView } from '../../../../../contract/run.ts';
 import type { Runbook } from '../../../../../contract/runbook.ts';
 import { durationSeconds } from '../../../../../contract/scalars.ts';
 import type { PlannedStep } from '../plan.ts';
@@ -16,10 +16,11 @@ import type {
   ExerciseView,
   ExpectationView,
   InjectView,
-  ParticipantsView,
 } from '../../../../../contract/tabletop/view.ts';
+import type { ParticipantsView } from '../../../../../contract/tabletop/participants.ts';
 import { isFinalStepStatus } from '../../../../../contract/run/final-status.ts';
 import { judgeExercise } from './judge-exercise.ts';
+import { type ChecklistStep, toChecklistStep } from '../../../../../contract/run/checklist.ts';
 
 /** @param restored when service is expected to be restored, in epoch milliseconds, if known */
 export function viewExercise(
@@ -261,6 +262,11 @@ function viewDebrief({ objectives, notes }: ExerciseView): DebriefView {
   };
 }
 
+function projectStep(view: RunView, current: StepView): ChecklistStep {
+  const step = toChecklistStep(view, current);
+  return { ...step, details: step.details.map(maskContacts), command: step.command && maskContacts(step.command) };
+}
+
 /** Reduces the facilitator's view to what participants are allowed to see. */
 export function viewParticipants(view: RunView, exercise: ExerciseView): ParticipantsView {
   const current = view.steps.find(({ id }) => id === view.current);
@@ -276,7 +282,7 @@ export function viewParticipants(view: RunView, exercise: ExerciseView): Partici
     day: exercise.clock.started_at ?? exercise.clock.at,
     clock: exercise.clock,
     target_ms: exercise.target_ms,
-    step: current === undefined ? null : { number: current.number, total: view.steps.length, title: current.title },
+    step: current === undefined ? null : { ...projectStep(view, current), total: view.steps.length },
     phases: view.phases.map(({ id, title }) => {
       const steps = view.steps.filter(({ phase }) => phase === id);
       return {
