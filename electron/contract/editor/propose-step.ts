@@ -10,7 +10,7 @@ const TIME_COLUMN = /time|duration|\beta\b|estimate|minutes/iu;
 const COMMAND_COLUMN = /command/iu;
 /** These are the common words of commands that replace or remove data, also behind a wrapper. The user has the last word. */
 const IRREVERSIBLE =
-  /(?<![\w/.=])(?:delete|destroy|drop(?:db)?|truncate|terminate|purge|wipe|promote|failover|(?:pg_|mongo)?restore|rm|mkfs)(?![\w/.=])/iu;
+  /(?<![\w/.=])(?:delete|destroy|drop(?:db)?|truncate|terminate|purge|wipe|promote|failover|(?<!\w-)(?:pg_|mongo)?restore|(?<!-)rm|mkfs)(?![\w/.=])/iu;
 
 export const EMPTY_FORM: StepForm = {
   kind: 'manual',

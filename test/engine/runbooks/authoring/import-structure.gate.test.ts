@@ -101,7 +101,7 @@ it('has a command at the end of an item, which a condition makes manual', async 
     text: '1. Stop it: `systemctl stop mill`\n2. Only for an upgrade:\n   - `millctl migrate`',
   });
   expect(steps).toMatchObject([
-    { kind: 'command', command: 'systemctl stop mill' },
+    { kind: 'command', title: 'Stop it', command: 'systemctl stop mill' },
     { kind: 'manual', title: 'Only for an upgrade', command: 'millctl migrate' },
   ]);
 });

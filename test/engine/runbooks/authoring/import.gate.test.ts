@@ -197,6 +197,7 @@ it.each([
   'psql mill\ndrop table orders;',
   'aws secretsmanager get-secret-value --secret-id key',
   'vi /etc/hosts',
+  'millproxy start &',
   '# reboot',
   '# systemctl stop mill\nStopped.',
   '0 2 * * * cd /app && ./backup',
@@ -204,6 +205,27 @@ it.each([
   '@daily ./backup',
 ])('leaves %j to a person', async (code) => {
   expect((await imported(sh(code))).steps).toMatchObject([{ kind: 'manual' }]);
+});
+
+it('runs commands again after a program that only needs a terminal', async () => {
+  const { commands } = await imported(sh('docker exec -it app millctl migrate\n\n# Start it\nsystemctl start mill'));
+  expect(commands).toEqual(['systemctl start mill']);
+});
+
+it('follows a comment that names another host, and says if a login never ends', async () => {
+  expect((await imported(sh('# On the standby-node\nsystemctl stop mill'))).commands).toEqual([]);
+  expect((await imported(sh('ssh db1\nuptime'))).notes).toMatchObject([{ message: expect.stringContaining('db1') }]);
+});
+
+it('asks for no folder that the command enters itself', async () => {
+  expect((await imported(`Go to the mill folder:${sh('cd mill\nmake')}`)).commands).toEqual([
+    'cd {{start_folder}}\ncd mill\nmake',
+  ]);
+});
+
+it('calls no command irreversible because of a name or an option', async () => {
+  const { steps } = await imported(sh('docker run --rm millctl show mill-restore') + sh('docker rm mill'));
+  expect(steps.map(({ isIrreversible }) => isIrreversible)).toEqual([false, true]);
 });
 
 it('lets a command write a crontab', async () => {

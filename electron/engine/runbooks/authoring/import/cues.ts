@@ -10,7 +10,7 @@ export const ANNOUNCES_STEPS = /\b(?:steps|procedures?|checklist|actions|tasks|i
 /** The items complete the sentence, as in "The operator must:". */
 export const OPENS_DUTIES = /\b(?:must|shall|should|will|needs? to|has to)(?: also| then| first)?:\W*$/iu;
 /** The items belong to one duty, as in "The operator must notify these people:". */
-export const STATES_DUTY = /\b(?:must|shall|should)\b(?! (?:not|be|see|have|look))[^.]*:\W*$/iu;
+export const STATES_DUTY = /\b(?:must|shall|should)\b(?! (?:not|be|see|have|look))(?:(?!\.\s)[^])*:\W*$/iu;
 
 /** The commands of such a section start in the terminal as it was before the first of them. */
 export const ALTERNATIVE_HEADING = /^[\d. ]*(?:(?:[Ss]cenario|[Rr]unbook|[Pp]laybook)\b|[A-Z]{2,4}-\d+\b)/u;
@@ -25,7 +25,7 @@ export const CONDITION =
 export const FILE_CONTENT =
   /\b(?:save|create|contents?)\b[^.]*\b(?:file|script)\b|\b(?:file|script)\b[^.]*\bcontents?\b/iu;
 
-const HOST = String.raw`(?:\S+ ){0,3}?(?:server|host|machine|node|vm|bastion|primary|replica|standby|container|pod|(?!http|s3|ec2|route)[a-z][\w-]*\d)s?\b`;
+const HOST = String.raw`(?:\S+ ){0,3}?(?:\w+-)?(?:server|host|machine|node|vm|bastion|primary|replica|standby|container|pod|(?!http|s3|ec2|route)[a-z][\w-]*\d)s?\b`;
 const PLACES = [
   [
     'laptop',

@@ -63,7 +63,8 @@ export function findObjectives(all: readonly Statement[]): Pick<Facts, 'rto' | '
   const inColumns = statements.flatMap(({ cells }) => cells);
   const belowHeadings = statements.map(({ heading, text }) => {
     const stated = /\b(?:objective|target|goal)\b(.*)/iu.exec(text)?.[1];
-    return { column: heading, text: stated ?? (text.length < 40 ? text : '') };
+    const isAlone = stated !== undefined || text.length < 40;
+    return { column: heading, text: isAlone ? `${stated ?? ''} ${text}` : '' };
   });
   const found: Pick<Facts, 'rto' | 'rpo'> = { rto: null, rpo: null };
   for (const { column, text } of [...inSentences, ...inColumns, ...belowHeadings]) {

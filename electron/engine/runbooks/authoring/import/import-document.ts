@@ -120,5 +120,10 @@ export async function importDocument(document: ImportedDocument): Promise<Import
     contacts: findContacts(statements),
     harmless: [],
   };
-  return { draft, notes: [...source.notes, ...proposed.flatMap(noteOf)], format: source.format };
+  const notes = [...source.notes, ...proposed.flatMap(noteOf)];
+  if (terminal.host !== '') {
+    const message = `The document never logs out of ${terminal.host}, so all later commands run there. Check their host.`;
+    notes.push({ kind: 'changed', line: null, message });
+  }
+  return { draft, notes, format: source.format };
 }

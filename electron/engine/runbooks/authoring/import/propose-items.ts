@@ -136,6 +136,7 @@ class Proposer {
     this.#terminal.startBlock(code);
     const [part] = splitCode(code);
     const command = part && this.#terminal.type(part, code);
+    if (command && words.includes(`: ${code.text}`)) step.title = words.slice(0, words.indexOf(`: ${code.text}`));
     if (command) step.command = { ...this.#withCondition(command, code, words), line: code.line };
   }
 
@@ -247,6 +248,7 @@ class Proposer {
     let waiting: Passage[] = [];
     let last: ProposedStep | undefined;
     for (const part of parts) {
+      if (block.runsIn === 'terminal') this.#follow(toPassage(part.title ?? ''));
       const typed = this.#terminal.type(part, block) ?? readCommentsOnly(part);
       waiting.push(toPassage(formatFence(block.language, part.text), part.line));
       if (typed === null) continue;

@@ -60,9 +60,10 @@ export function findSession(node: Statement | Statement['command']): SessionKind
   const commands = (node.type === 'AndOr' ? node.commands : [node]).filter((one) => one.type === 'Command');
   const opening = commands.find(opensSession);
   if (opening === undefined) return null;
-  return argvOf(opening).some((word) => CLIENT.test(word)) && !/\b(?:su|(?:ba)?sh)\b/u.test(argvOf(opening).join(' '))
-    ? 'client'
-    : 'shell';
+  const words = argvOf(opening).join(' ');
+  const isProgram =
+    /\b(?:exec|run|python3?|irb|console)\b/u.test(words) || argvOf(opening).some((word) => CLIENT.test(word));
+  return isProgram && !/(?<![\w.-])(?:su|ssh|(?:ba|z|a|da)?sh)(?![\w.-])/u.test(words) ? 'client' : 'shell';
 }
 
 /** Returns the script that the command passes to a local or remote shell. */

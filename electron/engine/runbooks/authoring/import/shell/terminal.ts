@@ -2,7 +2,7 @@
 import { parse } from 'unbash';
 import { shellWord } from '../../../../../contract/quoting.ts';
 import { listCronLines } from '../../../../base/shell/cron-line.ts';
-import { startsWithProgram } from '../formats/recognise-code.ts';
+import { isProgramName } from '../formats/recognise-code.ts';
 import type { CodePiece, SourceInput } from '../source.ts';
 import { argvOf, effectsOf, findSession, type SessionKind } from './effects.ts';
 import { Parameters } from './parameters.ts';
@@ -65,6 +65,8 @@ export class Terminal {
   #sessions: SessionKind[] = [];
   /** The document has named a place, but no command has moved there. */
   #isElsewhere = false;
+  /** The text since the last command has sent the reader to a folder. */
+  #isFolderNamed = false;
 
   constructor(inputs: ReadonlyMap<string, SourceInput>) {
     this.#inputs = new Set(inputs.keys());
@@ -75,7 +77,7 @@ export class Terminal {
     }
   }
 
-  get #host(): string {
+  get host(): string {
     return this.#login?.host ?? '';
   }
 
@@ -95,17 +97,15 @@ export class Terminal {
 
   /** Follows what the text between the commands says about their place. */
   follow(text: string, place: 'laptop' | 'host' | 'folder'): void {
-    if (place === 'folder') return this.#shell.loseFolder();
+    this.#isFolderNamed ||= place === 'folder';
+    if (place === 'folder') return;
     const host = this.#login === null ? null : hostNameOf(this.#login.host);
     const isCurrent = host !== null && (text.includes(host) || /^on the (?:server|host)\b/iu.test(text));
     if (place === 'host') this.#isElsewhere ||= !isCurrent;
     else this.#isElsewhere = host !== null;
   }
 
-  startBlock({ runsIn, cwd, text, language }: CodePiece): void {
-    // Documents rarely show how a database client is left.
-    const isShell = language === 'sh' && text.split('\n').some((line) => startsWithProgram(line.replace(/^\$ /u, '')));
-    if (isShell && this.#sessions.at(-1) === 'client') this.#sessions.pop();
+  startBlock({ runsIn, cwd }: CodePiece): void {
     if (runsIn === 'terminal') return;
     this.#sessions = [];
     this.#local.restart((name) => runsIn === 'cell' || this.#inputs.has(name));
@@ -115,13 +115,16 @@ export class Terminal {
   /** Returns null for code that only has comments, settings, or a login or logout that later steps take over. */
   type(part: CodePart, block: CodePiece): TypedCommand | null {
     const { code } = part;
-    const host = this.#host;
+    const host = this.host;
     const byHand = (reason: string, lines = [code]): TypedCommand => ({ lines, host, byHand: reason });
     if (block.byHand !== undefined)
       return byHand(block.byHand, block.language === 'sh' || block.language === 'text' ? [code] : []);
     if (code === '') return null;
     const isTyped = block.runsIn === 'terminal' && !code.startsWith('#!');
     if (isTyped && isExit(code)) return this.#leave() ? null : byHand(IN_SESSION);
+    // Documents rarely show how a client is left.
+    const isShell = isProgramName(code.split(' ')[0] ?? '') || /^(?:\w+=|[a-z./][\w./ -]* --?[a-z])/u.test(code);
+    if (isShell && this.#sessions.at(-1) === 'client') this.#sessions.pop();
     const login = isTyped ? readLogin(code) : null;
     if (login !== null && this.#sessions.length === 0 && (host === '' || host === login)) {
       this.#login = { host: login, shell: new ShellState(this.parameters, false) };
@@ -137,8 +140,10 @@ export class Terminal {
   }
 
   #run({ code, promptHost }: CodePart, block: CodePiece): TypedCommand | null {
-    const host = this.#host;
+    const host = this.host;
     const byHand = (reason: string, lines = [code]): TypedCommand => ({ lines, host, byHand: reason });
+    if (this.#isFolderNamed && !/^cd /u.test(code)) this.#shell.loseFolder();
+    this.#isFolderNamed = false;
     const doubt = findDoubt(code);
     if (doubt !== null) {
       if (/(?:^|[;&])\s*(?:cd|pushd) /mu.test(code)) this.#shell.loseFolder();
@@ -154,7 +159,8 @@ export class Terminal {
     const lines = this.#complete(shell, code, isScript);
     if (lines.length === 0) return null;
     if (this.#isElsewhere) return byHand(ELSEWHERE, lines);
-    const { needsPerson } = effectsOf(code);
+    const isInBackground = parse(code).commands.at(-1)?.background === true;
+    const needsPerson = isInBackground ? '&' : effectsOf(code).needsPerson;
     if (needsPerson !== null) return byHand(`"${needsPerson}" requires a terminal or the original file.`, lines);
     if (!isScript && PRINTS_SECRET.test(code))
       return byHand('This command prints a secret, and output is recorded.', lines);
