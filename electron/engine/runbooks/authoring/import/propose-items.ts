@@ -57,6 +57,8 @@ class Proposer {
   readonly proposed: Proposed[] = [];
   readonly #terminal: Terminal;
   readonly #headingTexts: ReadonlySet<string>;
+  /** A procedure must have its steps somewhere. */
+  readonly #hasOnlyOneList: boolean;
   /** The headings above the current piece, outermost first. */
   #headings: HeadingPiece[] = [];
   /** The alternative that is being read, and how to undo what its commands have changed. */
@@ -67,6 +69,9 @@ class Proposer {
   #introduction: Proposed | undefined;
 
   constructor(pieces: readonly Piece[], terminal: Terminal) {
+    const lists = pieces.filter(({ kind }) => kind === 'list');
+    const hasRows = pieces.some((piece) => piece.kind === 'text' && piece.head !== undefined);
+    this.#hasOnlyOneList = lists.length === 1 && !hasRows && !hasCode(pieces);
     this.#terminal = terminal;
     this.#headingTexts = new Set(pieces.flatMap((piece) => (piece.kind === 'heading' ? squeeze(piece.text) : [])));
   }
@@ -150,7 +155,8 @@ class Proposer {
     if (items.some(({ marker }) => marker !== '-')) return true;
     const words = this.#wordsBefore;
     const isAnnounced = cues.ANNOUNCES_STEPS.test(words) || cues.OPENS_DUTIES.test(words);
-    return isAnnounced || leads.some((lead) => inlineCodeOf(lead) !== null);
+    const isOnlyPlace = this.#hasOnlyOneList && !cues.STATES_DUTY.test(words);
+    return isAnnounced || isOnlyPlace || leads.some((lead) => inlineCodeOf(lead) !== null);
   }
 
   #addList(items: readonly ListItem[]): void {
