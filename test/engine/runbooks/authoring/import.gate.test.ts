@@ -207,8 +207,8 @@ it.each([
   expect((await imported(sh(code))).steps).toMatchObject([{ kind: 'manual' }]);
 });
 
-it('runs commands again after a program that only needs a terminal', async () => {
-  const { commands } = await imported(sh('docker exec -it app millctl migrate\n\n# Start it\nsystemctl start mill'));
+it('runs commands again after a client that the page never leaves', async () => {
+  const { commands } = await imported(sh('psql mill\n\n# Start it\nsystemctl start mill'));
   expect(commands).toEqual(['systemctl start mill']);
 });
 

@@ -10,7 +10,7 @@ export const ANNOUNCES_STEPS = /\b(?:steps|procedures?|checklist|actions|tasks|i
 /** The items complete the sentence, as in "The operator must:". */
 export const OPENS_DUTIES = /\b(?:must|shall|should|will|needs? to|has to)(?: also| then| first)?:\W*$/iu;
 /** The items belong to one duty, as in "The operator must notify these people:". */
-export const STATES_DUTY = /\b(?:must|shall|should)\b(?! (?:not|be|see|have|look))(?:(?!\.\s)[^])*:\W*$/iu;
+export const STATES_DUTY = /\b(?:must|shall|should)\b(?! (?:not|be|see|have|look)\b)(?:(?!\.\s)[^])*:\W*$/iu;
 
 /** The commands of such a section start in the terminal as it was before the first of them. */
 export const ALTERNATIVE_HEADING = /^[\d. ]*(?:(?:[Ss]cenario|[Rr]unbook|[Pp]laybook)\b|[A-Z]{2,4}-\d+\b)/u;

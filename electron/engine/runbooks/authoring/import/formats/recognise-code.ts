@@ -26,7 +26,7 @@ export const isProgramName = (word: string): boolean => PROGRAMS.has(word) && !C
 
 export function startsWithProgram(line: string): boolean {
   const [word = ''] = line.trim().split(/\s/u);
-  return PROGRAMS.has(word) || /^(?:\.\/\w|\/\S*bin\/|[A-Z_][A-Z\d_]*=)/u.test(word);
+  return PROGRAMS.has(word) || /^(?:\.\/\w|\/\S*bin\/|[\w/~][\w./-]*\.sh$|[A-Z_][A-Z\d_]*=)/u.test(word);
 }
 
 export function looksLikeCommands(text: string): boolean {
