@@ -141,7 +141,7 @@ function planSystemFile({ system, runbooks, file, entries }: Planned, title: str
   const path = join(folder, file?.file ?? free);
   const text =
     file === null
-      ? `${formatYaml({ blackstart: 1, system, title: title ?? undefined })}\n`
+      ? `${formatYaml({ blackstart: 1, system, title: title ?? system })}\n`
       : readTextFile(path, { largest: SIZE_LIMITS.runbook }).text;
   return { path, text: withEntries(withEntries(text, 'places', places), 'backups', backups), isNew: file === null };
 }
