@@ -76,7 +76,7 @@ export SEEN="$NAME two"
 NAME=three
 HERE=$(basename "$(pwd)")
 show() { printf '[%s]' "$@" "$NAME" >> ../out; }
-printf '<%s>' $NAME "$WORDS" '$NAME {{x}}' "$HERE" a\ b 010 no "" | tee -a ../out
+printf '<%s>' $NAME "$WORDS" '$NAME {{.x}}' "$HERE" a\ b 010 no "" | tee -a ../out
 printf '<%s>' $WORDS $EMPTY d* {1,2} | tee -a ../out
 printenv SEEN | tee -a ../out
 [ -f missing ] && show never

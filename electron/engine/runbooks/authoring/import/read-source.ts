@@ -43,7 +43,8 @@ function refuseLong(length: number): void {
 
 /** Without a shebang, the text is a list of commands as they are typed. */
 function readScript(text: string, runsIn: 'script' | 'terminal'): Source {
-  const pieces = [{ kind: 'code', text: text.trimEnd(), line: 1, language: 'sh', runsIn } as const];
+  const title = runsIn === 'script' ? 'Run the script' : undefined;
+  const pieces = [{ kind: 'code', text: text.trimEnd(), line: 1, language: 'sh', runsIn, title } as const];
   return { format: 'shell script', title: null, pieces, notes: [] };
 }
 
