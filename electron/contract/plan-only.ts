@@ -9,8 +9,8 @@ export const PLAN_ONLY = 'Plan only';
 const LastRehearsal = z.object({
   run: z.string(),
   at: z.string(),
-  /** `late` means that it missed the RTO or the RPO. */
-  result: z.enum(['completed', 'late', 'incomplete', 'failed']),
+  /** `confirmed` means that the result rests on the answers of people. `late` means that it missed the RTO or the RPO. */
+  result: z.enum(['completed', 'confirmed', 'late', 'incomplete', 'failed']),
   seconds: z.number().nullable(),
 });
 export type LastRehearsal = z.infer<typeof LastRehearsal>;
@@ -32,6 +32,7 @@ export function isOnlyPlan(system: Runbook['system'], checks: readonly { id: str
 
 const RESULTS: Readonly<Record<LastRehearsal['result'], string>> = {
   completed: 'completed',
+  confirmed: 'confirmed by people',
   late: 'missed an objective',
   incomplete: 'incomplete',
   failed: 'failed',

@@ -66,6 +66,7 @@ function rehearsal(day: number, coverage: Partial<RunCoverage>, more: Partial<Ru
 
 it.each([
   [rehearsal(2, {}), 'completed', undefined],
+  [rehearsal(2, { scope: 'attended', untested_steps: 3 }), 'confirmed', undefined],
   [rehearsal(2, { scope: 'partial', untested_steps: 1 }), 'incomplete', 'not-rehearsed'],
   [rehearsal(2, {}, { rto: { target_s: 60, achieved_s: 90, met: false } }), 'late', 'at-risk'],
   [rehearsal(2, { failed_step: 'Switch DNS' }, { state: 'aborted' }), 'failed', 'at-risk'],

@@ -17,7 +17,9 @@ function resultOf({ state, coverage, rto, rpo, finished_at }: RunSummary): LastR
   if (coverage.failed_step !== null || hasFailedResult(coverage) || (coverage.health?.failed ?? 0) > 0) return 'failed';
   if (state !== 'succeeded') return null;
   if (rto.met === false || rpo.met === false) return 'late';
-  return isComplete(coverage) && (coverage.health?.unknown ?? 0) === 0 ? 'completed' : 'incomplete';
+  if ((coverage.health?.unknown ?? 0) > 0) return 'incomplete';
+  if (coverage.scope === 'attended') return 'confirmed';
+  return isComplete(coverage) ? 'completed' : 'incomplete';
 }
 
 /** @param runs The runs of this system. The same holds for `schedule`. */
@@ -40,6 +42,6 @@ export function findPlanGap(system: string, plan: PlanOnly): FindingDraft | null
   const about = { subject: 'Rehearsal', action: actionFor(system, 'rehearse') };
   if (last?.result === 'failed' || last?.result === 'late')
     return { ...about, code: 'rehearsal-failed', level: 'at-risk', text: describeLastRehearsal(plan), since: last.at };
-  if (last?.result === 'completed' && (next?.overdue_days ?? 0) === 0) return null;
+  if (last !== null && last.result !== 'incomplete' && (next?.overdue_days ?? 0) === 0) return null;
   return { ...about, code: 'not-rehearsed', level: 'not-rehearsed', text: describeRehearsals(plan) };
 }
