@@ -201,7 +201,7 @@ describe('the result of a tabletop', () => {
 describe('a lesson with an owner', () => {
   it('is an action item until somebody closes it', async () => {
     await hold({ notes: [...TABLE.notes, { ...LESSON, text: `Two\nlines ${'long '.repeat(300)}`, due: undefined }] });
-    const [item, long, ...others] = await items();
+    const [long, item, ...others] = await items();
     expect(item).toMatchObject({ title: LESSON.text, owner: LESSON.owner, due: LESSON.due, closed: false });
     expect(long?.title).toMatch(/^Two lines long .*…$/u);
     expect(others).toEqual([]);
