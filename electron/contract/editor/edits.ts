@@ -3,9 +3,9 @@
  * nothing else and the earlier list can serve for undo. An edit that does not apply returns the list that it got.
  */
 import { durationSeconds } from '../scalars.ts';
-import type { HeadingItem, Item, Passage, StepItem, StepKind, TextItem } from './draft.ts';
+import type { Facts, HeadingItem, Item, Passage, StepItem, StepKind, TextItem } from './draft.ts';
 import { escapeMarkdown, formatFence } from './markdown-text.ts';
-import { isCode, partsOf, plainTextOf, toPassage } from './passages.ts';
+import { isCode, isListItem, partsOf, plainTextOf, toPassage } from './passages.ts';
 import { commandIn, EMPTY_FORM, proposeStep, seemsIrreversible } from './propose-step.ts';
 import { toDuration } from './stated-time.ts';
 
@@ -40,11 +40,26 @@ function endOfText(items: Items, start: number): number {
   return end < 0 ? items.length : end;
 }
 
+/** Returns a passage with the list or the code that it introduces with a colon. */
+function takeIntroduced(items: Items, at: number): Passage[] {
+  const [lead, ...following] = items
+    .slice(at, endOfText(items, at))
+    .filter(isText)
+    .map(({ passage }) => passage);
+  if (lead === undefined) return [];
+  if (isListItem(lead) || lead.head !== undefined || !/:[\s*_]*$/u.test(lead.text)) return [lead];
+  const end = following.findIndex((passage) => !isListItem(passage) && !isCode(passage));
+  return [lead, ...(end < 0 ? following : following.slice(0, end))];
+}
+
 /** A heading becomes the title of a step that has the text below it. */
 export function makeStep(items: Items, key: string): Items {
   const at = indexOf(items, key);
   const item = items[at];
-  if (item?.type === 'text') return items.with(at, proposeStep(key, [item.passage]));
+  if (item?.type === 'text') {
+    const introduced = takeIntroduced(items, at);
+    return items.toSpliced(at, introduced.length, proposeStep(key, introduced));
+  }
   if (item?.type !== 'heading' || item.isRunbook) return items;
   const below = items.slice(at + 1, endOfText(items, at + 1)).filter(isText);
   const passages = below.map(({ passage }) => passage);
@@ -87,8 +102,33 @@ export function makeSectionText(items: Items, key: string): Items {
   return mapSection(items, key, (item) => (canBeText(item) ? toText(item, nextKey) : item));
 }
 
-export const makeSectionSteps = (items: Items, key: string): Items =>
-  mapSection(items, key, (item) => (isText(item) ? proposeStep(item.key, [item.passage]) : item));
+export function makeSectionSteps(items: Items, key: string): Items {
+  const at = indexOf(items, key);
+  const texts = at < 0 ? [] : items.slice(at + 1, endOfSection(items, at)).filter(isText);
+  return texts.reduce((changed, text) => makeStep(changed, text.key), items);
+}
+
+/** Returns the headings beside one that have steps below them, itself included. */
+function listAlternatives(items: Items, key: string): HeadingItem[] {
+  const at = indexOf(items, key);
+  const heading = items[at];
+  if (heading?.type !== 'heading') return [];
+  const isAbove = (item: Item): boolean => item.type === 'heading' && item.depth < heading.depth;
+  const start = items.findLastIndex((item, index) => index < at && isAbove(item));
+  const end = items.findIndex((item, index) => index > at && isAbove(item));
+  const section = items.slice(start + 1, end < 0 ? undefined : end);
+  return section.flatMap((item, index) => {
+    const isBeside = item.type === 'heading' && item.depth === heading.depth;
+    return isBeside && section.slice(index, endOfSection(section, index)).some(isStep) ? item : [];
+  });
+}
+
+/** Makes a runbook of a heading's section, and of each section beside it that has steps. */
+export function makeRunbooks(items: Items, key: string): Items {
+  const headings = new Set<Item>(listAlternatives(items, key).filter(({ isRunbook }) => !isRunbook));
+  if (headings.size === 0) return items;
+  return items.map((item) => (item.type === 'heading' && headings.has(item) ? { ...item, isRunbook: true } : item));
+}
 
 /** A code block stays with the passage that introduces it. */
 function groupPassages(passages: readonly Passage[]): Passage[][] {
@@ -118,7 +158,7 @@ function listParts({ passages, command }: StepItem): Passage[][] {
 
 export const canSplit = (item: Item): boolean => canBeText(item) && listParts(item).length > 1;
 
-/** The first part keeps the step's form. The others get its owner and host. */
+/** The first part keeps the step's form. The others get its host, and its owner unless they name one. */
 export function splitStep(items: Items, key: string): Items {
   const at = indexOf(items, key);
   const step = items[at];
@@ -127,7 +167,10 @@ export function splitStep(items: Items, key: string): Items {
   if (first === undefined || others.length === 0) return items;
   const nextKey = createKeys(items);
   const { owner, host } = step;
-  const later = others.map((passages): StepItem => ({ ...proposeStep(nextKey(), passages), owner, host }));
+  const later = others.map((passages): StepItem => {
+    const part = proposeStep(nextKey(), passages);
+    return { ...part, owner: part.owner || owner, host };
+  });
   const movesCommand = later.some(({ kind }) => kind === 'command') && step.kind === 'command';
   const { kind, command, isIrreversible } = proposeStep(key, first);
   const kept = { ...step, passages: first, ...(movesCommand && { kind, command, isIrreversible }) };
@@ -238,6 +281,11 @@ export interface RunbookPart {
   heading: HeadingItem | null;
   items: Item[];
 }
+
+export const objectivesOf = (heading: HeadingItem | null, facts: Facts): Pick<Facts, 'rto' | 'rpo'> => ({
+  rto: heading?.objectives?.rto ?? facts.rto,
+  rpo: heading?.objectives?.rpo ?? facts.rpo,
+});
 
 export function listRunbooks(items: Items): RunbookPart[] {
   const owners = items.map((): HeadingItem | null => null);

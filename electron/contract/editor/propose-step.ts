@@ -1,13 +1,17 @@
 /** Proposes the form of a step from its passages. The import and the editor's "Make a step" share this. */
 import type { Passage, StepForm, StepItem } from './draft.ts';
 import { cellsOf, inlineCommandsOf, isCode, plainTextOf, withoutListMarker } from './passages.ts';
-import { findStatedTime } from './stated-time.ts';
+import { findStatedOwner } from './stated-owner.ts';
+import { findStatedTime, withDigits } from './stated-time.ts';
 
 const LONGEST_TITLE = 100;
 const ACTION_COLUMN = /action|task|activit|procedure|instruction|description|what|step/iu;
 const OWNER_COLUMN = /owner|\bwho\b|responsib|\brole|assign|\bteam|\bby\b|\blead/iu;
 const TIME_COLUMN = /time|duration|\beta\b|estimate|minutes/iu;
 const COMMAND_COLUMN = /command/iu;
+/** The words before a planned time in a sentence. A deadline or a pause has others. */
+const TAKES =
+  /\b(?:takes?|(?:estimated|expected) (?:time|duration)|duration(?=:)|ETA)\b((?::? (?:about|around|approximately|approx\.|roughly|up to|only|between))?:? ~?(?:\d|\w+ (?:to \w+ )?(?:sec|min|hour))[^.;,\n]{0,24})/iu;
 /** These are the common words of commands that replace or remove data, also behind a wrapper. The user has the last word. */
 const IRREVERSIBLE =
   /(?<![\w/.=])(?:delete|destroy|drop(?:db)?|truncate|terminate|purge|wipe|promote|failover|(?<!\w-)(?:pg_|mongo)?restore|(?<!-)rm|mkfs)(?![\w/.=])/iu;
@@ -51,7 +55,7 @@ function readRow(row: Passage): Partial<StepItem> {
   const command = cellIn(COMMAND_COLUMN);
   return {
     title: titleFrom(action),
-    owner: cellIn(OWNER_COLUMN).slice(0, 200),
+    owner: cellIn(OWNER_COLUMN).slice(0, 200) || findStatedOwner(action),
     planned: findStatedTime(cellIn(TIME_COLUMN)),
     ...(/\p{L}/u.test(command) && asCommand(command)),
   };
@@ -74,12 +78,18 @@ export function proposeStep(key: string, given: readonly Passage[], title?: stri
   const command = passages.some(isCode) ? commandIn(passages) : '';
   const words = title ?? (lead === undefined ? command.split('\n')[0] : plainTextOf(lead).split(/:\n/u)[0]) ?? '';
   const [, bracketed = ''] = /\(([^()]{1,30})\)/u.exec(words) ?? [];
+  const prose = passages
+    .filter((passage) => !isCode(passage))
+    .map(plainTextOf)
+    .join('\n\n');
+  const [, taken = ''] = TAKES.exec(prose) ?? [];
   const step: StepItem = {
     ...EMPTY_FORM,
     type: 'step',
     key,
     title: title ?? (titleFrom(words) || 'Step'),
-    planned: findStatedTime(bracketed),
+    owner: findStatedOwner(prose),
+    planned: findStatedTime(bracketed) ?? findStatedTime(withDigits(taken)),
     passages,
     stored: null,
     ...(command !== '' && asCommand(command)),

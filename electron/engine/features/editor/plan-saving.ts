@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Draft, Item } from '../../../contract/editor/draft.ts';
-import { listRunbooks } from '../../../contract/editor/edits.ts';
+import { listRunbooks, objectivesOf } from '../../../contract/editor/edits.ts';
 import type { DraftProblem, SuspectedSecret } from '../../../contract/editor/methods.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
@@ -110,6 +110,7 @@ function planNew(draft: Draft, { author, taken, isReviewed, into, proofs = [] }:
     items,
     id: heading === null ? ownId : takeId(heading.text),
     title: heading === null ? title : shorten(heading.text, 190),
+    ...objectivesOf(heading, facts),
   }));
   const first = into({ system, runbook: parts[0]?.id ?? ownId });
   const beside = (file: string): string => join(dirname(first), file);

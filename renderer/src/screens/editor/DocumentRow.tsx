@@ -23,7 +23,7 @@ interface Props {
 }
 
 function listActions(item: Item, isNewDraft: boolean): ItemAction[] {
-  const { editText, makeStep, makeText, sectionSteps, runbook } = ITEM_ACTIONS;
+  const { editText, makeStep, makeText, sectionSteps, runbook, runbooks } = ITEM_ACTIONS;
   if (item.type === 'text') return [editText, makeStep];
   if (item.type === 'block') return [editText];
   if (item.type === 'step') return item.stored?.isListed === true ? [] : [editText, makeText];
@@ -34,6 +34,7 @@ function listActions(item: Item, isNewDraft: boolean): ItemAction[] {
     sectionSteps,
     { ...makeText, ...ACTIONS.sectionText },
     ...(isNewDraft ? [ownRunbook] : []),
+    ...(isNewDraft && !item.isRunbook ? [runbooks] : []),
   ];
 }
 

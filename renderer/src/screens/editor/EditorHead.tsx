@@ -1,6 +1,6 @@
 /** The editor's header: the title, the objectives and the schedule, undo, and the choice of the runbook. */
 import { DEFAULT_INTERVAL, type Facts } from '../../../../electron/contract/editor/draft.ts';
-import type { RunbookPart } from '../../../../electron/contract/editor/edits.ts';
+import { objectivesOf, type RunbookPart } from '../../../../electron/contract/editor/edits.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { formatEvery, systemName } from '../../wording.ts';
 import { type Apply, changeDraft, type EditorState, redo, undo } from './editor-state.ts';
@@ -18,10 +18,20 @@ interface Props {
   apply: Apply;
 }
 
-function FactsLine({ state: { draft }, systems, apply }: Pick<Props, 'state' | 'systems' | 'apply'>) {
+function FactsLine({ state: { draft }, systems, parts, shownIndex, apply }: Props) {
   const { facts, file, document } = draft;
   const put = (change: Partial<Facts>, field?: string): void =>
     apply((old) => changeDraft(old, { facts: { ...old.draft.facts, ...change } }, field));
+  const heading = parts[shownIndex]?.heading ?? null;
+  /** Each of several runbooks can have its own objectives. */
+  const putObjective = (name: 'rto' | 'rpo', time: string | null): void => {
+    if (heading === null) return put({ [name]: time }, name);
+    const changed = { ...heading, objectives: { ...heading.objectives, [name]: time ?? undefined } };
+    apply((old) => {
+      const items = old.draft.items.map((item) => (item.key === heading.key ? changed : item));
+      return changeDraft(old, { items }, `${heading.key} ${name}`);
+    });
+  };
   return (
     <div className="editor-facts t2">
       {document !== null && <span className="cut">{document}</span>}
@@ -31,8 +41,8 @@ function FactsLine({ state: { draft }, systems, apply }: Pick<Props, 'state' | '
           <TimeInput
             aria-label={FACTS[name].label}
             placeholder={FACTS.notStated}
-            value={facts[name]}
-            onChange={(time) => put({ [name]: time }, name)}
+            value={objectivesOf(heading, facts)[name]}
+            onChange={(time) => putObjective(name, time)}
           />
         </label>
       ))}
@@ -88,7 +98,7 @@ export function EditorHead({ state, systems, parts, shownIndex, apply }: Props) 
           value={state.draft.facts.title}
           onChange={({ target }) => setTitle(target.value)}
         />
-        <FactsLine state={state} systems={systems} apply={apply} />
+        <FactsLine state={state} systems={systems} parts={parts} shownIndex={shownIndex} apply={apply} />
       </div>
       <Button look="quiet" disabled={state.past.length === 0} onPress={() => apply(undo)}>
         {EDITOR.undo}

@@ -68,6 +68,11 @@ export const ITEM_ACTIONS = {
     key: 'r',
     change: (state) => (state.draft.file === null ? flipRunbook(state) : state),
   },
+  runbooks: {
+    ...ACTIONS.runbooks,
+    key: 'o',
+    change: (state) => (state.draft.file === null ? editSelected(edits.makeRunbooks)(state) : state),
+  },
   editText: { ...ACTIONS.editText, key: 'e', change: editText },
   addText: { ...ACTIONS.addText, key: 'i', change: addText },
   addStep: { ...ACTIONS.addStep, key: 'n', change: addStep },

@@ -70,6 +70,10 @@ export const ACTIONS = {
   sectionText: { label: 'All text', help: 'Make the whole section text' },
   sectionSteps: { label: 'All steps', help: 'Make the heading’s whole section steps' },
   runbook: { label: 'Own runbook', help: 'Make the heading’s section a runbook of its own, or undo that' },
+  runbooks: {
+    label: 'One runbook each',
+    help: 'Make a runbook of this section, and of each one beside it that has steps',
+  },
   noRunbook: { label: 'Not a runbook' },
   editText: { label: 'Edit', help: 'Edit the text' },
   addText: { label: 'Add text', help: 'Add text below' },

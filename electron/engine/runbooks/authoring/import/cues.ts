@@ -48,9 +48,6 @@ const PLACES = [
 export const findStatedPlace = (text: string): (typeof PLACES)[number][0] | undefined =>
   PLACES.find(([, words]) => words.test(text))?.[0];
 
-export const findStatedOwner = (text: string): string =>
-  /\b(?:owner|responsible|assigned to|who): *([^\n.;,()|]{2,60})/iu.exec(text)?.[1]?.trim() ?? '';
-
 /** A deadline is not the time that a step takes. */
 export const statesDeadline = (text: string): boolean => /\((?:within|after|every) /iu.test(text);
 

@@ -1,11 +1,9 @@
 /** Finds what a recovery plan states beside its steps: objectives, the interval between rehearsals, and contacts. */
 import type { Contact, Facts } from '../../../../contract/editor/draft.ts';
 import { cellsOf, isCode, plainTextOf } from '../../../../contract/editor/passages.ts';
-import { findStatedTime } from '../../../../contract/editor/stated-time.ts';
+import { findStatedTime, withDigits } from '../../../../contract/editor/stated-time.ts';
 import type { Leaf } from './source.ts';
 
-const NUMBER_WORDS = 'one two three four five six seven eight nine ten eleven twelve'.split(' ');
-const NUMBER_WORD = new RegExp(String.raw`\b(${NUMBER_WORDS.join('|')})\b(?: \(\d+\))?`, 'giu');
 const AMOUNT = String.raw`\d{1,4}(?:\.\d+)?[ -]?(?:seconds?|secs?|s|minutes?|mins?|m|hours?|hrs?|h|days?|d)\b`;
 const DURATION = new RegExp(String.raw`${AMOUNT}(?: ?(?:[-–]|to)? ?${AMOUNT})?`, 'iu');
 const OBJECTIVE = /\b(?:R[TP]O|recovery (?:time |point )?objective)s?\b(?: \(R[TP]O\))?/giu;
@@ -42,12 +40,7 @@ export function listStatements(leaves: readonly Leaf[]): Statement[] {
 
 const nameOf = (words: string): 'rto' | 'rpo' => (/rpo|point/iu.test(words) ? 'rpo' : 'rto');
 
-function findDuration(text: string): string | null {
-  const digits = text.replace(NUMBER_WORD, (_all, word: string) =>
-    String(NUMBER_WORDS.indexOf(word.toLowerCase()) + 1),
-  );
-  return findStatedTime(DURATION.exec(digits)?.[0] ?? '');
-}
+const findDuration = (text: string): string | null => findStatedTime(DURATION.exec(withDigits(text))?.[0] ?? '');
 
 /** The first statement of each objective counts. A sentence comes before a column, and that before a heading. */
 export function findObjectives(all: readonly Statement[]): Pick<Facts, 'rto' | 'rpo'> {

@@ -1,5 +1,5 @@
 /** Turns a team's own document into the editor's draft. It runs nothing, fetches nothing, and removes no secret. */
-import type { Draft, Item, StepItem } from '../../../../contract/editor/draft.ts';
+import type { Draft, HeadingItem, Item, StepItem } from '../../../../contract/editor/draft.ts';
 import type { ImportNote } from '../../../../contract/editor/methods.ts';
 import { isCode, plainTextOf } from '../../../../contract/editor/passages.ts';
 import { proposeStep, seemsIrreversible, titleFrom } from '../../../../contract/editor/propose-step.ts';
@@ -8,7 +8,7 @@ import { COUNT_LIMITS } from '../../../../contract/limits.ts';
 import { nullIfTooDeep } from '../../../base/files/nesting.ts';
 import { destructiveEffectOfLine } from '../../format/commands.ts';
 import { formatYaml, shorten } from '../runbook-text.ts';
-import { findStatedOwner, saysNothing, statesDeadline } from './cues.ts';
+import { saysNothing, statesDeadline } from './cues.ts';
 import { findContacts, findInterval, findObjectives, listStatements } from './facts.ts';
 import { passageOf, type Proposed, type ProposedStep, proposeItems } from './propose-items.ts';
 import { type ImportedDocument, PASTED, readDocument, tooLargeToImport } from './read-source.ts';
@@ -60,7 +60,6 @@ function toStep({ passages, title, command: typed }: ProposedStep, key: string, 
   const proposed = proposeStep(key, passages, title);
   const command = unmarkPlaceholders(typed?.lines.join('\n') ?? '');
   const prose = passages.filter((passage) => !isCode(passage));
-  const words = prose.map(plainTextOf).join('\n');
   const isUntitled = title === undefined && typed !== undefined && (prose.length === 0 || saysNothing(proposed.title));
   const firstLine = unmarkPlaceholders(typed?.lines.at(-1) ?? '')
     .split('\n')
@@ -70,12 +69,23 @@ function toStep({ passages, title, command: typed }: ProposedStep, key: string, 
     ...proposed,
     title: titleFrom((isUntitled ? fallback : undefined) ?? proposed.title) || 'Step',
     kind: typed?.byHand === null ? 'command' : 'manual',
-    owner: proposed.owner || findStatedOwner(words),
     planned: statesDeadline(proposed.title) ? null : proposed.planned,
     command,
     host: typed?.host ?? '',
     isIrreversible: seemsIrreversible(command) || destructiveEffectOfLine(['sh', '-c', command]) !== null,
   };
+}
+
+const LONGEST_OPENING = 12;
+
+/** Reads the heading, and the text that follows it directly. */
+function findSectionObjectives([heading, ...rest]: readonly Proposed[]): Pick<HeadingItem, 'objectives'> {
+  const end = rest.findIndex(({ kind }) => kind !== 'text');
+  const opening = [heading, ...(end < 0 ? rest : rest.slice(0, end))].filter(
+    (one) => one !== undefined && one.kind !== 'step',
+  );
+  const { rto, rpo } = findObjectives(listStatements(opening));
+  return (rto ?? rpo) === null ? {} : { objectives: { ...(rto !== null && { rto }), ...(rpo !== null && { rpo }) } };
 }
 
 function toItems(proposed: readonly Proposed[]): Item[] {
@@ -84,7 +94,8 @@ function toItems(proposed: readonly Proposed[]): Item[] {
     const earlier = proposed[index - 1];
     if (one.kind === 'step') return toStep(one, key, earlier?.kind === 'heading' ? earlier.text : undefined);
     if (one.kind === 'text') return { type: 'text', key, passage: passageOf(one) };
-    return { type: 'heading', key, depth: one.depth, text: one.text, line: one.line, isRunbook: false };
+    const stated = findSectionObjectives(proposed.slice(index, index + LONGEST_OPENING));
+    return { type: 'heading', key, depth: one.depth, text: one.text, line: one.line, isRunbook: false, ...stated };
   });
 }
 

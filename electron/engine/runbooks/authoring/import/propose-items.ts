@@ -134,7 +134,11 @@ class Proposer {
     this.#introduction = undefined;
     const isCommand = looksLikeCommands(command) || (row.text.includes('`') && readsAsCommand(command));
     const code = { kind: 'code', text: command, line: row.line, language: 'sh', runsIn: 'terminal' } as const;
-    if (isCommand) this.#addInline(step, code, title);
+    const inCells = row.text
+      .split(/(?<!\\)\|/u)
+      .map((cell) => inlineCodeOf(toPassage(cell.replaceAll('\\|', '|'), row.line)));
+    const found = isCommand ? code : inCells.find((inline) => inline !== null);
+    if (found !== undefined) this.#addInline(step, found, title);
   }
 
   #addInline(step: ProposedStep, code: CodePiece, words: string): void {

@@ -1,0 +1,83 @@
+import { describe, expect, it } from 'vitest';
+import type { Item } from '../../../../electron/contract/editor/draft.ts';
+import {
+  isStep,
+  listRunbooks,
+  makeRunbooks,
+  makeSectionSteps,
+  objectivesOf,
+} from '../../../../electron/contract/editor/edits.ts';
+import { toPassage } from '../../../../electron/contract/editor/passages.ts';
+import { proposeStep } from '../../../../electron/contract/editor/propose-step.ts';
+import { importDocument } from '../../../../electron/engine/runbooks/authoring/import/import-document.ts';
+
+const stepOf = (text: string) => proposeStep('one', [toPassage(text)]);
+const draftOf = async (text: string) => (await importDocument({ text })).draft;
+const keyOf = (items: readonly Item[], title: string): string =>
+  items.find((item) => item.type === 'heading' && item.text.startsWith(title))?.key ?? '';
+
+describe('what a passage states', () => {
+  it.each([
+    ['The Duty Manager calls the landlord.', 'Duty Manager'],
+    ['If the office is closed, the CTO declares a disaster.', 'CTO'],
+    ['The **Recovery Coordinator** (RC) then opens a log.', 'Recovery Coordinator'],
+    ['Team members will meet at the second site.', 'Team members'],
+    ['Our network team must reroute the lines, and tell the IC.', 'Network team'],
+    ['Order a server. Owner: Facilities', 'Facilities'],
+    ['Notify team leads of the outage.', ''],
+    ['Call the team leads.', ''],
+    ['The Database must be stopped.', ''],
+    ['The team must be told.', ''],
+    ['The API returns 200.', ''],
+  ])('has an owner: %s', (text, owner) => {
+    expect(stepOf(text).owner).toBe(owner);
+  });
+
+  it.each([
+    ['Create the queue. This takes about twenty minutes.', '20m'],
+    ['Copy the files. Estimated time: 1-2 hours', '2h'],
+    ['Take a snapshot every 5 minutes.', null],
+    ['Order disks. That takes twenty-four hours.', null],
+  ])('has a planned time: %s', (text, planned) => {
+    expect(stepOf(text).planned).toBe(planned);
+  });
+});
+
+describe('the sections of a plan', () => {
+  const PLAN = [
+    '# Mail plan',
+    'The RTO is 8 hours, and the RPO is 1 day.',
+    '## Procedures',
+    '### Relay down (RTO: 20 minutes)',
+    '| Step | Action |\n|---|---|\n| 1 | Restart it: `systemctl restart postfix` |\n| 2 | Send a test message |',
+    '### Notes',
+    'Tell these people:',
+    '- the office\n- the help desk',
+    'Keep a log.',
+    '### Store lost',
+    '1. Order disks.',
+  ].join('\n\n');
+
+  it('become runbooks in one edit, each with its own objectives', async () => {
+    const { items, facts } = await draftOf(PLAN);
+    const parts = listRunbooks(makeRunbooks(items, keyOf(items, 'Store')));
+    expect(parts.map(({ heading }) => objectivesOf(heading, facts))).toEqual([
+      { rto: '20m', rpo: '24h' },
+      { rto: '8h', rpo: '24h' },
+    ]);
+  });
+
+  it('keep a list with the sentence that introduces it', async () => {
+    const { items } = await draftOf(PLAN);
+    const steps = makeSectionSteps(items, keyOf(items, 'Notes')).filter(isStep);
+    expect(steps.slice(2, 4).map(({ title, passages }) => [title, passages.length])).toEqual([
+      ['Tell these people', 3],
+      ['Keep a log', 1],
+    ]);
+  });
+
+  it('have the command at the end of a table cell', async () => {
+    const [first] = (await draftOf(PLAN)).items.filter(isStep);
+    expect(first).toMatchObject({ kind: 'command', command: 'systemctl restart postfix' });
+  });
+});
