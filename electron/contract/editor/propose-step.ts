@@ -4,7 +4,7 @@ import { cellsOf, inlineCommandsOf, isCode, plainTextOf, withoutListMarker } fro
 import { findStatedOwner } from './stated-owner.ts';
 import { findStatedTime, withDigits } from './stated-time.ts';
 
-const LONGEST_TITLE = 100;
+const LONGEST_TITLE = 190;
 const ACTION_COLUMN = /action|task|activit|procedure|instruction|description|what|step/iu;
 const OWNER_COLUMN = /owner|\bwho\b|responsib|\brole|assign|\bteam|\bby\b|\blead/iu;
 const TIME_COLUMN = /time|duration|\beta\b|estimate|minutes/iu;

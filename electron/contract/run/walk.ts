@@ -24,10 +24,10 @@ export type WalkedStep = z.infer<typeof WalkedStep>;
 export const WalkSummary = z.object({
   /** A step could not be done, or a health check of the runbook has failed. */
   has_failed: z.boolean(),
-  /** The recovery time includes the planned time of the steps that were talked through, instead of their discussion. */
+  /** The recovery time includes the planned time of the steps that nobody did, instead of their discussion. */
   planned_s: z.number(),
   discussed_s: z.number(),
-  /** The steps that were talked through and have no planned time. With any, the recovery time is a lower bound. */
+  /** Those of them that have no planned time. With any, the recovery time is a lower bound. */
   unplanned_steps: z.int(),
 });
 export type WalkSummary = z.infer<typeof WalkSummary>;
@@ -47,6 +47,6 @@ export function describeWalk(kind: string): string {
     case 'run':
       return 'This is a rehearsal: Blackstart does not run this command. Do not run it against production.';
     default:
-      return 'This is a rehearsal: do the step as far as you can without changing production.';
+      return 'This is a rehearsal: change nothing in production, and do as much of the step as that allows.';
   }
 }

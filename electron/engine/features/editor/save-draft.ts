@@ -93,7 +93,7 @@ export async function saveDraft(
   folder: DataFolder,
   draft: Draft,
   by: string,
-  setting = reviewedSetting(folder, draft),
+  setting = { ...reviewedSetting(folder, draft), author: { ...currentAuthor(), owner: by } },
 ) {
   const plan = planSaving(draft, setting);
   const fault = reviewPlan(plan, setting.author.now).problems.find(({ severity }) => severity === 'error');

@@ -213,7 +213,9 @@ function scope(
     components: (runbook.front.components ?? []).map(({ title }) => title),
     data_classes: history.facts.data_classes ?? (runbook.front.targets?.classes ?? []).map(({ title }) => title),
     third_parties: history.facts.third_parties ?? null,
-    environment: ENVIRONMENT[view.mode],
+    environment: isOnlyWalked(view, facts)
+      ? 'None was created: people walked through the steps'
+      : ENVIRONMENT[view.mode],
     segregation: [
       history.facts.segregation ?? segregation(view, facts),
       ...(view.server_isolated === false ? [NOT_ISOLATED.rehearsal] : []),
@@ -231,7 +233,13 @@ function describeRemoval({ gone, checked, isKept, isShared }: ScratchFacts): str
   return checked ? 'removed, removal verified' : 'removed';
 }
 
-function segregation(view: RunView, { scratch }: RunFacts): string {
+const isOnlyWalked = (view: RunView, { scratch }: RunFacts): boolean =>
+  view.coverage?.walk !== undefined && scratch.size === 0;
+
+function segregation(view: RunView, facts: RunFacts): string {
+  const { scratch } = facts;
+  if (isOnlyWalked(view, facts))
+    return 'People were told to change nothing in production. Commands ran only in the form that the author wrote for a rehearsal.';
   if (view.mode === 'tabletop') return 'No systems were changed.';
   if (view.mode === 'live') return 'None: the run targeted production.';
   const own = [...scratch].map(([name, resource]) => `${name} (${resource.kind}), ${describeRemoval(resource)}`);

@@ -27,7 +27,7 @@ function resultOf(step: StepView): WalkedReportStep['result'] {
 function secondsOf(step: StepView | undefined): number | null {
   if (step?.started_at == null || step.finished_at === null) return null;
   const result = resultOf(step);
-  return result === 'not-run' || result === 'talked' ? null : step.tool_s + step.human_s;
+  return result === 'not-run' || result === 'talked' || result === 'failed' ? null : step.tool_s + step.human_s;
 }
 
 export function buildWalk(view: RunView, last: RunView | undefined): Pick<Report, 'walk'> {

@@ -75,9 +75,11 @@ export function executionPart(report: Report): ReportBlock[] {
 }
 
 /** Builds the execution log table, which compares budgeted and measured times for each stage and its steps. */
-function logTable({ execution, lines = [] }: Report): ReportBlock {
+function logTable({ execution, lines = [], walk }: Report): ReportBlock {
   const head = ['', 'Step', 'Result', 'Budget', 'Measured', 'Planned', 'Actual', 'Wait time', 'By', 'Deviation'];
   const shown = shownSteps(execution);
+  const confirmed = new Set(walk?.steps.filter(({ result }) => result === 'done').map(({ number }) => number));
+  const cellsOf = (step: ReportStep) => stepCells(step, confirmed.has(step.number));
   const rows: ReportCell[][] = [];
   const groups: number[] = [];
   const beginGroup = (cells: readonly ReportCell[]): void => {
@@ -86,11 +88,11 @@ function logTable({ execution, lines = [] }: Report): ReportBlock {
   };
   for (const line of lines) {
     beginGroup(lineCells(line));
-    rows.push(...shown.filter(({ id }) => line.steps.includes(id)).map(stepCells));
+    rows.push(...shown.filter(({ id }) => line.steps.includes(id)).map(cellsOf));
   }
   const others = shown.filter(({ id }) => !lines.some(({ steps }) => steps.includes(id)));
   if (lines.length > 0 && others.length > 0) beginGroup(['', 'Notifications and cleanup']);
-  return { kind: 'table', steps: true, head, none: 'No steps.', rows: [...rows, ...others.map(stepCells)], groups };
+  return { kind: 'table', steps: true, head, none: 'No steps.', rows: [...rows, ...others.map(cellsOf)], groups };
 }
 
 export function lineCells(line: ReportLine): ReportCell[] {
@@ -103,11 +105,11 @@ export function lineCells(line: ReportLine): ReportCell[] {
   ];
 }
 
-function stepCells(step: ReportStep): ReportCell[] {
+function stepCells(step: ReportStep, isOnlyConfirmed: boolean): ReportCell[] {
   return [
     step.number,
     step.title,
-    VERDICT[step.verdict],
+    isOnlyConfirmed ? statusMark('good', 'confirmed', '☑') : VERDICT[step.verdict],
     formatSpan(step.target_s) ?? 'none',
     measuredCell(step),
     window(step.planned_start, step.planned_end),
@@ -134,7 +136,8 @@ function window(from: string | null, to: string | null): string {
  * Returns the text that follows "None" in an empty list of deviations. Simulating or replacing a step is no deviation,
  * because the runbook asks for it, but the reader must not conclude that the step ran.
  */
-export function describeNoDeviations({ execution, not_proven = [] }: Report): string {
+export function describeNoDeviations({ execution, not_proven = [], walk }: Report): string {
+  if (walk !== undefined) return ' beside the answers in the table “Steps”.';
   const notRun = execution.filter(({ verdict }) => verdict === 'simulated' || verdict === 'open');
   const { size } = new Set([...notRun, ...not_proven].map(({ id }) => id));
   return size === 0

@@ -55,12 +55,11 @@ export function firstPage(report: Report): Element[] {
           timelinePicture(report),
           legend(results.clocks, report.timeline.injects.length),
         ];
+  const severity = report.walk === undefined ? `, severity ${identity.severity}` : '';
+  const scenario = identity.scenario === identity.title ? '' : ` ${identity.scenario}`;
   const head = [
     ...(identity.type === 'live' ? [] : [h('p', { class: 'exercise' }, BANNERS[identity.type])]),
-    sheetHeader(
-      identity.title,
-      `${REPORT_TYPE_TITLES[identity.type]} on ${day}, severity ${identity.severity}. ${identity.scenario}`,
-    ),
+    sheetHeader(identity.title, `${REPORT_TYPE_TITLES[identity.type]} on ${day}${severity}.${scenario}`),
     verdictLine(headlineOf(report)),
     ...warningList(results.judgement?.warnings ?? []),
     resultBoxes(report),

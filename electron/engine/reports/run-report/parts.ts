@@ -80,7 +80,7 @@ function part(number: number, title: string, blocks: readonly ReportBlock[]): Re
   return { id: title.toLowerCase().replaceAll(' ', '-'), title: `${number} ${title}`, blocks };
 }
 
-function identity({ identity: i, said }: Report): ReportBlock[] {
+function identity({ identity: i, said, walk }: Report): ReportBlock[] {
   const { runbook, blackstart } = i;
   return [
     pairs([
@@ -91,7 +91,7 @@ function identity({ identity: i, said }: Report): ReportBlock[] {
       ['Severity', withAttribution(i.severity, said['identity.severity'])],
       ['Trigger', withAttribution(i.trigger, said['identity.trigger'])],
       ['Quarter', withAttribution(i.quarter, said['identity.quarter'])],
-      ['State', i.state],
+      ['State', walk !== undefined && i.state === 'succeeded' ? 'walked to its end' : i.state],
       ['Runbook', `${runbook.id}, owned by ${runbook.owner}`],
       ['Version', runbook.version],
       ['Runbook SHA-256', runbook.sha256],
@@ -159,7 +159,7 @@ function objectives({ objectives: o, said }: Report): ReportBlock[] {
   ];
 }
 
-function activation({ activation: a, said }: Report): ReportBlock[] {
+function activation({ activation: a, said, walk }: Report): ReportBlock[] {
   // A run normally ends with its last step, so no name is missing if nobody ended it.
   const endedBy: [string, ReportCell][] =
     a.deactivated_by === null
@@ -173,7 +173,7 @@ function activation({ activation: a, said }: Report): ReportBlock[] {
       ['Declared by', withAttribution(a.declared_by, said['activation.declared_by'])],
       ['Activation criterion', a.criterion ?? 'not defined in the runbook'],
       ['Criterion met', withAttribution(a.criterion_met, said['activation.criterion_met'])],
-      ['Service restored', formatReportDateTime(a.restored_at)],
+      [walk === undefined ? 'Service restored' : 'Recovery steps ended', formatReportDateTime(a.restored_at)],
       ['Ended', withAttribution(formatReportDateTime(a.deactivated_at), said['activation.deactivated_at'])],
       ...endedBy,
     ]),
@@ -228,7 +228,9 @@ const DATA_TIME_LABELS = {
   copy: 'Backup time (latest row not measured)',
 };
 
-function data({ data: d, said, outage, identity }: Report): ReportBlock[] {
+function data({ data: d, said, outage, identity, results: { rpo } }: Report): ReportBlock[] {
+  const timeLabel =
+    rpo.stated_by === undefined ? DATA_TIME_LABELS[d.newest_of ?? 'row'] : `Data time, stated by ${rpo.stated_by}`;
   const size = (value: number | null): string | null => (value === null ? null : formatBytes(value));
   return [
     ...(d.backups.length === 0 ? [{ kind: 'text' as const, text: 'No backups were checked.' }] : []),
@@ -253,7 +255,7 @@ function data({ data: d, said, outage, identity }: Report): ReportBlock[] {
         ],
       ]),
     ]),
-    pairs([[DATA_TIME_LABELS[d.newest_of ?? 'row'], formatReportDateTime(d.newest_row)]]),
+    pairs([[timeLabel, formatReportDateTime(d.newest_row)]]),
     {
       kind: 'title',
       text: `Reconciliation${said['data.reconciliation'] === undefined ? '' : `, completed by ${said['data.reconciliation'].by}`}`,

@@ -4,9 +4,12 @@ import { pluralize } from '../../../contract/wording.ts';
 import type { ReportBlock, ReportPart } from '../../base/document/block.ts';
 import { lineCells } from './execution-part.ts';
 
-export function summaryParts({ lines, not_proven, not_taken = [], rebuild }: Report): ReportPart[] {
+export function summaryParts({ lines, not_proven, not_taken = [], rebuild, walk }: Report): ReportPart[] {
   return [
-    ...(lines === undefined ? [] : [{ id: 'lines', title: 'Recovery summary', blocks: linesBlocks(lines) }]),
+    // An attended rehearsal has its own table of steps, whose times include the planned ones.
+    ...(lines === undefined || walk !== undefined
+      ? []
+      : [{ id: 'lines', title: 'Recovery summary', blocks: linesBlocks(lines) }]),
     ...(not_proven === undefined
       ? []
       : [

@@ -50,7 +50,7 @@ function describeTime({ results: { rto, coverage } }: Report): string {
   if (rto.achieved_s === null) return 'not measured';
   const { planned_s: planned = 0, unplanned_steps: unplanned = 0 } = coverage?.walk ?? {};
   const sentences = [`${formatDuration(rto.achieved_s - planned)} measured in this rehearsal`];
-  if (planned > 0) sentences.push(`, plus ${formatDuration(planned)} planned for the steps that were talked through`);
+  if (planned > 0) sentences.push(`, plus ${formatDuration(planned)} planned for the steps that were not done`);
   if (unplanned > 0)
     sentences.push(`. The total lacks ${pluralize(unplanned, 'such step', 'such steps')} without a planned time`);
   return `${sentences.join('')}.`;
@@ -105,7 +105,7 @@ export function walkSummaryParts(report: Report): ReportPart[] {
 }
 
 function timeCell({ result, measured_s: measured, planned_s: planned }: WalkedReportStep): ReportCell {
-  if (result === 'talked') return planned === null ? '–' : 'as planned';
+  if (result === 'talked' || result === 'failed') return planned === null ? '–' : 'as planned';
   const isLate = measured !== null && planned !== null && measured > planned;
   return isLate ? statusMark('care', formatDuration(measured)) : formatTime(measured);
 }

@@ -57,7 +57,7 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
   };
   const isTabletop = summary?.mode === 'tabletop';
   const need = status.result === null ? null : signingNeed(status.result);
-  const isUnsigned = need === 'first' || (need === 'signer' && isTabletop);
+  const isUnsigned = need === 'first' || need === 'signer';
   return (
     <ReportPage
       title={title}
@@ -173,7 +173,7 @@ function VerifiedBadge({ verified }: { verified: { ok: boolean; entries: number 
   );
 }
 
-/** A facilitator can run a tabletop exercise without being enrolled, but must enroll to sign its report. */
+/** Anyone can lead a rehearsal or a tabletop exercise without being enrolled, but must enroll to sign its report. */
 function EnrolFacilitatorDialog({ run, onClose }: { run: string; onClose(isEnrolled: boolean): void }) {
   const view = useQuery('run.view', { run });
   if (view.result === null && view.error === null) return null;

@@ -21,10 +21,10 @@ export function signingNeed(status: Signing): 'first' | 'further' | 'signer' | n
   return isSigned ? null : 'signer';
 }
 
-/** Anyone can facilitate a tabletop exercise, so its facilitator may be missing although other people can sign. */
+/** Anyone can lead an exercise. A tabletop's facilitator may be missing although other people can sign. */
 export function mustEnrolFacilitator({ over, roles }: Signing, isTabletop: boolean): boolean {
   return (
-    isTabletop &&
+    (isTabletop || signingNeed({ over, roles }) === 'signer') &&
     over &&
     roles.some(({ role, signed, may }) => role === 'operator' && signed === null && may.length === 0)
   );

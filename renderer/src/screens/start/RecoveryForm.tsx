@@ -4,6 +4,7 @@ import type { HomeView } from '../../../../electron/contract/home.ts';
 import { blocksStart, judgePreflight } from '../../../../electron/contract/incident-check.ts';
 import type { IncidentOutlook, SystemOutlook } from '../../../../electron/contract/incident-start.ts';
 import { useNavigation } from '../../app/navigation.ts';
+import { NameField, useYourName } from '../../components/NameField.tsx';
 import { PageHead } from '../../app/Page.tsx';
 import { PrimaryButton, Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
@@ -105,7 +106,8 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
   useAnswerFocus();
   const operator = useOperatorChoice(outlook.operators);
   usePresetLogin(preset, operator);
-  const begin = useBegin(plan, draft, operator);
+  const [leader, setLeader] = useYourName();
+  const begin = useBegin(plan, draft, operator, leader);
   const [isTimeInvalid, setTimeInvalid] = useState(false);
   const server = mode === 'live' ? home.nightly_server : undefined;
   const before = plan.outlook.is_attack ? plan.since : undefined;
@@ -163,6 +165,7 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
             required={mode === 'live'}
             onEnrolled={plan.reload}
           />
+          {isLoneRehearsal(plan) && operator.person === '' && <NameField value={leader} onChange={setLeader} />}
           {mode !== 'live' && !isLoneRehearsal(plan) && operator.person === '' && (
             <TextField label={JOIN.by} value={draft.by} onChange={(name) => onChange({ by: name })} />
           )}
@@ -195,7 +198,7 @@ const isLoneRehearsal = ({ mode, systems, incident, outlook }: PreparedPlan): bo
 const describeSlots = ({ systems }: IncidentOutlook): string =>
   systems.flatMap(({ run }) => run?.copies.map(({ name, before }) => `${name} ${before ?? ''}`) ?? []).join();
 
-function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoice) {
+function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoice, leader: string) {
   const { client } = useEngine();
   const { go } = useNavigation();
   const { values, systems } = plan;
@@ -221,6 +224,7 @@ function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoic
         params,
         outage_at,
         ...takeOperator(operator),
+        operator: operator.person || filled(leader),
       });
       values.forget(id);
       return go({ screen: 'run', run });

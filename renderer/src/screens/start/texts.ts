@@ -68,7 +68,7 @@ export const MODES = {
     title: 'Start a rehearsal',
     select: 'Select the systems to rehearse.',
     change: 'Change systems…',
-    detail: 'A rehearsal runs real commands in a sandbox. Nothing runs until you start it.',
+    detail: 'A rehearsal restores into a sandbox, and waits at the steps for people. Nothing runs until you start it.',
     start: 'Start rehearsal',
     instead: 'Switch to rehearsal',
   },

@@ -33,7 +33,8 @@ it.each([
   [true, true, [role('operator', []), role('witness', [], 'Ada')]],
   [false, true, [role('operator', KIM)]],
   [false, true, [role('operator', [], 'Ada')]],
-  [false, false, [role('operator', [])]],
+  [true, false, [role('operator', [])]],
+  [false, false, [role('operator', []), role('witness', KIM)]],
 ])('the facilitator is asked to enroll: %s', (isAsked, isTabletop, roles) => {
   expect(mustEnrolFacilitator({ over: true, roles }, isTabletop)).toBe(isAsked);
 });

@@ -45,10 +45,10 @@ function hasFailed({ walked, plan, state, attempts }: StepState): boolean {
 export function summariseWalk(run: RunState): WalkSummary | undefined {
   if (!run.order.some((step) => isWalked(run, step))) return undefined;
   const end = run.restoredAt?.wall ?? Infinity;
-  const talked = run.order.filter(
-    ({ walked, finishedAt }) => walked?.answer === 'talked' && (finishedAt?.wall ?? 0) <= end,
+  const notDone = run.order.filter(
+    ({ walked, finishedAt }) => walked !== null && walked.answer !== 'done' && (finishedAt?.wall ?? 0) <= end,
   );
-  const planned = talked.filter(({ plan }) => plan.block.budget !== undefined);
+  const planned = notDone.filter(({ plan }) => plan.block.budget !== undefined);
   const paths = new Set(planned.map(({ plan }) => plan.path));
   // Work that went on beside a discussion still counts.
   const all = run.stretches.filter(({ from }) => from.wall <= end);
@@ -57,7 +57,7 @@ export function summariseWalk(run: RunState): WalkSummary | undefined {
     has_failed: run.order.some(hasFailed),
     planned_s: sum(planned.map(({ plan }) => optionalSeconds(plan.block.budget) ?? 0)),
     discussed_s: Math.round(coveredMs(all, run.last) - coveredMs(others, run.last)) / 1000,
-    unplanned_steps: talked.length - planned.length,
+    unplanned_steps: notDone.length - planned.length,
   };
 }
 
@@ -77,7 +77,7 @@ export function applyWalkAnswer(
   finish(run, step, answer === 'failed' ? 'overridden' : 'succeeded', reason, at);
 }
 
-/** Returns how much longer the steps that were talked through would have taken than their discussion. */
+/** Returns how much longer the steps that nobody did would have taken than their discussion. */
 export function plannedExtraMs(run: RunState): number {
   const { planned_s = 0, discussed_s = 0 } = summariseWalk(run) ?? {};
   return (planned_s - discussed_s) * 1000;

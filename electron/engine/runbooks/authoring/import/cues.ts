@@ -53,4 +53,8 @@ export const statesDeadline = (text: string): boolean => /\((?:within|after|ever
 
 /** Such an introduction makes no title for its command. */
 export const saysNothing = (text: string): boolean =>
-  /^(?:\S+|(?:then |now )?(?:run|use|execute|type) (?:the following|this|these)(?: \w+)?|for example)$/iu.test(text);
+  /^(?:\W*|then|next|or|and|e\.g|usage|commands?|bash|shell|(?:then |now )?(?:run|use|execute|type)(?: (?:the following|this|these)(?: \w+)?)?|(?:for )?examples?)$/iu.test(
+    text,
+  );
+
+export const POINTS_TO_CODE = /\b(?:follow(?:ing|s)|below|commands?|example|like (?:this|so)|do (?:this|so|that))\b/iu;

@@ -2,7 +2,7 @@
 import type { Passage } from '../../../../contract/editor/draft.ts';
 import { formatFence } from '../../../../contract/editor/markdown-text.ts';
 import { cellsOf, isCode, isListItem, plainTextOf, toPassage } from '../../../../contract/editor/passages.ts';
-import { findAction, proposeStep } from '../../../../contract/editor/propose-step.ts';
+import { findAction, proposeStep, titleFrom } from '../../../../contract/editor/propose-step.ts';
 import * as cues from './cues.ts';
 import { looksLikeCommands, readsAsCommand } from './formats/recognise-code.ts';
 import { type CodePart, isNumberedComment, mayHaveRootPrompt, splitCode } from './shell/split-code.ts';
@@ -51,6 +51,14 @@ function inlineCodeOf({ text, line }: Passage): CodePiece | null {
   const code = INLINE_COMMAND.exec(text)?.[1];
   if (code === undefined || !looksLikeCommands(code) || /^\w+=\S*$/u.test(code)) return null;
   return { kind: 'code', text: code, line, language: 'sh', runsIn: 'terminal' };
+}
+
+/** A paragraph may begin with background. Its last sentence then says what the code does, unless it only points to it. */
+function findClosingTitle(paragraph: Passage): string | undefined {
+  const [, ...later] = plainTextOf(paragraph).split(/(?<=\p{L}{3})[.!]\s/u);
+  const last = later.at(-1) ?? '';
+  const isTitle = last.endsWith(':') && last.split(' ').length > 5 && !cues.POINTS_TO_CODE.test(last);
+  return isTitle ? titleFrom(last) : undefined;
 }
 
 class Proposer {
@@ -226,6 +234,7 @@ class Proposer {
     if (introduction?.kind === 'text') {
       this.proposed.pop();
       step.passages.push(passageOf(introduction));
+      step.title = findClosingTitle(introduction);
     } else if (
       introduction?.kind === 'step' &&
       last &&
@@ -277,7 +286,7 @@ class Proposer {
         const joined = last === undefined && !hasOwnTitles ? this.#takeIntroduction() : undefined;
         last = joined ?? { kind: 'step', passages: [] };
         if (joined === undefined) proposed.push(last);
-        if (last !== introduction || parts.length > 1) last.title = part.title;
+        if (last !== introduction || parts.length > 1) last.title = part.title ?? last.title;
         last.passages.push(...waiting);
         last.command = { ...command, line: part.line };
       }

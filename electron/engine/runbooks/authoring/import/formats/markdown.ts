@@ -78,13 +78,21 @@ function readTable(table: Table): TextPiece[] {
   return [...(lead ?? []), ...body.map((row) => ({ ...row, head }))];
 }
 
+const firstWordOf = (code: string): string => code.trim().split(/\s/u, 1)[0] ?? '';
+
 class PageReader {
   readonly source: Source;
   #front = '';
   /** The plain text of the last paragraph. */
   #before = '';
 
-  constructor(format: string) {
+  /** The programs of the page's shell code. Another block that starts with one of them is shell code too. */
+  readonly #programs: ReadonlySet<string>;
+
+  constructor(format: string, root: Root) {
+    const blocks = descendants(root).filter((node) => node.type === 'code');
+    const commands = blocks.filter(({ lang, value }) => SHELL_LANGUAGES.has(lang ?? '') || looksLikeCommands(value));
+    this.#programs = new Set(commands.map(({ value }) => firstWordOf(value)));
     this.source = { format, title: null, pieces: [], notes: [] };
   }
 
@@ -154,14 +162,14 @@ class PageReader {
     const line = firstLineOf(node);
     const piece: CodePiece = { kind: 'code', text, line, language: 'sh', runsIn: 'terminal' };
     if (this.source.format === RUNME) Object.assign(piece, readCell(node.meta ?? '', this.#front));
-    if (isShell) return [piece];
+    if (isShell || (!isOther && this.#programs.has(firstWordOf(text)))) return [piece];
     const byHand = isOther ? `This is ${language}, not a shell command.` : 'It is unclear whether this is a command.';
     return [{ ...piece, language: language || 'text', byHand }];
   }
 }
 
 export function readPage(root: Root, format: string): Source {
-  const reader = new PageReader(format);
+  const reader = new PageReader(format, root);
   for (const node of descendants(root)) {
     if (node.type !== 'image' && node.type !== 'imageReference') continue;
     const name = shorten(`${node.alt ?? ''} ${'url' in node && !node.url.startsWith('data:') ? node.url : ''}`, 200);

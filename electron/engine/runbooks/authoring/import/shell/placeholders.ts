@@ -5,7 +5,7 @@ export const BLANK = /‹([^›]+)›/gu;
 
 /** An argument such as NAME_OF_SNAPSHOT, BACKUP_ID or [ZONE], or one that is cut short with dots. */
 const UNBRACKETED =
-  /(?<=[^\s#] +|[\w-]=)(?:(?:NAME_OF|YOUR|REPLACE|INSERT)_[A-Z\d_]+|[A-Z][A-Z_]*_(?:ID|NAME|IP|HOST|ARN|TIMESTAMP)|(?<=--[a-z-]+=)(?:INSTANCE|PROJECT|REGION|ZONE|BUCKET|HOST|NAMESPACE)|\[[A-Z][A-Z_-]{2,40}\]|\w[\w-]{3,40}\.{3})(?=\s|$)/gu;
+  /(?<=[^\s#] +|[\w-]=)(?:(?:NAME_OF|YOUR|REPLACE|INSERT)_[A-Z\d_]+|(?:USER|HOST|FILE)NAME|[A-Z][A-Z_]*_(?:ID|NAME|IP|HOST|ARN|TIMESTAMP)|(?<=--[a-z-]+=)(?:INSTANCE|PROJECT|REGION|ZONE|BUCKET|HOST|NAMESPACE)|\[[A-Z][A-Z_-]{2,40}\]|\w[\w-]{3,40}\.{3})(?=\s|$)/gu;
 const DATE_PATTERN = /(?<![A-Za-z%‹])YYYY(?:[-_T:/ ]?(?:MM|DD|HH|SS|mm|ss))+(?![^‹]*›)/gu;
 /** These commands take the name of a variable or of a stored secret. */
 const TAKES_NAMES = /^\s*(?:#|(?:echo|unset|read|for|local) |export [^=]*$)|\b(?:grep|printenv|secrets?)\b/u;
