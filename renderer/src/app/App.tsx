@@ -119,7 +119,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
         setOverlay(null);
       },
       start: ({ runbook, mode }: StartRequest) => {
-        const toForm = (old: Route): Route =>
+        const toForm = (old: Route | null): Route =>
           mode === 'tabletop'
             ? { screen: 'drills', tabletop: runbook ?? '' }
             : { screen: 'start', runbook, mode, from: routeBack(old) };

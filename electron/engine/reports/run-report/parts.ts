@@ -281,7 +281,7 @@ function data({ data: d, said, outage, identity, results: { rpo } }: Report): Re
   ];
 }
 
-export function messageBlocks({ communications: { messages, tried = [] } }: Report): ReportBlock[] {
+export function messageBlocks({ communications: { messages, tried = [] }, walk }: Report): ReportBlock[] {
   return [
     {
       kind: 'table',
@@ -294,7 +294,10 @@ export function messageBlocks({ communications: { messages, tried = [] } }: Repo
         m.text.trim() === '' ? '–' : m.text.trim(),
         m.reached === '' ? '–' : m.reached,
       ]),
-      none: 'No notifications were due.',
+      none:
+        walk === undefined
+          ? 'No notifications were due.'
+          : 'None was sent. The table “Steps” has those that were rehearsed.',
     },
     ...(tried.length === 0
       ? []

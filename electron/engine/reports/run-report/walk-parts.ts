@@ -46,10 +46,14 @@ function describeGroup(steps: readonly WalkedReportStep[], all: number): string 
   return `${steps.length} of ${pluralize(all, 'step', 'steps')}: ${names}${rest > 0 ? `; and ${rest} more` : ''}`;
 }
 
-function describeTime({ results: { rto, coverage } }: Report): string {
+function describeTime({ activation, results: { rto, coverage } }: Report): string {
   if (rto.achieved_s === null) return 'not measured';
   const { planned_s: planned = 0, unplanned_steps: unplanned = 0 } = coverage?.walk ?? {};
-  const sentences = [`${formatDuration(rto.achieved_s - planned)} measured in this rehearsal`];
+  const isSetBack = Date.parse(activation.declared_at ?? '') - Date.parse(activation.outage_at ?? '') > 5000;
+  const since = isSetBack
+    ? ` since the assumed incident start, ${formatReportDateTime(activation.outage_at)}`
+    : ' in this rehearsal';
+  const sentences = [`${formatDuration(rto.achieved_s - planned)} measured${since}`];
   if (planned > 0) sentences.push(`, plus ${formatDuration(planned)} planned for the steps that were not done`);
   if (unplanned > 0)
     sentences.push(`. The total lacks ${pluralize(unplanned, 'such step', 'such steps')} without a planned time`);

@@ -7,6 +7,7 @@ import { namesUsedIn } from './shared-values.ts';
 import { withParamsOfMode } from './open-values.ts';
 import type { RebuildVerb } from '../../../contract/rebuild.ts';
 import { withoutProvisioning } from './rebuild/script-steps.ts';
+import { withoutDocumentCommand } from '../format/drafts/imported-steps.ts';
 import { withOnlyItsForm } from '../format/drafts/rehearsal-forms.ts';
 
 /**
@@ -25,7 +26,8 @@ export function runbookForMode(read: Runbook, mode: Mode, given: readonly string
     ({ block, rehearsed, hosted }) => block.at?.verb === 'switch-dns' && !isLeftOut(hosted ?? rehearsed ?? block),
   );
   const lastCheck = rehearsedSwitch?.id ?? lastOf('client-checks') ?? lastOf('health-check') ?? lastOf('compare');
-  const chosen = runbook.steps.map(({ rehearsed, hosted, written: _, ...step }) => {
+  const chosen = runbook.steps.map(({ rehearsed, hosted, written: _, ...given }) => {
+    const step = withoutDocumentCommand(runbook, given);
     const instead = (isHosted ? hosted : undefined) ?? rehearsed;
     if (!isRehearsal) return step;
     const block = instead === undefined ? step.block : { ...instead, ...ofPart(step, lastCheck) };

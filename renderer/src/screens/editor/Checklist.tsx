@@ -95,7 +95,12 @@ export function Checklist({ steps, selected, shared, problems, apply, onMove, on
       title={CHECKLIST.title}
       selected={at < 0 ? null : selected}
       place={`${at} ${steps[at]?.kind}`}
-      action={<Button onPress={onAddStep}>{ACTIONS.addStep.label}</Button>}
+      action={
+        <>
+          <span className="s12 t3 cut">{CHECKLIST.hint}</span>
+          <Button onPress={onAddStep}>{ACTIONS.addStep.label}</Button>
+        </>
+      }
       onMove={onMove}
     >
       <ol>

@@ -56,7 +56,8 @@ export const DOCUMENT = {
 
 export const CHECKLIST = {
   title: 'Checklist',
-  empty: 'No steps yet. Click a passage of the document, or add a step.',
+  hint: 'Drag a step to move it',
+  empty: 'No steps yet. Click a passage on the left, or point at a heading and click “All steps”.',
   newStep: 'New step',
   shared: 'In every runbook',
   restores: 'Restores service',

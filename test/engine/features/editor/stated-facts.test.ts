@@ -43,6 +43,27 @@ describe('what a passage states', () => {
   });
 });
 
+describe('a page of commands', () => {
+  const PAGE = [
+    '## Recovery objective',
+    'An outage of over two hours is too long. Our objective is to stay below that.',
+    '## Queue',
+    'Login',
+    '```\nqctl login -u USERNAME\n```',
+    'The queue usually heals itself. If it stays red, drain and refill all its workers:',
+    '```\nqctl drain workers\n```',
+  ].join('\n\n');
+
+  it('has titles that say what each command does, and treats the commands of one program alike', async () => {
+    const { items, facts } = await draftOf(PAGE);
+    expect(facts.rto).toBe('2h');
+    expect(items.filter(isStep)).toMatchObject([
+      { title: 'Login', kind: 'command', command: 'qctl login -u <USERNAME>' },
+      { title: 'If it stays red, drain and refill all its workers', kind: 'command' },
+    ]);
+  });
+});
+
 describe('the sections of a plan', () => {
   const PLAN = [
     '# Mail plan',

@@ -32,6 +32,14 @@ export function listImportedSteps(runbook: Runbook): ImportedStep[] {
   });
 }
 
+const SHELL_BLOCK = /^```sh\n[^]*?^```$\n*/gmu;
+
+/** A run shows the command that it uses. The document's own version may still have an example value. */
+export function withoutDocumentCommand(runbook: Runbook, step: Step): Step {
+  const isRepeated = step.block.kind === 'run' && step.prose.match(SHELL_BLOCK)?.length === 1 && isImported(runbook);
+  return isRepeated ? { ...step, prose: step.prose.replace(SHELL_BLOCK, '').trim() } : step;
+}
+
 export function stagesOf({ run, pipe = [] }: Pick<ImportedStep['fields'], 'run' | 'pipe'>): string[][] {
   return run === undefined ? pipe.map((stage) => (Array.isArray(stage) ? stage : stage.run)) : [run];
 }
