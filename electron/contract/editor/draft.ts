@@ -37,7 +37,7 @@ export const StepForm = z.strictObject({
   kind: StepKind,
   /** Who does it. For an approval, who approves, and for a notification, who sends it. */
   owner: z.string().max(200),
-  /** Null stands for the default, `DEFAULT_PLANNED_TIME`. */
+  /** Null if nobody has stated one. */
   planned: Duration.nullable(),
   restoresService: z.boolean(),
   /**
@@ -97,7 +97,6 @@ export type BlockItem = z.infer<typeof BlockItem>;
 export const Item = z.discriminatedUnion('type', [HeadingItem, TextItem, StepItem, BlockItem]);
 export type Item = z.infer<typeof Item>;
 
-export const DEFAULT_PLANNED_TIME = '5m';
 export const DEFAULT_INTERVAL = '6mo';
 
 /** Null means that neither the document nor the user has stated it. */

@@ -3,7 +3,7 @@
  * nothing else and the earlier list can serve for undo. An edit that does not apply returns the list that it got.
  */
 import { durationSeconds } from '../scalars.ts';
-import type { Facts, HeadingItem, Item, Passage, StepItem, StepKind, TextItem } from './draft.ts';
+import type { Item, Passage, StepItem, StepKind, TextItem } from './draft.ts';
 import { escapeMarkdown, formatFence } from './markdown-text.ts';
 import { isCode, isListItem, partsOf, plainTextOf, toPassage } from './passages.ts';
 import { commandIn, EMPTY_FORM, proposeStep, seemsIrreversible } from './propose-step.ts';
@@ -14,7 +14,7 @@ type Items = readonly Item[];
 export const isStep = (item: Item): item is StepItem => item.type === 'step';
 const isText = (item: Item): item is TextItem => item.type === 'text';
 
-const indexOf = (items: Items, key: string): number => items.findIndex((item) => item.key === key);
+export const indexOf = (items: Items, key: string): number => items.findIndex((item) => item.key === key);
 
 /** Returns a function that gives out keys which no item has. */
 export function createKeys(items: Items): () => string {
@@ -106,28 +106,6 @@ export function makeSectionSteps(items: Items, key: string): Items {
   const at = indexOf(items, key);
   const texts = at < 0 ? [] : items.slice(at + 1, endOfSection(items, at)).filter(isText);
   return texts.reduce((changed, text) => makeStep(changed, text.key), items);
-}
-
-/** Returns the headings beside one that have steps below them, itself included. */
-function listAlternatives(items: Items, key: string): HeadingItem[] {
-  const at = indexOf(items, key);
-  const heading = items[at];
-  if (heading?.type !== 'heading') return [];
-  const isAbove = (item: Item): boolean => item.type === 'heading' && item.depth < heading.depth;
-  const start = items.findLastIndex((item, index) => index < at && isAbove(item));
-  const end = items.findIndex((item, index) => index > at && isAbove(item));
-  const section = items.slice(start + 1, end < 0 ? undefined : end);
-  return section.flatMap((item, index) => {
-    const isBeside = item.type === 'heading' && item.depth === heading.depth;
-    return isBeside && section.slice(index, endOfSection(section, index)).some(isStep) ? item : [];
-  });
-}
-
-/** Makes a runbook of a heading's section, and of each section beside it that has steps. */
-export function makeRunbooks(items: Items, key: string): Items {
-  const headings = new Set<Item>(listAlternatives(items, key).filter(({ isRunbook }) => !isRunbook));
-  if (headings.size === 0) return items;
-  return items.map((item) => (item.type === 'heading' && headings.has(item) ? { ...item, isRunbook: true } : item));
 }
 
 /** A code block stays with the passage that introduces it. */
@@ -266,35 +244,12 @@ const YES_OR_NO = ['Yes', 'No'].map((label) => ({ label, goto: null }));
 export function changeKind(items: Items, key: string, kind: StepKind): Items {
   const step = items[indexOf(items, key)];
   if (step?.type !== 'step') return items;
-  const command = step.command || commandIn(step.passages);
+  const afterColon = /: (\S.*)$/u.exec(step.title)?.[1] ?? '';
+  const command = step.command || commandIn(step.passages) || afterColon;
   const isNewCommand = kind === 'command' && step.command === '';
   return changeStep(items, key, {
     kind,
     ...(isNewCommand && { command, isIrreversible: seemsIrreversible(command) }),
     ...(kind === 'decision' && step.answers.length === 0 && { answers: YES_OR_NO }),
   });
-}
-
-/** The items of one runbook of a draft. */
-export interface RunbookPart {
-  /** Null if no section is a runbook of its own. */
-  heading: HeadingItem | null;
-  items: Item[];
-}
-
-export const objectivesOf = (heading: HeadingItem | null, facts: Facts): Pick<Facts, 'rto' | 'rpo'> => ({
-  rto: heading?.objectives?.rto ?? facts.rto,
-  rpo: heading?.objectives?.rpo ?? facts.rpo,
-});
-
-export function listRunbooks(items: Items): RunbookPart[] {
-  const owners = items.map((): HeadingItem | null => null);
-  for (const [index, item] of items.entries())
-    if (item.type === 'heading' && item.isRunbook) owners.fill(item, index, endOfSection(items, index));
-  const headings = [...new Set(owners)].filter((owner) => owner !== null);
-  if (headings.length === 0) return [{ heading: null, items: [...items] }];
-  return headings.map((heading) => ({
-    heading,
-    items: items.filter((_, index) => owners[index] === null || owners[index] === heading),
-  }));
 }

@@ -2,8 +2,13 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Draft, Item } from '../../../contract/editor/draft.ts';
-import { listRunbooks, objectivesOf } from '../../../contract/editor/edits.ts';
 import type { DraftProblem, SuspectedSecret } from '../../../contract/editor/methods.ts';
+import {
+  findDefaultRestoring,
+  listRunbooks,
+  objectivesOf,
+  type RunbookPart,
+} from '../../../contract/editor/runbook-parts.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
@@ -95,6 +100,11 @@ function planSaved(
   };
 }
 
+function withRestoringStep(part: RunbookPart): Item[] {
+  const step = findDefaultRestoring(part);
+  return part.items.map((item) => (item === step ? { ...step, restoresService: true } : item));
+}
+
 function planNew(draft: Draft, { author, taken, isReviewed, into, proofs = [] }: SavingSetting): Planned {
   const { facts, document, contacts } = draft;
   const title = shorten(facts.title, 190) || 'Recovery plan';
@@ -107,7 +117,7 @@ function planNew(draft: Draft, { author, taken, isReviewed, into, proofs = [] }:
   const ownId = takeId(title);
   const system = facts.attachTo ?? ownId;
   const parts = listRunbooks(draft.items).map(({ heading, items }) => ({
-    items,
+    items: withRestoringStep({ heading, items }),
     id: heading === null ? ownId : takeId(heading.text),
     title: heading === null ? title : shorten(heading.text, 190),
     ...objectivesOf(heading, facts),

@@ -5,11 +5,10 @@ import type { ReportBlock, ReportPart } from '../../base/document/block.ts';
 import { lineCells } from './execution-part.ts';
 
 export function summaryParts({ lines, not_proven, not_taken = [], rebuild, walk }: Report): ReportPart[] {
+  // An attended rehearsal has its own summary, and its own table of steps.
+  if (walk !== undefined) return [];
   return [
-    // An attended rehearsal has its own table of steps, whose times include the planned ones.
-    ...(lines === undefined || walk !== undefined
-      ? []
-      : [{ id: 'lines', title: 'Recovery summary', blocks: linesBlocks(lines) }]),
+    ...(lines === undefined ? [] : [{ id: 'lines', title: 'Recovery summary', blocks: linesBlocks(lines) }]),
     ...(not_proven === undefined
       ? []
       : [

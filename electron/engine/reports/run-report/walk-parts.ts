@@ -2,6 +2,7 @@
 import type { Report, WalkedReportStep } from '../../../contract/report.ts';
 import { describeOperator } from '../../../contract/run/operator.ts';
 import { WALK_LABELS } from '../../../contract/run/walk.ts';
+import { sum } from '../../../contract/sum.ts';
 import { formatDuration, pluralize } from '../../../contract/wording.ts';
 import {
   formatReportDateTime,
@@ -31,7 +32,7 @@ const GROUPS: readonly (readonly [Result, string])[] = [
   ['not-run', 'Not run'],
   ['talked', 'Only talked through'],
   ['done', 'Only confirmed by a person'],
-  ['ran', 'Run by Blackstart'],
+  ['ran', 'Run by Blackstart, in the form for a rehearsal'],
 ];
 
 /** The step table has the others. */
@@ -60,6 +61,13 @@ function describeTime({ activation, results: { rto, coverage } }: Report): strin
   return `${sentences.join('')}.`;
 }
 
+/** A rehearsal form may take far less time than the live command, so the reader needs the plan's total too. */
+function describePlanned({ steps }: Walk): string {
+  const times = steps.flatMap(({ planned_s }) => planned_s ?? []);
+  if (times.length === 0) return 'not stated in the plan';
+  return `${formatDuration(sum(times))} for ${times.length} of ${pluralize(steps.length, 'step', 'steps')}`;
+}
+
 function describeLast({ last }: Walk): string {
   if (last === null) return 'none';
   const time = last.recovery_s === null ? 'not measured' : formatDuration(last.recovery_s);
@@ -72,7 +80,7 @@ function listFacts(report: Report, walk: Walk): [string, ReportCell][] {
   const owners = [...new Set(walk.steps.flatMap(({ owner }) => owner ?? []))];
   const facts: [string, ReportCell][] = [['Rehearsed by', names.length === 0 ? null : [...new Set(names)].join(', ')]];
   if (owners.length > 0) facts.push(['Step owners', owners.join(', ')]);
-  facts.push(['Recovery time', describeTime(report)]);
+  facts.push(['Recovery time', describeTime(report)], ['Planned time', describePlanned(walk)]);
   if (results.rpo.stated_by !== undefined) {
     const time = formatReportDateTime(data.newest_row);
     facts.push(['Data restored as of', `${time}, stated by ${results.rpo.stated_by}, not measured`]);

@@ -10,7 +10,7 @@ import { dropStep } from './item-actions.ts';
 import { Pane, rowId } from './Pane.tsx';
 import { Problems, type ProblemsByKey } from './Review.tsx';
 import { select } from './text-editing.ts';
-import { ACTIONS, CHECKLIST, KINDS } from './texts.ts';
+import { ACTIONS, CHECKLIST, FACTS, KINDS } from './texts.ts';
 
 const DRAGGED_STEP = 'application/x-blackstart-step';
 
@@ -18,13 +18,15 @@ interface RowProps {
   step: StepItem;
   number: number;
   isShared: boolean;
+  restoresByDefault: boolean;
   problems: readonly DraftProblem[] | undefined;
   /** Only the selected step has one. */
   form: ReactNode;
   apply: Apply;
 }
 
-function describeStep({ kind, owner, planned, restoresService, isIrreversible }: StepItem, isShared: boolean): string {
+function describeStep({ step, isShared, restoresByDefault }: RowProps): string {
+  const { kind, owner, planned, restoresService, isIrreversible } = step;
   const parts = [
     isShared && CHECKLIST.shared,
     kind !== 'manual' && KINDS[kind],
@@ -32,11 +34,13 @@ function describeStep({ kind, owner, planned, restoresService, isIrreversible }:
     owner,
     planned !== null && durationText(planned),
     restoresService && CHECKLIST.restores,
+    restoresByDefault && FACTS.byDefault(CHECKLIST.restores),
   ];
   return parts.filter(Boolean).join(' · ');
 }
 
-const ChecklistRow = memo(function ChecklistRow({ step, number, isShared, problems, form, apply }: RowProps) {
+const ChecklistRow = memo(function ChecklistRow(props: RowProps) {
+  const { step, number, problems, form, apply } = props;
   const { key } = step;
   const severity = problems?.find((problem) => problem.severity === 'error')?.severity ?? problems?.[0]?.severity;
   const allowDrop = (event: DragEvent): void => {
@@ -62,7 +66,7 @@ const ChecklistRow = memo(function ChecklistRow({ step, number, isShared, proble
             <span className="sr">{CHECKLIST.severity[severity]}</span>
           </>
         )}
-        <span className="checklist-facts s12 t3 cut">{describeStep(step, isShared)}</span>
+        <span className="checklist-facts s12 t3 cut">{describeStep(props)}</span>
       </div>
       {form !== null && (
         <div className="step-form">
@@ -79,6 +83,7 @@ interface Props {
   selected: string | null;
   /** The items of another runbook of the draft. */
   shared: ReadonlySet<Item>;
+  defaultRestoring: StepItem | undefined;
   problems: ProblemsByKey;
   apply: Apply;
   onMove(by: 1 | -1): void;
@@ -87,7 +92,8 @@ interface Props {
   children: ReactNode;
 }
 
-export function Checklist({ steps, selected, shared, problems, apply, onMove, onAddStep, children }: Props) {
+export function Checklist(props: Props) {
+  const { steps, selected, shared, defaultRestoring, problems, apply, onMove, onAddStep, children } = props;
   const at = steps.findIndex(({ key }) => key === selected);
   return (
     <Pane
@@ -110,6 +116,7 @@ export function Checklist({ steps, selected, shared, problems, apply, onMove, on
             step={step}
             number={index + 1}
             isShared={shared.has(step)}
+            restoresByDefault={step === defaultRestoring}
             problems={problems.get(step.key)}
             form={index === at ? children : null}
             apply={apply}

@@ -1,6 +1,11 @@
 /** The editor: the document on the left, and its checklist on the right. */
 import { useMemo, useState } from 'react';
-import { isStep, listRunbooks, type RunbookPart } from '../../../../electron/contract/editor/edits.ts';
+import { isStep } from '../../../../electron/contract/editor/edits.ts';
+import {
+  findDefaultRestoring,
+  listRunbooks,
+  type RunbookPart,
+} from '../../../../electron/contract/editor/runbook-parts.ts';
 import type { DraftProblem, OpenedDraft } from '../../../../electron/contract/editor/methods.ts';
 import { Page } from '../../app/Page.tsx';
 import type { Route } from '../../app/route.ts';
@@ -70,6 +75,7 @@ export function Editor({ opened, from }: { opened: OpenedDraft; from: Route }) {
           steps={steps}
           selected={selected}
           shared={shared}
+          defaultRestoring={shown !== undefined && draft.file === null ? findDefaultRestoring(shown) : undefined}
           problems={problems}
           apply={apply}
           onMove={onMove}

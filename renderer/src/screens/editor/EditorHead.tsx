@@ -1,6 +1,6 @@
 /** The editor's header: the title, the objectives and the schedule, undo, and the choice of the runbook. */
 import { DEFAULT_INTERVAL, type Facts } from '../../../../electron/contract/editor/draft.ts';
-import { objectivesOf, type RunbookPart } from '../../../../electron/contract/editor/edits.ts';
+import { objectivesOf, type RunbookPart } from '../../../../electron/contract/editor/runbook-parts.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { formatEvery, systemName } from '../../wording.ts';
 import { type Apply, changeDraft, type EditorState, redo, undo } from './editor-state.ts';

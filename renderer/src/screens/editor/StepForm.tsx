@@ -1,17 +1,11 @@
 /** The form of the selected step. */
 import { useId, useMemo } from 'react';
-import {
-  DEFAULT_PLANNED_TIME,
-  type Item,
-  type StepItem,
-  StepKind,
-} from '../../../../electron/contract/editor/draft.ts';
+import { type Item, type StepItem, StepKind } from '../../../../electron/contract/editor/draft.ts';
 import { canJoin, canSplit } from '../../../../electron/contract/editor/edits.ts';
 import type { EditorSetting } from '../../../../electron/contract/editor/methods.ts';
 import { proposeStep } from '../../../../electron/contract/editor/propose-step.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { CheckField, FieldFrame, RadioField, TextArea, TextField } from '../../components/Fields.tsx';
-import { durationText } from '../runbooks/texts.ts';
 import { CommandFields } from './CommandFields.tsx';
 import type { Apply } from './editor-state.ts';
 import { fillStep, ITEM_ACTIONS, setKind } from './item-actions.ts';
@@ -105,7 +99,7 @@ export function StepForm(props: Props) {
             id={timeId}
             className="input"
             unit="min"
-            placeholder={FACTS.byDefault(durationText(DEFAULT_PLANNED_TIME))}
+            placeholder={FACTS.notStated}
             value={step.planned}
             onChange={(planned) => fill({ planned }, 'planned')}
           />

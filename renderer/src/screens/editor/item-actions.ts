@@ -1,6 +1,7 @@
 /** What can be done with the selected item. The buttons of both panes and the shortcuts come from this table. */
 import type { Item, StepItem, StepKind } from '../../../../electron/contract/editor/draft.ts';
 import * as edits from '../../../../electron/contract/editor/edits.ts';
+import { makeRunbooks } from '../../../../electron/contract/editor/runbook-parts.ts';
 import { type Change, changeItems, findItem } from './editor-state.ts';
 import { addText, editText, finishText, select } from './text-editing.ts';
 import { ACTIONS, CHECKLIST } from './texts.ts';
@@ -71,7 +72,7 @@ export const ITEM_ACTIONS = {
   runbooks: {
     ...ACTIONS.runbooks,
     key: 'o',
-    change: (state) => (state.draft.file === null ? editSelected(edits.makeRunbooks)(state) : state),
+    change: (state) => (state.draft.file === null ? editSelected(makeRunbooks)(state) : state),
   },
   editText: { ...ACTIONS.editText, key: 'e', change: editText },
   addText: { ...ACTIONS.addText, key: 'i', change: addText },

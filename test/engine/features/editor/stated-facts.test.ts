@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { Item } from '../../../../electron/contract/editor/draft.ts';
-import {
-  isStep,
-  listRunbooks,
-  makeRunbooks,
-  makeSectionSteps,
-  objectivesOf,
-} from '../../../../electron/contract/editor/edits.ts';
+import { isStep, makeSectionSteps } from '../../../../electron/contract/editor/edits.ts';
 import { toPassage } from '../../../../electron/contract/editor/passages.ts';
 import { proposeStep } from '../../../../electron/contract/editor/propose-step.ts';
+import {
+  findDefaultRestoring,
+  listRunbooks,
+  makeRunbooks,
+  objectivesOf,
+} from '../../../../electron/contract/editor/runbook-parts.ts';
 import { importDocument } from '../../../../electron/engine/runbooks/authoring/import/import-document.ts';
 
 const stepOf = (text: string) => proposeStep('one', [toPassage(text)]);
@@ -77,6 +77,9 @@ describe('the sections of a plan', () => {
     'Keep a log.',
     '### Store lost',
     '1. Order disks.',
+    '## Post-recovery',
+    '- ☐ Write the review',
+    '- ☐ Return the loaned disks',
   ].join('\n\n');
 
   it('become runbooks in one edit, each with its own objectives', async () => {
@@ -86,6 +89,14 @@ describe('the sections of a plan', () => {
       { rto: '20m', rpo: '24h' },
       { rto: '8h', rpo: '24h' },
     ]);
+  });
+
+  it('end their recovery time before the checklist that follows', async () => {
+    const { items } = await draftOf(PLAN);
+    const restoring = (all: readonly Item[]) => listRunbooks(all).map((part) => findDefaultRestoring(part)?.title);
+    expect(items.findLast(isStep)?.title).toBe('Return the loaned disks');
+    expect(restoring(items)).toEqual(['Order disks']);
+    expect(restoring(makeRunbooks(items, keyOf(items, 'Store')))).toEqual(['Send a test message', 'Order disks']);
   });
 
   it('keep a list with the sentence that introduces it', async () => {

@@ -1,6 +1,6 @@
 /** Writes the form of a step as fields. Of a stored step, it only changes what the user has changed. */
 import { isDeepStrictEqual } from 'node:util';
-import { DEFAULT_PLANNED_TIME, type StepForm, type StepItem } from '../../../../contract/editor/draft.ts';
+import type { StepForm, StepItem } from '../../../../contract/editor/draft.ts';
 import { COMMON_STEP_FIELDS } from '../../../../contract/step.ts';
 import { isReadOnly } from '../../format/drafts/read-only-commands.ts';
 import { valuesFilledInto } from '../../format/template.ts';
@@ -187,7 +187,7 @@ export function writeStepFields(step: StepItem, context: StepContext): Fields {
   if (isHealthCheck !== (before?.kind === 'health-check') || (isHealthCheck && fields['is_health_check'] !== true))
     fields['is_health_check'] = isHealthCheck || undefined;
   if (step.owner !== before?.owner) fields['role'] = escapeTemplate(step.owner.trim()) || undefined;
-  if (step.planned !== before?.planned) fields['budget'] = step.planned ?? DEFAULT_PLANNED_TIME;
+  if (step.planned !== before?.planned) fields['budget'] = step.planned ?? undefined;
   if (step.restoresService !== before?.restoresService) fields['restores_service'] = step.restoresService || undefined;
   return fields;
 }

@@ -31,7 +31,9 @@ function* unreviewed({ step }: LintSubject): SubjectAdvice {
   };
 }
 
-function* noBudget({ step }: LintSubject): SubjectAdvice {
+function* noBudget({ step, draft }: LintSubject): SubjectAdvice {
+  // Many plans state no times, and the import invents none.
+  if (draft.runbook.front.source?.imported === true) return;
   if (step === null || step.block.budget !== undefined || step.block.teardown === true) return;
   yield {
     message: `Step ${step.id} has no budget, so an overrun cannot be detected.`,

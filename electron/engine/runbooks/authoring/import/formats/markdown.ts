@@ -21,6 +21,8 @@ const UNNAMED_LANGUAGE = /^(?:|text|txt|plain|plaintext|none|java|javascript)$/u
 const SQL = /^\s*(?:--.*\s+)*(?:SELECT|ALTER|CREATE|DROP|UPDATE|DELETE|INSERT|GRANT|RESTORE) /u;
 /** A number or a box that the author has typed, instead of using a list. */
 const TYPED_MARKER = /^(?:step \d+\b|\d{1,2}[.)]\s|[☐□])/iu;
+/** A word processor has no checklists, so authors type the box. */
+const TYPED_BOX = /^[☐□☑☒]\s*/u;
 const LONGEST_HEADING = 80;
 
 const lineOf = (node: Nodes): number | null => node.position?.start.line ?? null;
@@ -121,11 +123,13 @@ class PageReader {
 
   #readParagraph(node: Paragraph, isNested: boolean): Piece[] {
     const plain = toString(node).trim();
+    // A bookmark or a typed rule has no text.
+    if (/^[-_—–=\s]*$/u.test(plain)) return [];
     const only = node.children.length === 1 ? node.children[0]?.type : undefined;
     if (only === 'inlineCode' && readsAsCommand(plain))
       return [{ kind: 'code', text: plain, line: lineOf(node), language: 'sh', runsIn: 'terminal' }];
     this.#before = plain;
-    const pieces = toText(formatNode(node), node);
+    const pieces = toText(formatNode(node).replace(TYPED_BOX, ''), node);
     if (isNested) return pieces;
     const isMarked = TYPED_MARKER.test(plain);
     if (only === 'strong' && plain.length <= LONGEST_HEADING) {
@@ -139,7 +143,8 @@ class PageReader {
   #readList({ children, ordered, start }: List): Piece[] {
     const items = children.map((item, index) => {
       const bullet = ordered === true ? `${(start ?? 1) + index}.` : '-';
-      const marker = typeof item.checked === 'boolean' ? `${bullet} [${item.checked ? 'x' : ' '}]` : bullet;
+      const hasBox = typeof item.checked === 'boolean' || TYPED_BOX.test(toString(item));
+      const marker = hasBox ? `${bullet} [${item.checked === true ? 'x' : ' '}]` : bullet;
       return { marker, pieces: item.children.flatMap((child) => this.read(child, true)) };
     });
     return [{ kind: 'list', items: items.filter(({ pieces }) => pieces.length > 0) }];

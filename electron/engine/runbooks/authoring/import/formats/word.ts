@@ -8,7 +8,7 @@ import { isRecord } from '../../../../base/files/plain-data.ts';
 const MAIN_PART = 'word/document.xml';
 const MAX_PARTS = 2_000;
 const MONOSPACE = /mono|courier|consol|menlo|monaco|code/iu;
-const CODE_STYLE = /code|preformatted|command|terminal/iu;
+const CODE_STYLE = /code|preformatted|verbatim|command|terminal/iu;
 const STYLE_MAP = [
   "p[style-name='Code'] => pre:separator('\\n')",
   "r[style-name='Code'] => code",
