@@ -37,7 +37,7 @@ const LAYERS = [
   ],
   ['features', 'escrow test-and-restore editing after-incident'],
   ['features', 'lost-server catch-up add-system system-settings kit nightly-server'],
-  ['features', 'plan-tabletop rebuilt-site return-to-normal'],
+  ['features', 'plan-tabletop rebuilt-site return-to-normal editor'],
   ['window-api', ''],
 ];
 export const FLOORS = LAYERS.flatMap(([layer, folders]) =>

@@ -70,7 +70,7 @@ function markReferences(text: string, names: CommandNames): { marked: string; re
   const references: Reference[] = [];
   // Beside another template language, such as Go's, {{end}} is no placeholder.
   const hasOtherTemplates = text.replace(REFERENCE, '').includes('{{');
-  const marked = text.replace(REFERENCE, (whole, label: string | undefined, name = '', marks = '') => {
+  const marked = text.replace(REFERENCE, (whole, label: string | undefined, name: string = '', marks: string = '') => {
     const isKnown = label === undefined && names.isKnown(name);
     if (label === undefined ? !isKnown && hasOtherTemplates : text.includes(`</${label.split(' ')[0]}>`)) return whole;
     references.push({ label: isKnown ? undefined : (label ?? name), name, marks });

@@ -292,9 +292,14 @@ class Proposer {
       }
       waiting = [];
     }
-    const owner = last ?? (introduction?.kind === 'step' ? introduction : undefined);
-    if (owner === undefined) proposed.push(...waiting.map((passage): TextPiece => ({ kind: 'text', ...passage })));
-    else owner.passages.push(...waiting);
+    this.#endBlock(waiting, last ?? introduction);
+  }
+
+  /** Code without a command joins the step before it, or stays text. */
+  #endBlock(rest: readonly Passage[], before: Proposed | undefined): void {
+    const owner = before?.kind === 'step' ? before : undefined;
+    if (owner === undefined) this.proposed.push(...rest.map((passage): TextPiece => ({ kind: 'text', ...passage })));
+    else owner.passages.push(...rest);
     this.#introduction = owner;
   }
 }
