@@ -38,6 +38,7 @@ import {
 } from './security.ts';
 import { viewSite } from './site-viewer.ts';
 import { bringToFront, openConsoleWindow, printTargetOf, setMenu, windowPreferences } from './windows.ts';
+import { guardUnsavedChanges } from './unsaved-changes.ts';
 
 /** Live-reload server for development. Release builds ignore the variable. */
 const devServer = __UNPACKAGED__ ? (process.env['BLACKSTART_DEV_SERVER'] ?? null) : null;
@@ -121,6 +122,7 @@ class Console {
     const window = openConsoleWindow(this.#session, readPreferences(app.getPath('userData')));
     this.#window = window;
     window.on('close', () => savePreferences(app.getPath('userData'), windowPreferences(window)));
+    guardUnsavedChanges(window, () => this.#quitting);
     window.on('closed', () => this.#forget(window));
     // The engine runs in its own process, so reloading the page loses no state.
     window.webContents.on('render-process-gone', (_event, { reason }) => {

@@ -67,6 +67,7 @@ const bridge: ShellBridge = {
   keepTheme: (theme) => ipcRenderer.send('keep-theme', theme),
   keepName: (name) => ipcRenderer.send('keep-name', name),
   keptName: () => ipcRenderer.invoke('kept-name'),
+  setUnsaved: (isUnsaved) => ipcRenderer.send('set-unsaved', isUnsaved),
   savePage: (page: SavePageRequest) => ipcRenderer.invoke('save-page', page),
   openParticipants: (question: OpenParticipantsRequest) => ipcRenderer.invoke('open-participants', question),
   onParticipants: (listener) => {

@@ -70,6 +70,8 @@ export interface ShellBridge {
   keepName(name: string): void;
   /** Returns the saved name, or an empty string if none is saved. */
   keptName(): Promise<string>;
+  /** While the page has unsaved changes, closing the window needs a confirmation. */
+  setUnsaved(isUnsaved: boolean): void;
   /**
    * Shows a save dialog, writes the page as an A4 PDF and returns its path. A name that ends in `.html` gets the page
    * itself, so that its signature can be verified. Rejects with a readable message if the write fails.

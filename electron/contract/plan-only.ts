@@ -23,9 +23,13 @@ export const PlanOnly = z.object({
 export type PlanOnly = z.infer<typeof PlanOnly>;
 
 /** A statement or a check about any prerequisite makes all five count. */
-export function isOnlyPlan(system: Runbook['system'], checks: readonly { id: string; kind: string }[]): boolean {
-  if (system === undefined) return false;
-  const { snapshot, backups = {}, not_needed: notNeeded = {} } = system.definition;
+export function isOnlyPlan(
+  system: Runbook['system'],
+  checks: readonly { id: string; kind: string }[],
+  isImport = false,
+): boolean {
+  if (system === undefined && !isImport) return false;
+  const { snapshot, backups = {}, not_needed: notNeeded = {} } = system?.definition ?? {};
   const isDeclared = snapshot !== undefined || Object.keys({ ...backups, ...notNeeded }).length > 0;
   return !isDeclared && checks.every((check) => prerequisiteOf(check) === undefined);
 }

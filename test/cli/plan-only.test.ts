@@ -41,6 +41,22 @@ it('shows the rehearsals in place of the prerequisites, and keeps those in JSON'
   });
 });
 
+it('includes an imported runbook without a system file', async () => {
+  const source = { document: 'plan.docx', imported: true };
+  const path = here.write(
+    'plan.runbook.md',
+    runbookText('plan', [{ id: 'list', kind: 'run', run: ['true'] }], {
+      source,
+      owner: 'ops',
+      reviewed: '2026-10-01',
+      targets: { rto: '4h', rpo: '1h' },
+    }),
+  );
+  const added = await here.run('runbook', 'add', path);
+  expect(added.status, added.stderr).toBe(0);
+  expect((await here.run('status')).stdout).toContain('Plan only');
+});
+
 it('is not ready after a rehearsal', async () => {
   await addPlan();
   await here.run('rehearse', 'plan', '--by', 'Kim Lee');

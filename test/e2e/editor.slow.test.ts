@@ -119,6 +119,14 @@ it('imports a plan, corrects it by keyboard, and signs it again after an edit', 
   await expect.poll(titles).toHaveLength(7);
   await press('Control+h');
   await enterToHide(page, page.getByRole('alertdialog', { name: LEAVING.title }));
+  const asked = await opened.app.evaluate(({ BrowserWindow, dialog }) => {
+    let count = 0;
+    // The first button keeps the window open.
+    dialog.showMessageBoxSync = () => count++;
+    BrowserWindow.getAllWindows()[0]?.close();
+    return count;
+  });
+  expect(asked).toBe(1);
   await page.getByLabel('Your name').fill('Kim Lee');
   const saved = await saveAndExpectSigned();
   for (const text of ['kind: approve', 'is_health_check: true', 'restores_service: true', 'Use this procedure'])

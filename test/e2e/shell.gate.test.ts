@@ -133,6 +133,7 @@ describe('the window', () => {
       'pathOfFile',
       'post',
       'savePage',
+      'setUnsaved',
     ]);
   });
 

@@ -5,6 +5,7 @@ let askFirst: ((leave: () => void) => void) | null = null;
 
 function release(): void {
   askFirst = null;
+  window.blackstart?.setUnsaved(false);
 }
 
 export function leaveScreen(leave: () => void): void {
@@ -17,6 +18,7 @@ export function useLeaveGuard(isGuarded: boolean) {
   const [pending, setPending] = useState<{ leave(): void } | null>(null);
   useLayoutEffect(() => {
     if (isGuarded) askFirst = (leave) => setPending({ leave });
+    window.blackstart?.setUnsaved(isGuarded);
     return release;
   }, [isGuarded]);
   return { pending, stay: () => setPending(null), release };

@@ -57,6 +57,7 @@ import { acceptancesFor, findServerShare, limitToShare, type ServerShare, usesBa
 import type { VerdictFacts } from './verdict-facts.ts';
 import { findNeverMeasured } from '../../findings/never-measured.ts';
 import { lostServerOf } from '../../../contract/lost-server.ts';
+import { isImported } from '../../runbooks/format/drafts/imported-steps.ts';
 import { isOnlyPlan } from '../../../contract/plan-only.ts';
 import { viewPlan } from './judge-plan.ts';
 
@@ -187,7 +188,9 @@ function buildRow(
   const ownLoss = listOwnLosses(series.length === 0 ? [] : [backups.lostSeconds], settings, checks, now);
   const { figures, shortages } = judgeCapacity({ runbooks, checks, time, rto_s: objectives.rto_s }, facts);
   const schedule = facts.drills.filter(({ runbook }) => ids.includes(runbook));
-  const plan = isOnlyPlan(inherited, checks) ? viewPlan(runs, schedule) : undefined;
+  // An unattended import, and that of an earlier release, has no system file.
+  const isImport = runbooks.length > 0 && runbooks.every(isImported);
+  const plan = isOnlyPlan(inherited, checks, isImport) ? viewPlan(runs, schedule) : undefined;
   const verdictFacts: VerdictFacts = {
     plan,
     stored: [
