@@ -1,6 +1,7 @@
 /** Formats argv for display, with minimal quoting, highlighted secrets and parameters, and line wrapping. */
 import { escapeInvisible } from '../../electron/contract/escape-invisible.ts';
 import { shellWord, shellCommand, quoteValue } from '../../electron/contract/quoting.ts';
+import { scriptOf } from '../../electron/contract/run/checklist.ts';
 import { withoutUnsetSshOptions } from '../../electron/contract/ssh-place.ts';
 
 export interface CommandPiece {
@@ -45,6 +46,8 @@ function length(pieces: readonly CommandPiece[]): number {
 
 /** Wraps a command into lines. Every line but the last ends in a backslash, and continuation lines are indented. */
 export function commandLines(argv: readonly string[]): CommandPiece[][] {
+  const script = scriptOf([argv]);
+  if (script !== null) return script.split('\n').map((line) => line.split(PLACEHOLDER_PATTERN).map(pieceOf));
   const lines: CommandPiece[][] = [[]];
   let used = 0;
   for (const argument of withoutUnsetSshOptions(argv)) {

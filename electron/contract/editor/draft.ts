@@ -82,8 +82,8 @@ export const HeadingItem = z.strictObject({
   line: Line,
   /** In a new draft, its section is a runbook of its own. Each runbook also gets what is outside these sections. */
   isRunbook: z.boolean(),
-  /** Those that its section states. As a runbook, it has these instead of the document's. */
-  objectives: z.strictObject({ rto: Duration.optional(), rpo: Duration.optional() }).optional(),
+  /** Those that its section states. As a runbook, it has these instead of the document's. Null is none. */
+  objectives: z.strictObject({ rto: Duration.nullish(), rpo: Duration.nullish() }).optional(),
 });
 export type HeadingItem = z.infer<typeof HeadingItem>;
 

@@ -40,7 +40,9 @@ function endOfText(items: Items, start: number): number {
   return end < 0 ? items.length : end;
 }
 
-/** Returns a passage with the list or the code that it introduces with a colon. */
+const isSentence = ({ text }: Passage): boolean => /^\S+(?: \S+){6,}\.(?:\s|$)/u.test(text);
+
+/** Returns a passage with the list or the code that it introduces with a colon. Whole sentences stand alone. */
 function takeIntroduced(items: Items, at: number): Passage[] {
   const [lead, ...following] = items
     .slice(at, endOfText(items, at))
@@ -48,7 +50,7 @@ function takeIntroduced(items: Items, at: number): Passage[] {
     .map(({ passage }) => passage);
   if (lead === undefined) return [];
   if (isListItem(lead) || lead.head !== undefined || !/:[\s*_]*$/u.test(lead.text)) return [lead];
-  const end = following.findIndex((passage) => !isListItem(passage) && !isCode(passage));
+  const end = following.findIndex((passage) => !isCode(passage) && (!isListItem(passage) || isSentence(passage)));
   return [lead, ...(end < 0 ? following : following.slice(0, end))];
 }
 

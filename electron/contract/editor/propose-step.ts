@@ -7,14 +7,14 @@ import { findStatedTime, withDigits } from './stated-time.ts';
 const LONGEST_TITLE = 190;
 const ACTION_COLUMN = /action|task|activit|procedure|instruction|description|what|step/iu;
 const OWNER_COLUMN = /owner|\bwho\b|responsib|\brole|assign|\bteam|\bby\b|\blead/iu;
-const TIME_COLUMN = /time|duration|\beta\b|estimate|minutes/iu;
+const TIME_COLUMN = /time|duration|\beta\b|\brto\b|estimate|expected|effort|minutes/iu;
 const COMMAND_COLUMN = /command/iu;
 /** The words before a planned time in a sentence. A deadline or a pause has others. */
 const TAKES =
   /\b(?:takes?|(?:estimated|expected) (?:time|duration)|duration(?=:)|ETA)\b((?::? (?:about|around|approximately|approx\.|roughly|up to|only|between))?:? ~?(?:\d|\w+ (?:to \w+ )?(?:sec|min|hour))[^.;,\n]{0,24})/iu;
 /** These are the common words of commands that replace or remove data, also behind a wrapper. The user has the last word. */
 const IRREVERSIBLE =
-  /(?<![\w/.=])(?:delete|destroy|drop(?:db)?|truncate|terminate|purge|wipe|promote|failover|(?<!\w-)(?:pg_|mongo)?restore|(?<!-)rm|mkfs)(?![\w/.=])/iu;
+  /(?<![\w/.=])(?:delete|destroy|drop(?:db)?|truncate|terminate|purge|wipe|promote|failover|(?<!\w-)(?:pg_|mongo)?restore(?! (?:--list|-l)\b)|(?<!-)rm|mkfs)(?![\w/.=])/iu;
 
 export const EMPTY_FORM: StepForm = {
   kind: 'manual',
@@ -53,10 +53,13 @@ function readRow(row: Passage): Partial<StepItem> {
   const cellIn = (name: RegExp): string =>
     cells.find(({ column, text }) => name.test(column) && text !== action)?.text ?? '';
   const command = cellIn(COMMAND_COLUMN);
+  const timeCells = cells.filter(({ column, text }) => TIME_COLUMN.test(column) && text !== action);
+  // "Expected result" is no column of times.
+  const times = timeCells.map(({ text }) => (/^\W*(?:\w+ ){0,2}\d/u.test(text) ? findStatedTime(text) : null));
   return {
     title: titleFrom(action),
     owner: cellIn(OWNER_COLUMN).slice(0, 200) || findStatedOwner(action),
-    planned: findStatedTime(cellIn(TIME_COLUMN)),
+    planned: times.find((time) => time !== null) ?? null,
     ...(/\p{L}/u.test(command) && asCommand(command)),
   };
 }

@@ -12,8 +12,8 @@ export interface RunbookPart {
 }
 
 export const objectivesOf = (heading: HeadingItem | null, facts: Facts): Pick<Facts, 'rto' | 'rpo'> => ({
-  rto: heading?.objectives?.rto ?? facts.rto,
-  rpo: heading?.objectives?.rpo ?? facts.rpo,
+  rto: heading?.objectives?.rto === undefined ? facts.rto : heading.objectives.rto,
+  rpo: heading?.objectives?.rpo === undefined ? facts.rpo : heading.objectives.rpo,
 });
 
 export function listRunbooks(items: Items): RunbookPart[] {

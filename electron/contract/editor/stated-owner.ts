@@ -11,7 +11,7 @@ const NOT_A_NAME = /^(?:an?|the|our|your|this|that|these|all|each|every|any|if|w
 const OPENING = /^(?:if|when|once|after|before|upon|in|on|during|at|as|within|then|next|first|finally)\b.*, /iu;
 const SUBJECT = new RegExp(
   String.raw`^(?<article>(?:the|our|an?|each) )?(?<name>(?:[\p{L}/&-]+ ){0,4}?[\p{L}/&-]+?)(?: \([^()]{1,40}\))?` +
-    String.raw`(?: (?:also|then|first|immediately))? (?<verb>(?:must|shall|should|will|is responsible|are responsible)|\p{Ll}{2,}s\b(?<!was|has|\bis))$`,
+    String.raw`(?: (?:also|then|first|immediately))? (?<verb>(?:must|shall|should|will|(?:is|are) (?:to|responsible))|\p{Ll}{2,}s\b(?<!was|has|\bis))$`,
   'iu',
 );
 const ENDS_WITH_ROLE = new RegExp(String.raw`\b${ROLE}$`, 'iu');

@@ -63,7 +63,7 @@ export function toChecklistStep(view: RunView, step: StepView): ChecklistStep {
     started_at: step.started_at,
     prose: step.prose,
     details: listStepDetails(view, step),
-    command: step.commands.length === 0 ? null : shellPipeline(step.commands),
+    command: step.commands.length === 0 ? null : (scriptOf(step.commands) ?? shellPipeline(step.commands)),
     advice: step.is_walked === true ? describeWalk(step.kind) : null,
   };
 }
@@ -96,4 +96,10 @@ export function projectRehearsal(view: RunView): ProjectedRehearsal {
     rto_s: view.rto.target_s,
     result: outcome === null ? null : { title: outcome.title, summary: outcome.summary },
   };
+}
+
+/** Returns the text of a shell script, which its quoting as one argument would make unreadable. */
+export function scriptOf(commands: readonly (readonly string[])[]): string | null {
+  const [program, option, script = '', ...rest] = commands.flat();
+  return program === 'bash' && option === '-c' && rest.length === 0 && script.includes('\n') ? script : null;
 }

@@ -18,7 +18,13 @@ import {
   selectNeighbour,
   setKind,
 } from '../../../renderer/src/screens/editor/item-actions.ts';
-import { finishText, select, sourceOf, typeText } from '../../../renderer/src/screens/editor/text-editing.ts';
+import {
+  finishText,
+  select,
+  selectUpTo,
+  sourceOf,
+  typeText,
+} from '../../../renderer/src/screens/editor/text-editing.ts';
 
 const ITEMS: Item[] = [
   { type: 'heading', key: 'heading', depth: 2, text: 'Restore', line: 1, isRunbook: false },
@@ -115,5 +121,25 @@ describe('a blank', () => {
       command: 'db load --dump-id <dump id> --into db-4.1 <host>',
       rehearsal: 'db load --dump-id=<dump id> 441',
     });
+  });
+});
+
+describe('a selection of several items', () => {
+  const selectingRange = [selecting('call'), (state: EditorState) => selectUpTo(state, 'wait')];
+
+  it('gives its steps one type and one owner, but not one title', () => {
+    const filling = [setKind('approval'), fillStep('wait', { owner: 'CTO' }), fillStep('wait', { title: 'Sign' })];
+    expect(after(...selectingRange, ...filling).draft.items.slice(1)).toMatchObject([
+      { kind: 'approval', owner: 'CTO', title: 'Call the provider' },
+      { type: 'text' },
+      { kind: 'approval', owner: 'CTO', title: 'Sign' },
+      { kind: 'manual', owner: '' },
+    ]);
+  });
+
+  it('becomes text in one undo step', () => {
+    const changed = after(...selectingRange, actOn('call', ITEM_ACTIONS.makeText));
+    expect(changed.draft.items.map(({ type }) => type)).toEqual(['heading', 'text', 'text', 'text', 'step']);
+    expect(undo(changed).draft).toBe(FIRST.draft);
   });
 });

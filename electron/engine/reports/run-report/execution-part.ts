@@ -112,7 +112,7 @@ function stepCells(step: ReportStep, isOnlyConfirmed: boolean): ReportCell[] {
     isOnlyConfirmed ? statusMark('good', 'confirmed', '☑') : VERDICT[step.verdict],
     formatSpan(step.target_s) ?? 'none',
     measuredCell(step),
-    window(step.planned_start, step.planned_end),
+    step.planned_start === step.planned_end ? '–' : window(step.planned_start, step.planned_end),
     window(step.started_at, step.finished_at),
     step.human_s < 1 ? '–' : formatSpan(step.human_s),
     step.executor ?? '–',

@@ -57,7 +57,9 @@ function describeTime({ activation, results: { rto, coverage } }: Report): strin
   const sentences = [`${formatDuration(rto.achieved_s - planned)} measured${since}`];
   if (planned > 0) sentences.push(`, plus ${formatDuration(planned)} planned for the steps that were not done`);
   if (unplanned > 0)
-    sentences.push(`. The total lacks ${pluralize(unplanned, 'such step', 'such steps')} without a planned time`);
+    sentences.push(
+      `. A real recovery takes longer: ${pluralize(unplanned, 'step that was not done has', 'steps that were not done have')} no planned time`,
+    );
   return `${sentences.join('')}.`;
 }
 
@@ -75,10 +77,13 @@ function describeLast({ last }: Walk): string {
 }
 
 function listFacts(report: Report, walk: Walk): [string, ReportCell][] {
-  const { people, results, data, approval } = report;
+  const { identity, people, results, data, approval } = report;
   const names = people.map((person) => describeOperator(person));
   const owners = [...new Set(walk.steps.flatMap(({ owner }) => owner ?? []))];
-  const facts: [string, ReportCell][] = [['Rehearsed by', names.length === 0 ? null : [...new Set(names)].join(', ')]];
+  const facts: [string, ReportCell][] = [
+    ['System', identity.system],
+    ['Rehearsed by', names.length === 0 ? null : [...new Set(names)].join(', ')],
+  ];
   if (owners.length > 0) facts.push(['Step owners', owners.join(', ')]);
   facts.push(['Recovery time', describeTime(report)], ['Planned time', describePlanned(walk)]);
   if (results.rpo.stated_by !== undefined) {

@@ -9,7 +9,7 @@ import type { Apply } from './editor-state.ts';
 import { dropStep } from './item-actions.ts';
 import { Pane, rowId } from './Pane.tsx';
 import { Problems, type ProblemsByKey } from './Review.tsx';
-import { select } from './text-editing.ts';
+import { select, selectUpTo } from './text-editing.ts';
 import { ACTIONS, CHECKLIST, FACTS, KINDS } from './texts.ts';
 
 const DRAGGED_STEP = 'application/x-blackstart-step';
@@ -18,6 +18,7 @@ interface RowProps {
   step: StepItem;
   number: number;
   isShared: boolean;
+  isInRange: boolean;
   restoresByDefault: boolean;
   problems: readonly DraftProblem[] | undefined;
   /** Only the selected step has one. */
@@ -40,7 +41,7 @@ function describeStep({ step, isShared, restoresByDefault }: RowProps): string {
 }
 
 const ChecklistRow = memo(function ChecklistRow(props: RowProps) {
-  const { step, number, problems, form, apply } = props;
+  const { step, number, isInRange, problems, form, apply } = props;
   const { key } = step;
   const severity = problems?.find((problem) => problem.severity === 'error')?.severity ?? problems?.[0]?.severity;
   const allowDrop = (event: DragEvent): void => {
@@ -51,12 +52,18 @@ const ChecklistRow = memo(function ChecklistRow(props: RowProps) {
     if (dragged !== '') apply(dropStep(dragged, key));
   };
   return (
-    <li id={rowId('checklist', key)} aria-current={form !== null} onDragOver={allowDrop} onDrop={drop}>
+    <li
+      id={rowId('checklist', key)}
+      aria-current={form !== null}
+      data-in-range={isInRange || undefined}
+      onDragOver={allowDrop}
+      onDrop={drop}
+    >
       <div
         className="checklist-row"
         draggable
         onDragStart={({ dataTransfer }) => dataTransfer.setData(DRAGGED_STEP, key)}
-        onClick={() => apply((state) => select(state, key))}
+        onClick={({ shiftKey }) => apply((state) => (shiftKey ? selectUpTo(state, key) : select(state, key)))}
       >
         <span className="t3 tn">{number}</span>
         <span className="checklist-title cut">{step.title}</span>
@@ -83,6 +90,8 @@ interface Props {
   selected: string | null;
   /** The items of another runbook of the draft. */
   shared: ReadonlySet<Item>;
+  /** Empty unless several items are selected. */
+  range: ReadonlySet<Item>;
   defaultRestoring: StepItem | undefined;
   problems: ProblemsByKey;
   apply: Apply;
@@ -93,7 +102,7 @@ interface Props {
 }
 
 export function Checklist(props: Props) {
-  const { steps, selected, shared, defaultRestoring, problems, apply, onMove, onAddStep, children } = props;
+  const { steps, selected, shared, range, defaultRestoring, problems, apply, onMove, onAddStep, children } = props;
   const at = steps.findIndex(({ key }) => key === selected);
   return (
     <Pane
@@ -103,7 +112,9 @@ export function Checklist(props: Props) {
       place={`${at} ${steps[at]?.kind}`}
       action={
         <>
-          <span className="s12 t3 cut">{CHECKLIST.hint}</span>
+          <span className="s12 t3 cut" role="status">
+            {range.size > 0 ? CHECKLIST.several(range.size) : CHECKLIST.hint}
+          </span>
           <Button onPress={onAddStep}>{ACTIONS.addStep.label}</Button>
         </>
       }
@@ -116,6 +127,7 @@ export function Checklist(props: Props) {
             step={step}
             number={index + 1}
             isShared={shared.has(step)}
+            isInRange={range.has(step)}
             restoresByDefault={step === defaultRestoring}
             problems={problems.get(step.key)}
             form={index === at ? children : null}

@@ -1,6 +1,6 @@
 /** The left half of the editor: the whole document, with the steps numbered in its margin. */
 import { useMemo } from 'react';
-import type { BlockItem } from '../../../../electron/contract/editor/draft.ts';
+import type { BlockItem, Item } from '../../../../electron/contract/editor/draft.ts';
 import type { ImportNote } from '../../../../electron/contract/editor/methods.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { DocumentRow } from './DocumentRow.tsx';
@@ -13,6 +13,7 @@ import { ACTIONS, DOCUMENT } from './texts.ts';
 
 interface Props {
   state: EditorState;
+  range: ReadonlySet<Item>;
   numbers: ReadonlyMap<string, number>;
   problems: ProblemsByKey;
   notes: readonly ImportNote[];
@@ -39,7 +40,8 @@ function Notes({ notes }: Pick<Props, 'notes'>) {
   );
 }
 
-export function DocumentPane({ state: { draft, selected, editing }, numbers, problems, notes, apply, onMove }: Props) {
+export function DocumentPane({ state, range, numbers, problems, notes, apply, onMove }: Props) {
+  const { draft, selected, editing } = state;
   const { front, items } = draft;
   const frontItem = useMemo((): BlockItem => ({ type: 'block', key: FRONT_KEY, word: '', yaml: front }), [front]);
   const tables = useMemo(() => measureTables(items.flatMap(passagesOf)), [items]);
@@ -48,7 +50,7 @@ export function DocumentPane({ state: { draft, selected, editing }, numbers, pro
   const action = (
     <>
       <span className="s12 t3 cut">{DOCUMENT.hint}</span>
-      <Button onPress={() => apply((state) => addText(finishText(state)))}>{ACTIONS.addText.label}</Button>
+      <Button onPress={() => apply((old) => addText(finishText(old)))}>{ACTIONS.addText.label}</Button>
     </>
   );
   return (
@@ -70,6 +72,7 @@ export function DocumentPane({ state: { draft, selected, editing }, numbers, pro
             item={item}
             number={numbers.get(item.key)}
             isSelected={item.key === selected}
+            isInRange={range.has(item)}
             isEditing={item.key === editing}
             isNewDraft={draft.file === null}
             beginsTable={table !== undefined && table !== earlier?.head}

@@ -7,13 +7,14 @@ import { actOn, ITEM_ACTIONS, type ItemAction } from './item-actions.ts';
 import { rowId } from './Pane.tsx';
 import { PassageView, TableRow } from './PassageView.tsx';
 import { Problems } from './Review.tsx';
-import { finishText, passagesOf, select, sourceOf, typeText } from './text-editing.ts';
+import { finishText, passagesOf, select, selectUpTo, sourceOf, typeText } from './text-editing.ts';
 import { ACTIONS, DOCUMENT } from './texts.ts';
 
 interface Props {
   item: Item;
   number: number | undefined;
   isSelected: boolean;
+  isInRange: boolean;
   isEditing: boolean;
   isNewDraft: boolean;
   beginsTable: boolean;
@@ -90,13 +91,14 @@ function SourceField({ item, apply }: Pick<Props, 'item' | 'apply'>) {
 }
 
 export const DocumentRow = memo(function DocumentRow(props: Props) {
-  const { item, number, isSelected, isEditing, isNewDraft, beginsTable, columns, problems, apply } = props;
+  const { item, number, isSelected, isInRange, isEditing, isNewDraft, beginsTable, columns, problems, apply } = props;
   const { key, type } = item;
-  const click = ({ currentTarget }: MouseEvent): void => {
+  const click = ({ currentTarget, shiftKey }: MouseEvent): void => {
     const marked = getSelection();
     const isCopying = marked?.isCollapsed === false && currentTarget.contains(marked.anchorNode);
     if (isEditing || isCopying) return;
-    if (type === 'text') apply(actOn(key, ITEM_ACTIONS.makeStep));
+    if (shiftKey) apply((state) => selectUpTo(state, key));
+    else if (type === 'text') apply(actOn(key, ITEM_ACTIONS.makeStep));
     else if (type === 'block') apply(actOn(key, ITEM_ACTIONS.editText));
     else apply((state) => select(state, key));
   };
@@ -104,7 +106,12 @@ export const DocumentRow = memo(function DocumentRow(props: Props) {
   return (
     <>
       {row?.head !== undefined && <TableRow text={row.text} head={row.head} columns={columns} part="column" />}
-      <div id={rowId('document', key)} className={`passage is-${type}`} aria-current={isSelected}>
+      <div
+        id={rowId('document', key)}
+        className={`passage is-${type}`}
+        aria-current={isSelected}
+        data-in-range={isInRange || undefined}
+      >
         <span className="passage-number tn">{number}</span>
         <div className="passage-body" onClick={click}>
           {isEditing ? <SourceField item={item} apply={apply} /> : <Content item={item} columns={columns} />}

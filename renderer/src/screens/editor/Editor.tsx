@@ -13,7 +13,7 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { Checklist } from './Checklist.tsx';
 import { DocumentPane } from './DocumentPane.tsx';
-import { findItem, startState } from './editor-state.ts';
+import { findItem, listSelected, startState } from './editor-state.ts';
 import { EditorFoot } from './EditorFoot.tsx';
 import { EditorHead } from './EditorHead.tsx';
 import { Problems, Secrets } from './Review.tsx';
@@ -55,6 +55,7 @@ export function Editor({ opened, from }: { opened: OpenedDraft; from: Route }) {
   const shared = new Set(parts.find((part) => part !== shown)?.items);
   const { onMove, onAddStep } = useEditorKeys(state, steps, apply);
   const step = findItem(state, selected);
+  const range = new Set(state.anchor === null ? [] : listSelected(state));
   return (
     <Page className="editor">
       <EditorHead state={state} systems={setting.systems} parts={parts} shownIndex={shownIndex} apply={apply} />
@@ -65,6 +66,7 @@ export function Editor({ opened, from }: { opened: OpenedDraft; from: Route }) {
       <div className="editor-panes">
         <DocumentPane
           state={state}
+          range={range}
           numbers={numberSteps([...parts, shown])}
           problems={problems}
           notes={opened.notes}
@@ -75,6 +77,7 @@ export function Editor({ opened, from }: { opened: OpenedDraft; from: Route }) {
           steps={steps}
           selected={selected}
           shared={shared}
+          range={range}
           defaultRestoring={shown !== undefined && draft.file === null ? findDefaultRestoring(shown) : undefined}
           problems={problems}
           apply={apply}

@@ -26,7 +26,7 @@ function FactsLine({ state: { draft }, systems, parts, shownIndex, apply }: Prop
   /** Each of several runbooks can have its own objectives. */
   const putObjective = (name: 'rto' | 'rpo', time: string | null): void => {
     if (heading === null) return put({ [name]: time }, name);
-    const changed = { ...heading, objectives: { ...heading.objectives, [name]: time ?? undefined } };
+    const changed = { ...heading, objectives: { ...heading.objectives, [name]: time } };
     apply((old) => {
       const items = old.draft.items.map((item) => (item.key === heading.key ? changed : item));
       return changeDraft(old, { items }, `${heading.key} ${name}`);
@@ -39,6 +39,7 @@ function FactsLine({ state: { draft }, systems, parts, shownIndex, apply }: Prop
         <label key={name} title={FACTS[name].label}>
           {FACTS[name].short}
           <TimeInput
+            key={heading?.key}
             aria-label={FACTS[name].label}
             placeholder={FACTS.notStated}
             value={objectivesOf(heading, facts)[name]}

@@ -19,8 +19,14 @@ interface PaneProps {
   /** Changes when the selected row moves or changes its size. */
   place: string;
   action: ReactNode;
-  onMove(by: 1 | -1): void;
+  onMove(by: 1 | -1, isExtending?: boolean): void;
   children: ReactNode;
+}
+
+/** A click with Shift selects rows, and not the text between them. */
+function keepTextUnmarked(event: MouseEvent): void {
+  const isInField = event.target instanceof Element && event.target.closest(FIELD_SELECTOR) !== null;
+  if (event.shiftKey && !isInField) event.preventDefault();
 }
 
 export function Pane({ name, title, selected, place, action, onMove, children }: PaneProps) {
@@ -34,7 +40,7 @@ export function Pane({ name, title, selected, place, action, onMove, children }:
     event.preventDefault();
     if (event.key === 'ArrowLeft') focusPane('document');
     else if (event.key === 'ArrowRight') focusPane('checklist');
-    else onMove(event.key === 'ArrowDown' ? 1 : -1);
+    else onMove(event.key === 'ArrowDown' ? 1 : -1, event.shiftKey);
   };
   // The clicked button may disappear, and the keys must keep working.
   const keepFocus = ({ target }: MouseEvent): void => {
@@ -54,6 +60,7 @@ export function Pane({ name, title, selected, place, action, onMove, children }:
         tabIndex={0}
         onKeyDown={handleArrows}
         onClickCapture={keepFocus}
+        onMouseDown={keepTextUnmarked}
       >
         {children}
       </div>

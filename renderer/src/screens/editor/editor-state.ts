@@ -10,6 +10,8 @@ interface Snapshot {
 }
 
 export interface EditorState extends Snapshot {
+  /** The other end of a selection of several items. */
+  anchor: string | null;
   /** The item whose text is being edited in place. */
   editing: string | null;
   past: readonly Snapshot[];
@@ -22,7 +24,7 @@ export type Change = (state: EditorState) => EditorState;
 export type Apply = (change: Change) => void;
 
 export function startState(draft: Draft): EditorState {
-  return { draft, selected: null, editing: null, past: [], future: [], field: null };
+  return { draft, selected: null, anchor: null, editing: null, past: [], future: [], field: null };
 }
 
 const snapshotOf = ({ draft, selected }: EditorState): Snapshot => ({ draft, selected });
@@ -44,15 +46,24 @@ export const undo: Change = (state) => {
   const earlier = state.past.at(-1);
   if (earlier === undefined) return state;
   const future = [...state.future, snapshotOf(state)];
-  return { ...earlier, editing: null, past: state.past.slice(0, -1), future, field: null };
+  return { ...earlier, anchor: null, editing: null, past: state.past.slice(0, -1), future, field: null };
 };
 
 export const redo: Change = (state) => {
   const later = state.future.at(-1);
   if (later === undefined) return state;
   const past = [...state.past, snapshotOf(state)];
-  return { ...later, editing: null, past, future: state.future.slice(0, -1), field: null };
+  return { ...later, anchor: null, editing: null, past, future: state.future.slice(0, -1), field: null };
 };
 
 export const findItem = ({ draft }: EditorState, key: string | null): Item | undefined =>
   draft.items.find((item) => item.key === key);
+
+/** Returns the selected items in the order of the document. Of several, headings and blocks are left out. */
+export function listSelected({ draft: { items }, selected, anchor }: EditorState): Item[] {
+  const [from = -1, to = -1] = [selected, anchor].map((key) => items.findIndex((item) => item.key === key));
+  if (from < 0 || to < 0 || from === to) return items.filter(({ key }) => key === selected);
+  return items
+    .slice(Math.min(from, to), Math.max(from, to) + 1)
+    .filter(({ type }) => type === 'step' || type === 'text');
+}

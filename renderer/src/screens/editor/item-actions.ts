@@ -2,8 +2,8 @@
 import type { Item, StepItem, StepKind } from '../../../../electron/contract/editor/draft.ts';
 import * as edits from '../../../../electron/contract/editor/edits.ts';
 import { makeRunbooks } from '../../../../electron/contract/editor/runbook-parts.ts';
-import { type Change, changeItems, findItem } from './editor-state.ts';
-import { addText, editText, finishText, select } from './text-editing.ts';
+import { type Change, changeItems, findItem, listSelected } from './editor-state.ts';
+import { addText, editText, finishText, select, selectUpTo } from './text-editing.ts';
 import { ACTIONS, CHECKLIST } from './texts.ts';
 
 type Items = readonly Item[];
@@ -32,6 +32,14 @@ function editSelected(
   };
 }
 
+/** Edits each selected item, in one undo step. */
+const editEach =
+  (edit: (items: Items, key: string, item: Item) => Items, field: string | null = null): Change =>
+  (state) => {
+    const items = listSelected(state).reduce<Items>((all, item) => edit(all, item.key, item), state.draft.items);
+    return changeItems(state, items, field);
+  };
+
 const findStepBefore = (items: Items, at: number): Item | undefined => items.slice(0, at).findLast(edits.isStep);
 
 function findNeighbour(items: Items, at: number): Item | undefined {
@@ -39,7 +47,7 @@ function findNeighbour(items: Items, at: number): Item | undefined {
   return nextStep ?? items[at + 1] ?? items[at - 1];
 }
 
-const makeText = editSelected((items, key, { type }) =>
+const makeText = editEach((items, key, { type }) =>
   type === 'heading' ? edits.makeSectionText(items, key) : edits.makeText(items, key),
 );
 
@@ -61,7 +69,7 @@ const addStep: Change = (state) => {
 const move = (direction: 'up' | 'down'): Change => editSelected((items, key) => edits.moveStep(items, key, direction));
 
 export const ITEM_ACTIONS = {
-  makeStep: { ...ACTIONS.makeStep, key: 's', change: editSelected(edits.makeStep) },
+  makeStep: { ...ACTIONS.makeStep, key: 's', change: editEach(edits.makeStep) },
   makeText: { ...ACTIONS.makeText, key: 't', change: makeText },
   sectionSteps: { ...ACTIONS.sectionSteps, key: 'a', change: editSelected(edits.makeSectionSteps) },
   runbook: {
@@ -85,29 +93,39 @@ export const ITEM_ACTIONS = {
   remove: { ...ACTIONS.remove, key: 'Delete', change: editSelected(edits.removeItem, findNeighbour) },
 } satisfies Record<string, ItemAction>;
 
-/** Selects an item, and then applies an action to it. */
+const SEVERAL = new Set([ITEM_ACTIONS.makeStep.change, makeText]);
+
+/** Applies an action to an item, or to the whole selection if the item is part of it. */
 export const actOn =
   (key: string, { change }: ItemAction): Change =>
-  (state) =>
-    change(select(finishText(state), key));
+  (state) => {
+    const isAmongSeveral = state.anchor !== null && listSelected(state).some((item) => item.key === key);
+    return change(isAmongSeveral && SEVERAL.has(change) ? state : select(finishText(state), key));
+  };
 
-/** Text becomes a step of that kind in one undo step. */
-export const setKind = (kind: StepKind): Change =>
-  editSelected((items, key, item) =>
-    item.type === 'step' && (item.kind === 'other' || item.kind === kind)
-      ? items
-      : edits.changeKind(edits.makeStep(items, key), key, kind),
-  );
+/** Text becomes a step of that kind in one undo step, unless it lies between selected steps. */
+export const setKind =
+  (kind: StepKind): Change =>
+  (state) => {
+    const hasSteps = listSelected(state).some(edits.isStep);
+    return editEach((items, key, item) => {
+      const isKept = item.type === 'step' ? item.kind === 'other' || item.kind === kind : hasSteps;
+      return isKept ? items : edits.changeKind(edits.makeStep(items, key), key, kind);
+    })(state);
+  };
+
+/** These fields are filled in for all selected steps. */
+const SHARED_FIELDS = new Set(['owner', 'planned', 'host', 'audience']);
 
 /** @param field Names the field if the change was typed. */
 export const fillStep =
   (key: string, change: Partial<StepItem>, field?: string): Change =>
-  (state) =>
-    changeItems(
-      state,
-      edits.changeStep(state.draft.items, key, change),
-      field === undefined ? null : `${key} ${field}`,
-    );
+  (state) => {
+    const typed = field === undefined ? null : `${key} ${field}`;
+    const isShared = state.anchor !== null && Object.keys(change).every((name) => SHARED_FIELDS.has(name));
+    if (isShared) return editEach((items, each) => edits.changeStep(items, each, change), typed)(state);
+    return changeItems(state, edits.changeStep(state.draft.items, key, change), typed);
+  };
 
 /** A step that is dragged down lands after its target, and one that is dragged up lands before it. */
 export const dropStep =
@@ -122,11 +140,12 @@ export const dropStep =
 
 /** Selects the next or previous of `keys`, counted from the selection's place in the document. */
 export const selectNeighbour =
-  (keys: readonly string[], by: 1 | -1): Change =>
+  (keys: readonly string[], by: 1 | -1, isExtending = false): Change =>
   (state) => {
     const order = new Map(state.draft.items.map(({ key }, index) => [key, index]));
     const placeOf = (key: string | null): number => order.get(key ?? '') ?? -1;
     const at = placeOf(state.selected);
     const next = by === 1 ? keys.find((key) => placeOf(key) > at) : keys.findLast((key) => placeOf(key) < at);
-    return next === undefined ? state : select(state, next);
+    if (next === undefined) return state;
+    return isExtending ? selectUpTo(state, next) : select(state, next);
   };

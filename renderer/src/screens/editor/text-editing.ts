@@ -63,8 +63,15 @@ export const finishText: Change = (state) => {
 };
 
 export function select(state: EditorState, key: string | null): EditorState {
-  return state.selected === key ? state : { ...finishText(state), selected: key, field: null };
+  if (state.selected === key && state.anchor === null) return state;
+  return { ...finishText(state), selected: key, anchor: null, field: null };
 }
+
+/** Selects everything from the item that was selected first up to this one. */
+export const selectUpTo = (state: EditorState, key: string): EditorState => ({
+  ...select(state, key),
+  anchor: state.anchor ?? state.selected,
+});
 
 /** A listed step of a rebuild has no text. */
 export const editText: Change = (state) => {

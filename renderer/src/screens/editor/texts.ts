@@ -56,7 +56,8 @@ export const DOCUMENT = {
 
 export const CHECKLIST = {
   title: 'Checklist',
-  hint: 'Drag a step to move it',
+  hint: 'Drag to move. Shift-click to select several',
+  several: (count: number) => `${count} selected: type, owner, time and host apply to all`,
   empty: 'No steps yet. Click a passage on the left, or point at a heading and click “All steps”.',
   newStep: 'New step',
   shared: 'In every runbook',

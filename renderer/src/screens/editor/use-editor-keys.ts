@@ -23,9 +23,9 @@ export function useEditorKeys(state: EditorState, steps: readonly StepItem[], ap
   useEffect(() => {
     if (document.activeElement?.matches('body, main') === true) focusPane('document');
   }, [state]);
-  const onMove = (by: 1 | -1): void => {
+  const onMove = (by: 1 | -1, isExtending = false): void => {
     const all = [FRONT_KEY, ...state.draft.items.map(({ key }) => key)];
-    apply(selectNeighbour(activePane() === 'checklist' ? steps.map(({ key }) => key) : all, by));
+    apply(selectNeighbour(activePane() === 'checklist' ? steps.map(({ key }) => key) : all, by, isExtending));
   };
   const onAddStep = (): void => {
     flushSync(() => apply((old) => ITEM_ACTIONS.addStep.change(finishText(old))));

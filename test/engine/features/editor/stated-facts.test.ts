@@ -23,6 +23,7 @@ describe('what a passage states', () => {
     ['The **Recovery Coordinator** (RC) then opens a log.', 'Recovery Coordinator'],
     ['Team members will meet at the second site.', 'Team members'],
     ['Our network team must reroute the lines, and tell the IC.', 'Network team'],
+    ['The first responder is to call the CTO.', 'First responder'],
     ['Order a server. Owner: Facilities', 'Facilities'],
     ['Notify team leads of the outage.', ''],
     ['Call the team leads.', ''],
@@ -60,6 +61,32 @@ describe('a page of commands', () => {
     expect(items.filter(isStep)).toMatchObject([
       { title: 'Login', kind: 'command', command: 'qctl login -u <USERNAME>' },
       { title: 'If it stays red, drain and refill all its workers', kind: 'command' },
+    ]);
+  });
+});
+
+describe('a policy', () => {
+  const POLICY = [
+    'This plan has these objectives:',
+    '1. Protect the staff.\n2. Limit the loss.',
+    'The goal is to restore all services within 12 hours.',
+    '## Recovery',
+    '1. Rent a rack - Facilities\n2. Cable it - Network Team\n3. Update DNS. - Network Team',
+    '## Data',
+    '| Step | Action | Expected RTO |\n|---|---|---|\n| 1 | Load the tapes | 1-2 hours |\n| | **Total** | 2 hours |',
+    'On the VPS:',
+    '```sh\ntar -xf /tapes/full-20260302.tar -C /srv\n```',
+  ].join('\n\n');
+
+  it('has only its instructions as steps, with their owners and times, and no example date', async () => {
+    const { items, facts } = await draftOf(POLICY);
+    expect(facts.rto).toBe('12h');
+    expect(items.filter(isStep)).toMatchObject([
+      { title: 'Rent a rack', owner: 'Facilities' },
+      { title: 'Cable it', owner: 'Network Team' },
+      { title: 'Update DNS', owner: 'Network Team' },
+      { title: 'Load the tapes', planned: '2h' },
+      { kind: 'manual', command: 'tar -xf /tapes/full-<date such as 20260302>.tar -C /srv' },
     ]);
   });
 });

@@ -5,7 +5,7 @@
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { isLineStep } from '../../../../contract/run/lines.ts';
 import { stepTimeWindow } from './step-time-window.ts';
-import { type PlannedStep, restoresService } from './plan.ts';
+import { type PlannedStep, restoresService, runbookOf } from './plan.ts';
 import { type RunState, type StepState, elapsedMs } from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
@@ -13,7 +13,7 @@ import { isSettled } from '../../../../contract/run/final-status.ts';
 export interface Forecast {
   /** Start and end of each unfinished step, in epoch milliseconds. */
   steps: ReadonlyMap<string, { start: number; end: number }>;
-  /** Null if the run has ended, or while a step is failed, because the time to fix it is unknown. */
+  /** Null if the run has ended, or while a step is failed, because the time to fix it is unknown. See also `lacksTimes`. */
   finish: number | null;
   /** End of the step that restores service, or else the end of the run. */
   restored: number | null;
@@ -43,6 +43,12 @@ function expectedTimes(run: RunState): (step: PlannedStep) => number {
     if (left > 0 && untimed > 0) shares.set(id, Math.round(left / untimed));
   }
   return (step) => ownTimeMs(run, step) ?? (isLineStep(step.block) ? shares.get(step.phase) : undefined) ?? 0;
+}
+
+/** Many imported plans state no times. A step without one would count as instant, and the run as on track. */
+function lacksTimes(run: RunState): boolean {
+  if (run.exercise !== null || runbookOf(run.plan, '').front.source?.imported !== true) return false;
+  return run.restoredAt === null && run.order.some((step) => !isSettled(step) && ownTimeMs(run, step.plan) === null);
 }
 
 /** @param ruledOut returns true for a pending step on a branch that was not taken */
@@ -76,6 +82,7 @@ export function forecastRun(
   );
   // In a tabletop, the exercise clock determines how long a failure takes.
   if (isStuck && run.exercise === null) return { steps, finish: null, restored: null, workLeft };
+  if (lacksTimes(run)) return { steps: new Map(), finish: null, restored: null, workLeft: null };
   return { steps, finish, restored: restored ?? finish, workLeft };
 }
 

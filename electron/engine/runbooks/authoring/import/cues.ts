@@ -5,12 +5,17 @@ export const REFERENCE_HEADING =
   /^[\dA-Z]?[\d. ]*(?:(?:table of )?contents|references?|see also|related|further reading|glossary|definitions|(?:revision|version|document|change) (?:history|control|log)|changelog|introduction|(?:executive )?summary|scope|background|purpose|assumptions|roadmap|future|(?:\w+ ){0,3}(?:objectives?|goals|principles|responsibilities|contacts|criteria|triggers|symptoms|causes|risks|limitations|improvements|metrics))\b[^:]{0,30}$/iu;
 
 /** A heading or an introduction with one of these words announces steps. */
-export const ANNOUNCES_STEPS = /\b(?:steps|procedures?|checklist|actions|tasks|instructions|do the following)\b/iu;
+export const ANNOUNCES_STEPS =
+  /\b(?:steps|procedures?|sequence|checklist|actions|tasks|instructions|do the following)\b/iu;
+
+/** A list after a sentence about one of these describes something, also if it is numbered. */
+export const ANNOUNCES_FACTS =
+  /\b(?:objectives|goals|principles|assumptions|categories|types|kinds|levels|tiers|criteria|definitions|teams|roles|scenarios|phases|purposes)\b/iu;
 
 /** The items complete the sentence, as in "The operator must:". */
 export const OPENS_DUTIES = /\b(?:must|shall|should|will|needs? to|has to)(?: also| then| first)?:\W*$/iu;
 /** The items belong to one duty, as in "The operator must notify these people:". */
-export const STATES_DUTY = /\b(?:must|shall|should)\b(?! (?:not|be|see|have|look)\b)(?:(?!\.\s)[^])*:\W*$/iu;
+export const STATES_DUTY = /\b(?:must|shall|should)\b(?! (?:not|include|be|see|have|look)\b)(?:(?!\.\s)[^])*:\W*$/iu;
 
 /** The commands of such a section start in the terminal as it was before the first of them. */
 export const ALTERNATIVE_HEADING = /^[\d. ]*(?:(?:[Ss]cenario|[Rr]unbook|[Pp]laybook)\b|[A-Z]{2,4}-\d+\b)/u;
@@ -25,7 +30,7 @@ export const CONDITION =
 export const FILE_CONTENT =
   /\b(?:save|create|contents?)\b[^.]*\b(?:file|script)\b|\b(?:file|script)\b[^.]*\bcontents?\b/iu;
 
-const HOST = String.raw`(?:\S+ ){0,3}?(?:\w+-)?(?:server|host|machine|node|vm|bastion|primary|replica|standby|container|pod|(?!http|s3|ec2|route)[a-z][\w-]*\d)s?\b`;
+const HOST = String.raw`(?:\S+ ){0,3}?(?:\w+-)?(?:server|host|machine|node|vm|vps|instance|box|droplet|bastion|primary|replica|standby|container|pod|(?!http|s3|ec2|route)[a-z][\w-]*\d)s?\b`;
 const PLACES = [
   [
     'laptop',

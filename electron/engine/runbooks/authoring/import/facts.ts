@@ -7,6 +7,8 @@ import type { Leaf } from './source.ts';
 const AMOUNT = String.raw`\d{1,4}(?:\.\d+)?[ -]?(?:seconds?|secs?|s|minutes?|mins?|m|hours?|hrs?|h|days?|d)\b`;
 const DURATION = new RegExp(String.raw`${AMOUNT}(?: ?(?:[-–]|to)? ?${AMOUNT})?`, 'iu');
 const OBJECTIVE = /\b(?:R[TP]O|recovery (?:time |point )?objective)s?\b(?: \(R[TP]O\))?/giu;
+const RECOVERY_GOAL =
+  /\b(?:goal|objective|target|aim)\b[^.]{0,40}\b(?:restor|recover|resum)[^.]{0,60}\bwithin ([^.]{1,30})/iu;
 const IS_RESULT = /\b(?:measured|achieved|actual|observed)\b/iu;
 
 const INTERVALS: readonly [RegExp, string][] = [
@@ -53,7 +55,10 @@ export function findObjectives(all: readonly Statement[]): Pick<Facts, 'rto' | '
       return { column: words, text: isAfterValue ? text.slice(0, index).slice(-15) : after };
     }),
   );
-  const inColumns = statements.flatMap(({ cells }) => cells);
+  // Beside an action, such a column has the time of one step.
+  const inColumns = statements.flatMap(({ cells }) =>
+    cells.some(({ column }) => /^(?:step|action)s?$/iu.test(column)) ? [] : cells,
+  );
   const belowHeadings = statements.map(({ heading, text }) => {
     const stated = /\b(?:objective|target|goal)\b(.*)/iu.exec(text)?.[1];
     const isAlone = stated !== undefined || text.length < 40;
@@ -65,13 +70,16 @@ export function findObjectives(all: readonly Statement[]): Pick<Facts, 'rto' | '
     const isAboutOne = words !== undefined && other === undefined && !/objectives/iu.test(words);
     if (isAboutOne && !IS_RESULT.test(column)) found[nameOf(words)] ??= findDuration(text);
   }
-  return found;
+  const goals = statements.map(({ text }) => findDuration(RECOVERY_GOAL.exec(text)?.[1] ?? ''));
+  return { ...found, rto: found.rto ?? goals.find((goal) => goal !== null) ?? null };
 }
 
 export function findInterval(statements: readonly Statement[]): string | null {
   const subjects = [/\b(?:drills?|rehears\w+|exercis\w+)\b/iu, /\btest(?:s|ed|ing)?\b/iu];
   const about = subjects.flatMap((subject) =>
-    statements.filter(({ heading, text }) => subject.test(`${heading} ${text}`)),
+    statements.filter(
+      ({ heading, text }) => subject.test(`${heading} ${text}`) && !/automat/iu.test(`${heading} ${text}`),
+    ),
   );
   const intervals = about.map(({ text }) => INTERVALS.find(([pattern]) => pattern.test(text))?.[1]);
   return intervals.find((interval) => interval !== undefined) ?? null;

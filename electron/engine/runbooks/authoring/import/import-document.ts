@@ -55,16 +55,34 @@ function withTimeline(items: readonly Item[]): Item[] {
   });
 }
 
+const TRAILING_NAME = /\.? [-–—] (\p{Lu}[\p{L}&/]*(?: [\p{Lu}&][\p{L}&/]*){0,3})\.?$/u;
+
+/** Some plans end each step with its owner, as in "Update DNS - Network Team". Such a name comes more than once. */
+function withTrailingOwners(items: readonly Item[]): Item[] {
+  const nameOf = (item: Item): string | undefined => {
+    const lead = item.type === 'step' && item.owner === '' ? item.passages[0] : undefined;
+    return lead === undefined || isCode(lead) ? undefined : TRAILING_NAME.exec(plainTextOf(lead))?.[1];
+  };
+  const names = items.map(nameOf);
+  const found = names.filter((name) => name !== undefined);
+  if (found.length < 3 || new Set(found).size === found.length) return [...items];
+  return items.map((item, index) => {
+    const owner = names[index];
+    if (item.type !== 'step' || owner === undefined) return item;
+    return { ...item, owner, title: item.title.replace(TRAILING_NAME, '') };
+  });
+}
+
 /** @param heading The heading directly above it. */
 function toStep({ passages, title, command: typed }: ProposedStep, key: string, heading: string | undefined): StepItem {
   const proposed = proposeStep(key, passages, title);
   const command = unmarkPlaceholders(typed?.lines.join('\n') ?? '');
-  const prose = passages.filter((passage) => !isCode(passage));
-  const isUntitled = title === undefined && typed !== undefined && (prose.length === 0 || saysNothing(proposed.title));
+  const hasLead = passages.slice(0, 1).some((passage) => !isCode(passage));
+  const isUntitled = title === undefined && typed !== undefined && (!hasLead || saysNothing(proposed.title));
   const firstLine = unmarkPlaceholders(typed?.lines.at(-1) ?? '')
     .split('\n')
     .find((line) => /^\s*[^\s#]/u.test(line));
-  const fallback = heading ?? (prose.length === 0 ? firstLine?.replace(/\s*\\$/u, '') : undefined);
+  const fallback = heading ?? (hasLead ? undefined : firstLine?.replace(/\s*\\$/u, ''));
   return {
     ...proposed,
     title: titleFrom((isUntitled ? fallback : undefined) ?? proposed.title) || 'Step',
@@ -127,7 +145,7 @@ export async function importDocument(document: ImportedDocument): Promise<Import
       attachTo: null,
     },
     front: front.length === 0 ? '' : formatYaml(Object.fromEntries(front)),
-    items: withTimeline(toItems(proposed)),
+    items: withTrailingOwners(withTimeline(toItems(proposed))),
     contacts: findContacts(statements),
     harmless: [],
   };

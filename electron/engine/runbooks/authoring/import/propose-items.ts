@@ -131,7 +131,8 @@ class Proposer {
     if (row.head === undefined || this.#isReference || cues.REGISTER_COLUMN.test(row.head)) return false;
     const isNumbered = /^\d+\.?$/u.test(cellsOf(row)[0]?.text ?? '');
     const isAnnounced = isNumbered && cues.ANNOUNCES_STEPS.test(this.#headings.at(-1)?.text ?? '');
-    return (cues.STEP_COLUMN.test(row.head) || isAnnounced) && findAction(row) !== null;
+    const action = findAction(row);
+    return (cues.STEP_COLUMN.test(row.head) || isAnnounced) && action !== null && !/^(?:sub)?total\b/iu.test(action);
   }
 
   #addRow(row: TextPiece): void {
@@ -164,9 +165,10 @@ class Proposer {
       (lead) => /^\[[^\]]*\]\(#[^)]*\)$/u.test(lead.text) || this.#headingTexts.has(squeeze(plainTextOf(lead))),
     );
     if (isContents || this.#isReference) return false;
-    if (items.some(({ marker }) => marker !== '-')) return true;
     const words = this.#wordsBefore;
     const isAnnounced = cues.ANNOUNCES_STEPS.test(words) || cues.OPENS_DUTIES.test(words);
+    const isDescribed = this.proposed.at(-1)?.kind === 'text' && cues.ANNOUNCES_FACTS.test(words);
+    if (items.some(({ marker }) => marker !== '-')) return isAnnounced || !isDescribed;
     const isOnlyPlace = this.#hasOnlyOneList && !cues.STATES_DUTY.test(words);
     return isAnnounced || isOnlyPlace || leads.some((lead) => inlineCodeOf(lead) !== null);
   }
@@ -286,7 +288,7 @@ class Proposer {
         const joined = last === undefined && !hasOwnTitles ? this.#takeIntroduction() : undefined;
         last = joined ?? { kind: 'step', passages: [] };
         if (joined === undefined) proposed.push(last);
-        if (last !== introduction || parts.length > 1) last.title = part.title ?? last.title;
+        if (last !== introduction) last.title = part.title ?? last.title;
         last.passages.push(...waiting);
         last.command = { ...command, line: part.line };
       }
