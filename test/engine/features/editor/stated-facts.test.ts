@@ -75,7 +75,7 @@ describe('a policy', () => {
     '## Data',
     '| Step | Action | Expected RTO |\n|---|---|---|\n| 1 | Load the tapes | 1-2 hours |\n| | **Total** | 2 hours |',
     'On the VPS:',
-    '```sh\ntar -xf /tapes/full-20260302.tar -C /srv\n```',
+    '```sh\nmillctl load /tapes/full-20260302.tar\n```',
   ].join('\n\n');
 
   it('has only its instructions as steps, with their owners and times, and no example date', async () => {
@@ -86,7 +86,7 @@ describe('a policy', () => {
       { title: 'Cable it', owner: 'Network Team' },
       { title: 'Update DNS', owner: 'Network Team' },
       { title: 'Load the tapes', planned: '2h' },
-      { kind: 'manual', command: 'tar -xf /tapes/full-<date such as 20260302>.tar -C /srv' },
+      { kind: 'manual', command: 'millctl load /tapes/full-<date such as 20260302>.tar' },
     ]);
   });
 });
