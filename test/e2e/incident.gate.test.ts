@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { IncidentConductor } from '../../electron/engine/features/start-incident/conductor.ts';
+import { WALK_LABELS } from '../../electron/contract/run/walk.ts';
 import { CLOSING } from '../../renderer/src/screens/completion/close/texts.ts';
 import { OPEN_WORK } from '../../renderer/src/screens/home/texts.ts';
 import { END, FIGURES } from '../../renderer/src/screens/completion/texts.ts';
@@ -255,7 +256,7 @@ describe('an incident of 30 systems from the command “incident open”', () =>
     await page.locator('.needs').getByText(NEEDS.title(30)).waitFor();
     await enterToShow(page, page.locator('.startpage'));
     await submitStart(page);
-    await pressPrimary(NEXT_ACTION.confirmAsDone);
+    await pressPrimary(WALK_LABELS.done);
     await expect.poll(() => text(row('Service 1'))).toMatch(/Recovered/u);
     for (const _ of systems) await page.keyboard.press('j');
     await expect.poll(shownSystem).toBe('Service 30');

@@ -26,7 +26,7 @@ import { FORM } from '../../renderer/src/components/texts.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { systemText } from '../support/system-folder.ts';
 import { TEXTS } from '../support/texts.ts';
-import { enterToHide, enterToShow, pressEnter, pressToShow } from '../support/press-once.ts';
+import { awaitEnterReady, enterToHide, enterToShow, pressEnter, pressToShow } from '../support/press-once.ts';
 
 const PASSPHRASE = 'a long passphrase of Ruth';
 const here = commandFolder({ PASSPHRASE });
@@ -310,6 +310,7 @@ describe('a tabletop', () => {
   });
 
   it('is signed once its action items have owners and dates', async () => {
+    await awaitEnterReady(page);
     await press(page, page.getByRole('button', { name: REPORT.sign }));
     await dialog.getByLabel(FORM.passphrase).fill(PASSPHRASE);
     await dialog.getByText(ASSIGN.needOwner).waitFor();
