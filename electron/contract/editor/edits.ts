@@ -240,6 +240,8 @@ export function changeStep(items: Items, key: string, change: Partial<Omit<StepI
   return step?.type === 'step' ? items.with(at, { ...step, ...change }) : items;
 }
 
+const NOTIFIED =
+  /\b(?:notif(?:y|ies)|informs?|alerts?|contacts?|tells?) (?:the |all )?([^.,;:()]{2,60}?)(?= (?:about|of|that|by|via|within|to|if)\b|[.,;:(]|$)/iu;
 const YES_OR_NO = ['Yes', 'No'].map((label) => ({ label, goto: null }));
 
 /** Fills in what the new kind needs, so that the step is valid at once. */
@@ -252,6 +254,7 @@ export function changeKind(items: Items, key: string, kind: StepKind): Items {
   return changeStep(items, key, {
     kind,
     ...(isNewCommand && { command, isIrreversible: seemsIrreversible(command) }),
+    ...(kind === 'notification' && step.audience === '' && { audience: NOTIFIED.exec(step.title)?.[1] ?? '' }),
     ...(kind === 'decision' && step.answers.length === 0 && { answers: YES_OR_NO }),
   });
 }

@@ -11,7 +11,7 @@ const TIME_COLUMN = /time|duration|\beta\b|\brto\b|estimate|expected|effort|minu
 const COMMAND_COLUMN = /command/iu;
 /** The words before a planned time in a sentence. A deadline or a pause has others. */
 const TAKES =
-  /\b(?:takes?|(?:estimated|expected) (?:time|duration)|duration(?=:)|ETA)\b((?::? (?:about|around|approximately|approx\.|roughly|up to|only|between))?:? ~?(?:\d|\w+ (?:to \w+ )?(?:sec|min|hour))[^.;,\n]{0,24})/iu;
+  /\b(?:takes?|(?:estimated|expected) (?:time|duration)|duration(?=:)|ETA)\b((?::? (?:about|around|approximately|approx\.|roughly|up to|only|between))?:? ~?(?:\d|\w+ (?:to \w+ )?(?:sec|min|hour|day|week))[^.;,\n]{0,24})/iu;
 /** These are the common words of commands that replace or remove data, also behind a wrapper. The user has the last word. */
 const IRREVERSIBLE =
   /(?<![\w/.=])(?:delete|destroy|drop(?:db)?|truncate|terminate|purge|wipe|promote|failover|(?<!\w-)(?:pg_|mongo)?restore(?! (?:--list|-l)\b)|(?<!-)rm|mkfs)(?![\w/.=])/iu;

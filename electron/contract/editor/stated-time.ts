@@ -1,7 +1,7 @@
 /** Reads a duration as a plan states it or a person types it, such as "10-15 min" or "1 h 30 min". */
 const AMOUNT =
-  /(?<![\w.:])(\d{1,4}(?:\.\d+)?)[ -]?(seconds?|secs?|s|minutes?|mins?|m|hours?|hrs?|h|days?|d)(?![a-z])/giu;
-const SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
+  /(?<![\w.:])(\d{1,4}(?:\.\d+)?)[ -]?(seconds?|secs?|s|minutes?|mins?|m|hours?|hrs?|h|days?|d|weeks?)(?![a-z])/giu;
+const SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 };
 const NUMBER_WORDS = 'one two three four five six seven eight nine ten eleven twelve'.split(' ');
 const NUMBERS = new Map([
   ...NUMBER_WORDS.map((word, index) => [word, index + 1] as const),

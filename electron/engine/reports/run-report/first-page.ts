@@ -122,13 +122,19 @@ function resultBoxes({ results, execution, walk }: Report): Element {
   const held = asserted.filter(({ ok }) => ok).length;
   const box = (label: string, value: string, mark: StatusMark): Element =>
     h('div', [h('div', { class: 'label' }, label), h('div', { class: 'value' }, value), renderStatus(mark)]);
+  const { unplanned_steps: unplanned = 0, has_failed: hasFailed = false } = results.coverage?.walk ?? {};
+  const isLowerBound = results.rto.achieved_s !== null && (unplanned > 0 || hasFailed);
   const target = (seconds: number | null): string => (seconds === null ? 'not set' : formatDuration(seconds));
   return h('div', { class: 'results' }, [
-    box(`Recovery time (RTO ${target(results.rto.target_s)})`, measured(results.rto), judgedRto(results)),
+    box(
+      `Recovery time (RTO ${target(results.rto.target_s)})`,
+      `${isLowerBound ? '> ' : ''}${measured(results.rto)}`,
+      judgedRto(results),
+    ),
     box(
       `Data loss${results.rpo.stated_by === undefined ? '' : `, stated by ${results.rpo.stated_by}`} (RPO ${target(results.rpo.target_s)})`,
       measured(results.rpo),
-      hasUnrestored(results.coverage) ? statusMark('bad', NOT_RESTORED) : judged(results.rpo),
+      hasUnrestored(results.coverage) ? statusMark('bad', NOT_RESTORED) : judgedRpo(results),
     ),
     walk !== undefined && asserted.length === 0
       ? box(...countWalked(walk))
@@ -155,6 +161,11 @@ function countWalked({ steps }: NonNullable<Report['walk']>): [label: string, va
   const failed = count('failed', 'error');
   if (failed > 0) return ['Steps done', value, statusMark('bad', `${failed} could not be done`)];
   return ['Steps done', value, statusMark('quiet', `${count('talked')} talked through`)];
+}
+
+function judgedRpo({ rpo, coverage }: Report['results']): StatusMark {
+  if (coverage?.walk === undefined || rpo.stated_by === undefined || rpo.met !== true) return judged(rpo);
+  return statusMark(coverage.walk.has_failed ? 'quiet' : 'good', 'Within the RPO, as stated', '☑');
 }
 
 function judgedRto(results: Report['results']): StatusMark {

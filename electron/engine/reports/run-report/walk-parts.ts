@@ -122,7 +122,7 @@ export function walkSummaryParts(report: Report): ReportPart[] {
 }
 
 function timeCell({ result, measured_s: measured, planned_s: planned }: WalkedReportStep): ReportCell {
-  if (result === 'talked' || result === 'failed') return planned === null ? '–' : 'as planned';
+  if (result === 'talked' || result === 'failed') return planned === null ? '–' : 'plan counted';
   const isLate = measured !== null && planned !== null && measured > planned;
   return isLate ? statusMark('care', formatDuration(measured)) : formatTime(measured);
 }

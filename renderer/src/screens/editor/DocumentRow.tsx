@@ -98,7 +98,7 @@ export const DocumentRow = memo(function DocumentRow(props: Props) {
     const isCopying = marked?.isCollapsed === false && currentTarget.contains(marked.anchorNode);
     if (isEditing || isCopying) return;
     if (shiftKey) apply((state) => selectUpTo(state, key));
-    else if (type === 'text') apply(actOn(key, ITEM_ACTIONS.makeStep));
+    else if (type === 'text') apply((state) => ITEM_ACTIONS.makeStep.change(select(finishText(state), key)));
     else if (type === 'block') apply(actOn(key, ITEM_ACTIONS.editText));
     else apply((state) => select(state, key));
   };

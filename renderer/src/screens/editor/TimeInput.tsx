@@ -1,6 +1,6 @@
 /** A field for a duration, which is typed as in a plan: "15 min" or "1 h 30 min". */
 import { type ComponentProps, useState } from 'react';
-import { findStatedTime } from '../../../../electron/contract/editor/stated-time.ts';
+import { findStatedTime, withDigits } from '../../../../electron/contract/editor/stated-time.ts';
 import { durationText } from '../runbooks/texts.ts';
 import { EDITOR } from './texts.ts';
 
@@ -16,7 +16,7 @@ export function TimeInput({ value, unit = '', onChange, ...input }: Props) {
   // Undo changes the value from outside.
   const shown = typed?.value === value ? typed : null;
   const type = (text: string): void => {
-    const time = findStatedTime(/^[\d. ]+$/u.test(text) ? `${text.trim()} ${unit}` : text);
+    const time = findStatedTime(/^[\d. ]+$/u.test(text) ? `${text.trim()} ${unit}` : withDigits(text));
     const isValid = time !== null || text.trim() === '';
     setTyped({ text, value: isValid ? time : value, isValid });
     if (isValid && time !== value) onChange(time);

@@ -7,6 +7,7 @@ import {
   plainTextOf,
   toPassage,
 } from '../../../../electron/contract/editor/passages.ts';
+import { proposeStep } from '../../../../electron/contract/editor/propose-step.ts';
 import { type Change, changeDraft, changeItems, type EditorState, findItem, FRONT_KEY } from './editor-state.ts';
 
 const fieldOf = (key: string): string => `${key} text`;
@@ -25,7 +26,10 @@ function withSource(item: Item, text: string): Item {
   if (item.type === 'heading') return { ...item, text: text.replaceAll('\n', ' ') };
   if (item.type === 'block') return { ...item, yaml: text };
   const passage = toPassage(text, passagesOf(item)[0]?.line);
-  return item.type === 'text' ? { ...item, passage } : { ...item, passages: [passage] };
+  if (item.type === 'text') return { ...item, passage };
+  // A title that was taken from the text follows it.
+  const isFromText = item.stored === null && item.title === proposeStep(item.key, item.passages).title;
+  return { ...item, passages: [passage], title: isFromText ? proposeStep(item.key, [passage]).title : item.title };
 }
 
 function replaceItem({ items }: Draft, key: string, replace: (item: Item) => Item | Item[]): Item[] {

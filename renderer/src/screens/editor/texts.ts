@@ -26,7 +26,7 @@ export const EDITOR = {
   toChecklist: 'Go to the checklist',
   runbooks: 'Runbook',
   runbook: (number: number, total: number, title: string) => `Runbook ${number} of ${total}: ${title}`,
-  timeFormat: 'Enter a time such as 15 min or 2 h.',
+  timeFormat: 'Enter a time such as 15 min, 2 h or 3 days.',
 };
 
 export const FACTS = {

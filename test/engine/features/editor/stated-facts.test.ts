@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Item } from '../../../../electron/contract/editor/draft.ts';
-import { isStep, makeSectionSteps } from '../../../../electron/contract/editor/edits.ts';
+import { changeKind, isStep, makeSectionSteps } from '../../../../electron/contract/editor/edits.ts';
 import { toPassage } from '../../../../electron/contract/editor/passages.ts';
 import { proposeStep } from '../../../../electron/contract/editor/propose-step.ts';
 import {
@@ -37,11 +37,17 @@ describe('what a passage states', () => {
   it.each([
     ['Create the queue. This takes about twenty minutes.', '20m'],
     ['Copy the files. Estimated time: 1-2 hours', '2h'],
+    ['Build a new room. This takes two weeks.', '336h'],
     ['Take a snapshot every 5 minutes.', null],
     ['Order disks. That takes twenty-four hours.', null],
   ])('has a planned time: %s', (text, planned) => {
     expect(stepOf(text).planned).toBe(planned);
   });
+});
+
+it('proposes the audience of a notification from its title', () => {
+  const [step] = changeKind([stepOf('Notify the landlord about the damage.')], 'one', 'notification');
+  expect(step).toMatchObject({ audience: 'landlord' });
 });
 
 describe('a page of commands', () => {
@@ -104,6 +110,7 @@ describe('the sections of a plan', () => {
     'Keep a log.',
     '### Store lost',
     '1. Order disks.',
+    'Total RTO: 3 days',
     '## Post-recovery',
     '- ☐ Write the review',
     '- ☐ Return the loaned disks',
@@ -114,7 +121,7 @@ describe('the sections of a plan', () => {
     const parts = listRunbooks(makeRunbooks(items, keyOf(items, 'Store')));
     expect(parts.map(({ heading }) => objectivesOf(heading, facts))).toEqual([
       { rto: '20m', rpo: '24h' },
-      { rto: '8h', rpo: '24h' },
+      { rto: '72h', rpo: '24h' },
     ]);
   });
 

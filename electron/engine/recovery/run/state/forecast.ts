@@ -82,7 +82,8 @@ export function forecastRun(
   );
   // In a tabletop, the exercise clock determines how long a failure takes.
   if (isStuck && run.exercise === null) return { steps, finish: null, restored: null, workLeft };
-  if (lacksTimes(run)) return { steps: new Map(), finish: null, restored: null, workLeft: null };
+  if (lacksTimes(run) || run.order.some(({ walked }) => walked?.answer === 'failed'))
+    return { steps: new Map(), finish: null, restored: null, workLeft: null };
   return { steps, finish, restored: restored ?? finish, workLeft };
 }
 

@@ -4,7 +4,7 @@ import { cellsOf, isCode, plainTextOf } from '../../../../contract/editor/passag
 import { findStatedTime, withDigits } from '../../../../contract/editor/stated-time.ts';
 import type { Leaf } from './source.ts';
 
-const AMOUNT = String.raw`\d{1,4}(?:\.\d+)?[ -]?(?:seconds?|secs?|s|minutes?|mins?|m|hours?|hrs?|h|days?|d)\b`;
+const AMOUNT = String.raw`\d{1,4}(?:\.\d+)?[ -]?(?:seconds?|secs?|s|minutes?|mins?|m|hours?|hrs?|h|days?|d|weeks?)\b`;
 const DURATION = new RegExp(String.raw`${AMOUNT}(?: ?(?:[-–]|to)? ?${AMOUNT})?`, 'iu');
 const OBJECTIVE = /\b(?:R[TP]O|recovery (?:time |point )?objective)s?\b(?: \(R[TP]O\))?/giu;
 const RECOVERY_GOAL =

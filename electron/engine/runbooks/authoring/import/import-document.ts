@@ -94,15 +94,11 @@ function toStep({ passages, title, command: typed }: ProposedStep, key: string, 
   };
 }
 
-const LONGEST_OPENING = 12;
-
-/** Reads the heading, and the text that follows it directly. */
-function findSectionObjectives([heading, ...rest]: readonly Proposed[]): Pick<HeadingItem, 'objectives'> {
-  const end = rest.findIndex(({ kind }) => kind !== 'text');
-  const opening = [heading, ...(end < 0 ? rest : rest.slice(0, end))].filter(
-    (one) => one !== undefined && one.kind !== 'step',
-  );
-  const { rto, rpo } = findObjectives(listStatements(opening));
+/** Reads a heading, and its text up to the next heading. */
+function findSectionObjectives(proposed: readonly Proposed[], start: number): Pick<HeadingItem, 'objectives'> {
+  const end = proposed.findIndex(({ kind }, index) => index > start && kind === 'heading');
+  const section = proposed.slice(start, end < 0 ? undefined : end).filter((one) => one.kind !== 'step');
+  const { rto, rpo } = findObjectives(listStatements(section));
   return (rto ?? rpo) === null ? {} : { objectives: { ...(rto !== null && { rto }), ...(rpo !== null && { rpo }) } };
 }
 
@@ -112,7 +108,7 @@ function toItems(proposed: readonly Proposed[]): Item[] {
     const earlier = proposed[index - 1];
     if (one.kind === 'step') return toStep(one, key, earlier?.kind === 'heading' ? earlier.text : undefined);
     if (one.kind === 'text') return { type: 'text', key, passage: passageOf(one) };
-    const stated = findSectionObjectives(proposed.slice(index, index + LONGEST_OPENING));
+    const stated = findSectionObjectives(proposed, index);
     return { type: 'heading', key, depth: one.depth, text: one.text, line: one.line, isRunbook: false, ...stated };
   });
 }
