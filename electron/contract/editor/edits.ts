@@ -6,7 +6,8 @@ import { durationSeconds } from '../scalars.ts';
 import type { Item, Passage, StepItem, StepKind, TextItem } from './draft.ts';
 import { escapeMarkdown, formatFence } from './markdown-text.ts';
 import { isCode, isListItem, partsOf, plainTextOf, toPassage } from './passages.ts';
-import { commandIn, EMPTY_FORM, proposeStep, seemsIrreversible } from './propose-step.ts';
+import { seemsIrreversible } from './irreversible.ts';
+import { commandIn, EMPTY_FORM, proposeStep } from './propose-step.ts';
 import { toDuration } from './stated-time.ts';
 
 type Items = readonly Item[];

@@ -1,5 +1,6 @@
 /** Proposes the form of a step from its passages. The import and the editor's "Make a step" share this. */
 import type { Passage, StepForm, StepItem } from './draft.ts';
+import { seemsIrreversible } from './irreversible.ts';
 import { cellsOf, inlineCommandsOf, isCode, plainTextOf, withoutListMarker } from './passages.ts';
 import { findStatedOwner } from './stated-owner.ts';
 import { findStatedTime, withDigits } from './stated-time.ts';
@@ -12,9 +13,6 @@ const COMMAND_COLUMN = /command/iu;
 /** The words before a planned time in a sentence. A deadline or a pause has others. */
 const TAKES =
   /\b(?:takes?|(?:estimated|expected) (?:time|duration)|duration(?=:)|ETA)\b((?::? (?:about|around|approximately|approx\.|roughly|up to|only|between))?:? ~?(?:\d|\w+ (?:to \w+ )?(?:sec|min|hour|day|week))[^.;,\n]{0,24})/iu;
-/** These are the common words of commands that replace or remove data, also behind a wrapper. The user has the last word. */
-const IRREVERSIBLE =
-  /(?<![\w/.=])(?:delete|destroy|drop(?:db)?|truncate|terminate|purge|wipe|promote|failover|(?<!\w-)(?:pg_|mongo)?restore(?! (?:--list|-l)\b)|(?<!-)rm|mkfs)(?![\w/.=])/iu;
 
 export const EMPTY_FORM: StepForm = {
   kind: 'manual',
@@ -30,8 +28,6 @@ export const EMPTY_FORM: StepForm = {
   backup: '',
   target: '',
 };
-
-export const seemsIrreversible = (command: string): boolean => IRREVERSIBLE.test(command.replace(/(?:^|\s)#.*/gu, ''));
 
 /** Returns the first sentence, shortened at a word. */
 export function titleFrom(text: string): string {

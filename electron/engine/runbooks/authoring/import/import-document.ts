@@ -2,7 +2,8 @@
 import type { Draft, HeadingItem, Item, StepItem } from '../../../../contract/editor/draft.ts';
 import type { ImportNote } from '../../../../contract/editor/methods.ts';
 import { isCode, plainTextOf } from '../../../../contract/editor/passages.ts';
-import { proposeStep, seemsIrreversible, titleFrom } from '../../../../contract/editor/propose-step.ts';
+import { seemsIrreversible } from '../../../../contract/editor/irreversible.ts';
+import { proposeStep, titleFrom } from '../../../../contract/editor/propose-step.ts';
 import { findStatedTime } from '../../../../contract/editor/stated-time.ts';
 import { COUNT_LIMITS } from '../../../../contract/limits.ts';
 import { nullIfTooDeep } from '../../../base/files/nesting.ts';

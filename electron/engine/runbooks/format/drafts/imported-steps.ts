@@ -1,5 +1,5 @@
 /** An imported command was written for a person at a production terminal, so it is trusted less than an author's. */
-import { seemsIrreversible } from '../../../../contract/editor/propose-step.ts';
+import { seemsIrreversible } from '../../../../contract/editor/irreversible.ts';
 import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import type { WrittenStepOf } from '../../../../contract/written-step.ts';
 import { destructiveEffectOfLine } from '../commands.ts';
