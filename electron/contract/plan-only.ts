@@ -22,7 +22,10 @@ export const PlanOnly = z.object({
 });
 export type PlanOnly = z.infer<typeof PlanOnly>;
 
-/** A statement or a check about any prerequisite makes all five count. */
+/**
+ * A statement or a check about any prerequisite makes all five count.
+ * @param isImport An unattended import, and that of an earlier release, has no system file.
+ */
 export function isOnlyPlan(
   system: Runbook['system'],
   checks: readonly { id: string; kind: string }[],

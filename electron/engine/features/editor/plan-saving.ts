@@ -131,7 +131,7 @@ function planNew(draft: Draft, { author, taken, isReviewed, into, proofs = [] }:
   const shared = { saved: null, system: file, systemEntries: entries, isReviewed, contactsFile };
 
   const runbooks = parts.map(({ id, items, ...own }, index) => {
-    const runbook = { id, system, author, document, isReviewed, hasSchedule: index === 0 };
+    const runbook = { id, system, author, document, isReviewed };
     const front = formatNewFront({ ...facts, ...own }, runbook, found);
     const written = writeRunbook({ ...shared, front, items, tested: listTestedBackups(proofs, file) });
     return { ...written, id, path: index === 0 ? first : beside(`${id}${RUNBOOK_SUFFIX}`) };

@@ -188,9 +188,7 @@ function buildRow(
   const ownLoss = listOwnLosses(series.length === 0 ? [] : [backups.lostSeconds], settings, checks, now);
   const { figures, shortages } = judgeCapacity({ runbooks, checks, time, rto_s: objectives.rto_s }, facts);
   const schedule = facts.drills.filter(({ runbook }) => ids.includes(runbook));
-  // An unattended import, and that of an earlier release, has no system file.
-  const isImport = runbooks.length > 0 && runbooks.every(isImported);
-  const plan = isOnlyPlan(inherited, checks, isImport) ? viewPlan(runs, schedule) : undefined;
+  const plan = isOnlyPlan(inherited, checks, runbooks.some(isImported)) ? viewPlan(runs, schedule) : undefined;
   const verdictFacts: VerdictFacts = {
     plan,
     stored: [

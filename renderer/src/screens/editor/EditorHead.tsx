@@ -47,26 +47,21 @@ function FactsLine({ state: { draft }, systems, parts, shownIndex, apply }: Prop
           />
         </label>
       ))}
-      {/* Of several runbooks, the first has the schedule. */}
-      {shownIndex === 0 && (
-        <label>
-          {FACTS.interval.short}
-          <select
-            aria-label={FACTS.interval.label}
-            value={facts.every ?? ''}
-            onChange={({ target }) => put({ every: target.value || null })}
-          >
-            <option value="">
-              {file === null ? FACTS.byDefault(formatEvery(DEFAULT_INTERVAL)) : FACTS.noInterval}
+      <label>
+        {FACTS.interval.short}
+        <select
+          aria-label={FACTS.interval.label}
+          value={facts.every ?? ''}
+          onChange={({ target }) => put({ every: target.value || null })}
+        >
+          <option value="">{file === null ? FACTS.byDefault(formatEvery(DEFAULT_INTERVAL)) : FACTS.noInterval}</option>
+          {[...new Set([...INTERVALS, facts.every ?? DEFAULT_INTERVAL])].map((interval) => (
+            <option key={interval} value={interval}>
+              {formatEvery(interval)}
             </option>
-            {[...new Set([...INTERVALS, facts.every ?? DEFAULT_INTERVAL])].map((interval) => (
-              <option key={interval} value={interval}>
-                {formatEvery(interval)}
-              </option>
-            ))}
-          </select>
-        </label>
-      )}
+          ))}
+        </select>
+      </label>
       {file === null && systems.length > 0 && (
         <label>
           {FACTS.system.short}

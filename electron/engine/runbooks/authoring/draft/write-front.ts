@@ -19,13 +19,11 @@ export interface NewRunbook {
   author: Author;
   document: string | null;
   isReviewed: boolean;
-  /** Of several runbooks from one document, only the first has the schedule. */
-  hasSchedule: boolean;
 }
 
 /** @param found What the import has put into the front matter. */
 export function formatNewFront({ title, rto, rpo, every }: Facts, runbook: NewRunbook, found: object): string {
-  const { id, system, author, document, isReviewed, hasSchedule } = runbook;
+  const { id, system, author, document, isReviewed } = runbook;
   return formatYaml({
     blackstart: 1,
     id,
@@ -38,7 +36,7 @@ export function formatNewFront({ title, rto, rpo, every }: Facts, runbook: NewRu
     scenario: title,
     pace: 'lines',
     targets: (rto ?? rpo) === null ? undefined : { rto: rto ?? undefined, rpo: rpo ?? undefined },
-    drills: hasSchedule ? [rehearsalOf(title, every ?? DEFAULT_INTERVAL)] : undefined,
+    drills: [rehearsalOf(title, every ?? DEFAULT_INTERVAL)],
     source: document === null ? undefined : { document, imported: true },
     ...found,
   });
