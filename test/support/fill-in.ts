@@ -43,6 +43,8 @@ export async function choose(page: Page, group: Locator, words: string | RegExp)
 /** Activates a button other than the primary action. */
 export async function press(page: Page, button: Locator): Promise<void> {
   await tabTo(page, button);
+  // A primary button ignores Enter just after it has appeared.
+  if ((await button.getAttribute('data-primary')) !== null) await awaitEnterReady(page);
   await page.keyboard.press('Enter');
 }
 

@@ -10,7 +10,7 @@ import { PREFLIGHT } from '../../renderer/src/screens/start/target/texts.ts';
 import { CONFIRM, MODES, OUTAGE, PICKER, START, VALUES } from '../../renderer/src/screens/start/texts.ts';
 import { goAnywhere, tabTo } from './drive-console.ts';
 import { choose, press, write } from './fill-in.ts';
-import { awaitEnterReady, enterToHide, isEnterReady } from './press-once.ts';
+import { enterToHide, isEnterReady } from './press-once.ts';
 
 export interface StartAnswers {
   /** Search text whose first match is the runbook, such as its ID. */
@@ -83,8 +83,6 @@ export async function startRun(page: Page, answers: StartAnswers): Promise<void>
 /** @param runbook A part of its title. */
 export async function startTabletop(page: Page, runbook: string): Promise<void> {
   await goAnywhere(page, 'Exercises');
-  await page.getByRole('button', { name: PLANNER.plan }).waitFor();
-  await awaitEnterReady(page);
   await press(page, page.getByRole('button', { name: PLANNER.plan }));
   const form = page.getByRole('dialog');
   const select = form.getByLabel(INVITE.runbook);
