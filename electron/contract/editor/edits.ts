@@ -10,7 +10,7 @@ import { seemsIrreversible } from './irreversible.ts';
 import { commandIn, EMPTY_FORM, proposeStep } from './propose-step.ts';
 import { toDuration } from './stated-time.ts';
 
-type Items = readonly Item[];
+export type Items = readonly Item[];
 
 export const isStep = (item: Item): item is StepItem => item.type === 'step';
 const isText = (item: Item): item is TextItem => item.type === 'text';

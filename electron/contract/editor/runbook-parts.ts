@@ -1,8 +1,6 @@
 /** A document with several procedures becomes several runbooks. These functions say what each of them gets. */
 import type { Facts, HeadingItem, Item, StepItem } from './draft.ts';
-import { endOfSection, indexOf, isStep } from './edits.ts';
-
-type Items = readonly Item[];
+import { endOfSection, indexOf, isStep, type Items } from './edits.ts';
 
 /** The items of one runbook of a draft. */
 export interface RunbookPart {

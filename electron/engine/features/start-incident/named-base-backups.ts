@@ -15,7 +15,7 @@ function findNamedBase({ points, param }: TimelineTrack, given: Values): Timelin
   return points.find(({ name, value }) => value === named || name === posix.basename(named));
 }
 
-/** Whoever passes `latest`, or names a base backup from after the limit, has chosen a later time. */
+/** `latest`, or a named base backup from after the limit, selects a later time. */
 export function namesEarlierBase(track: TimelineTrack, given: Values, limitMs: number): boolean {
   const value = given[track.param ?? ''] ?? '';
   if (track.wal === null || !namesBackup(value)) return false;

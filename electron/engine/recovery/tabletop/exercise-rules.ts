@@ -417,7 +417,7 @@ type Requirement = NonNullable<ReturnType<typeof approvalRequirement>>;
 
 const NAME_STAND_IN = 'Name who approves instead. In an answers file, add "instead: true" to that approval.';
 
-/** Returns why this person is not the approver whom the runbook names. */
+/** Returns why this person is not the runbook's approver. */
 function refuseApprover(
   { runState, exercise }: ActContext,
   { step, person: named }: Approval,

@@ -61,7 +61,8 @@ export const findItem = ({ draft }: EditorState, key: string | null): Item | und
 
 /** Returns the selected items in the order of the document. Of several, headings and blocks are left out. */
 export function listSelected({ draft: { items }, selected, anchor }: EditorState): Item[] {
-  const [from = -1, to = -1] = [selected, anchor].map((key) => items.findIndex((item) => item.key === key));
+  const from = items.findIndex(({ key }) => key === selected);
+  const to = items.findIndex(({ key }) => key === anchor);
   if (from < 0 || to < 0 || from === to) return items.filter(({ key }) => key === selected);
   return items
     .slice(Math.min(from, to), Math.max(from, to) + 1)

@@ -21,6 +21,8 @@ export interface Forecast {
   workLeft: number | null;
 }
 
+const NO_FORECAST: Forecast = { steps: new Map(), finish: null, restored: null, workLeft: null };
+
 /** Returns a step's duration in milliseconds from earlier runs or its budget, or null if it has neither. */
 function ownTimeMs(run: RunState, { block, sha256 }: PlannedStep): number | null {
   if (block.kind === 'call') return 0; // the child steps carry the time
@@ -57,7 +59,7 @@ export function forecastRun(
   now: ClockReading,
   ruledOut: (step: StepState) => boolean = () => false,
 ): Forecast {
-  if (run.finished !== null) return { steps: new Map(), finish: null, restored: null, workLeft: null };
+  if (run.finished !== null) return NO_FORECAST;
   const expectedMs = expectedTimes(run);
   const ends = new Map<string, number>();
   const steps = new Map<string, { start: number; end: number }>();
@@ -82,8 +84,8 @@ export function forecastRun(
   );
   // In a tabletop, the exercise clock determines how long a failure takes.
   if (isStuck && run.exercise === null) return { steps, finish: null, restored: null, workLeft };
-  if (lacksTimes(run) || run.order.some(({ walked }) => walked?.answer === 'failed'))
-    return { steps: new Map(), finish: null, restored: null, workLeft: null };
+  const hasFailedWalk = run.order.some(({ walked }) => walked?.answer === 'failed');
+  if (hasFailedWalk || lacksTimes(run)) return NO_FORECAST;
   return { steps, finish, restored: restored ?? finish, workLeft };
 }
 

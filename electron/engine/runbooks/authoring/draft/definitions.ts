@@ -123,8 +123,9 @@ export class RunbookEntries {
   addAudience(typed: string): string {
     const title = escapeTemplate(typed.trim()) || 'Team';
     const all = new Map([...this.#around.audiences, ...this.audiences]);
-    const [known] = [...all].find((pair) => pair.includes(title)) ?? [];
-    if (known !== undefined) return known;
+    for (const [knownId, knownTitle] of all) {
+      if (knownId === title || knownTitle === title) return knownId;
+    }
     const id = findFreeName(toId(title, 'people'), (one) => all.has(one));
     this.audiences.set(id, title);
     return id;

@@ -103,7 +103,7 @@ export const APPROVE = {
   absent: (names: string) => `Unavailable: ${names}`,
   instead: {
     label: 'Approved instead by',
-    hint: 'Anyone whom the team would ask. The report shows them as a stand-in.',
+    hint: 'Anyone the team would ask. The report shows them as a stand-in.',
   },
   needApprover: 'Select the approver, or enter who approved instead.',
 };

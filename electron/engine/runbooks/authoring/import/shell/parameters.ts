@@ -3,6 +3,7 @@ import type { Param, SecretSpec } from '../../../../../contract/front-matter.ts'
 import { Name } from '../../../../../contract/scalars.ts';
 import { isExampleValue } from '../../../format/drafts/example-values.ts';
 import { BUILT_IN_VARIABLES } from '../../../format/template.ts';
+import { findFreeName } from '../../draft/definitions.ts';
 import { findSecrets, isSecretName } from '../../find-secrets.ts';
 import { escapeTemplate, shorten, toId } from '../../runbook-text.ts';
 import { unmarkPlaceholders } from './placeholders.ts';
@@ -25,8 +26,8 @@ export class Parameters {
 
   #freeName(wanted: string): string {
     const base = toId(wanted, 'value').replaceAll('-', '_');
-    let name = base;
-    for (let count = 2; this.#names.has(name) || !Name.safeParse(name).success; count += 1) name = `${base}_${count}`;
+    const isTaken = (one: string): boolean => this.#names.has(one) || !Name.safeParse(one).success;
+    const name = findFreeName(base, isTaken, '_');
     this.#names.add(name);
     return name;
   }
