@@ -11,7 +11,7 @@ import { compareWithReference } from '../../electron/engine/backups/comparison/c
 import type { CountedCopy } from '../../electron/engine/backups/comparison/counts.ts';
 import { CountsStore } from '../../electron/engine/backups/comparison/kept-counts.ts';
 import { Tally } from '../../electron/engine/backups/comparison/tally.ts';
-import { SQLITE_TABLES } from '../../electron/engine/backups/contents/content.ts';
+import { SQLITE_TABLES } from '../../electron/engine/backups/formats/sqlite/dialect.ts';
 import { SQLITE_HASH } from '../../electron/engine/backups/contents/row-sql/sqlite-rows.ts';
 
 const DAY_MS = 86_400_000;

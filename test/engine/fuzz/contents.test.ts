@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { digestRows } from '../../../electron/engine/backups/comparison/rows/digest-rows.ts';
 import { TableDigests } from '../../../electron/engine/backups/comparison/rows/digests.ts';
 import { parseWalSegment } from '../../../electron/engine/backups/contents/postgres-files/wal-records.ts';
-import { POSTGRES } from '../../../electron/engine/backups/contents/sql-dialects.ts';
+import { POSTGRES } from '../../../electron/engine/backups/contents/postgres/dialect.ts';
 import { scanOnDisk, StreamScan } from '../../../electron/engine/backups/file-types/run-scan.ts';
 import { readBundleHeader } from '../../../electron/engine/backups/formats/git/bundle-chain.ts';
 import { CorruptDump } from '../../../electron/engine/backups/formats/postgres-dump/dump-item.ts';

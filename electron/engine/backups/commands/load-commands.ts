@@ -2,25 +2,12 @@
 import { posix } from 'node:path';
 import { sqlName, sqlText } from '../../../contract/quoting.ts';
 import type { StepAction } from '../../../contract/step.ts';
-import type { DatabaseId } from '../../../contract/databases.ts';
-import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { type LoadTarget, STAGED } from '../../databases/core/load-target.ts';
 import { planLoad } from '../../databases/plan-load.ts';
-import { fillTemplate } from '../../runbooks/format/template.ts';
-import { feed, type StockCommand, type PrintedInput, type StockCommandInputs } from './stock-command.ts';
+import { fillTemplate, escapeTemplate } from '../../runbooks/format/template.ts';
+import { feed, type StockCommand, type StockCommandInputs, type StockDump } from './stock-command.ts';
 
 export type Values = Readonly<Record<string, string>>;
-
-/** Describes how the database client reads a dump. */
-export interface StockDump {
-  into: DatabaseId;
-  form: 'sql' | 'archive';
-  input: PrintedInput;
-  /** True if the dump creates its own databases. */
-  isWholeServer?: boolean;
-  /** Warning to show before the dump is loaded unmodified. */
-  caution?: string;
-}
 
 /** Describes a server that local clients connect to directly. */
 export function directTarget(

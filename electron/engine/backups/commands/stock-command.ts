@@ -2,6 +2,7 @@
 import type { BackupSource } from '../../../contract/prove.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { shellWord } from '../../../contract/quoting.ts';
+import type { DatabaseId } from '../../../contract/databases.ts';
 
 /** Has the same shape as a runbook step. */
 export interface PrintedProgram {
@@ -72,4 +73,15 @@ export function formatQuoted(command: StockCommand, quote: (word: string) => str
   if (stdin !== undefined) stages[0] += ` < ${quote(stdin.file)}`;
   const line = `${stages.join(' | ')}${stdout === undefined ? '' : ` > ${quote(stdout)}`}`;
   return cwd === undefined ? line : `(cd ${quote(cwd)} && ${line})`;
+}
+
+/** Describes how the database client reads a dump. */
+export interface StockDump {
+  into: DatabaseId;
+  form: 'sql' | 'archive';
+  input: PrintedInput;
+  /** True if the dump creates its own databases. */
+  isWholeServer?: boolean;
+  /** Warning to show before the dump is loaded unmodified. */
+  caution?: string;
 }

@@ -1,13 +1,11 @@
 /** Content types of a restored backup: tables with rows, collections with documents, or folders with files. */
-import { z } from 'zod';
 import type { CountedTable, Units } from '../../../contract/prove.ts';
 import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { type FileList, listChildren } from '../core/file-list.ts';
 import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
-import { WRITTEN } from '../../databases/core/row-dates.ts';
 import { escapePattern } from '../names/series.ts';
-import { countTables, type RestoredQuery, isScanned, toDisplayName } from './count-tables.ts';
-import { MYSQL, POSTGRES, SQLITE, type SqlDialect } from './sql-dialects.ts';
+import { countTables, type RestoredQuery, toDisplayName } from './count-tables.ts';
+import type { SqlDialect } from './sql-dialects.ts';
 
 export interface RestoredCopy {
   query: RestoredQuery;
@@ -71,47 +69,12 @@ export function databaseContent(
   };
 }
 
-const sqlContent = (dialect: SqlDialect): Content => ({
+export const sqlContent = (dialect: SqlDialect): Content => ({
   ...databaseContent({ group: 'table', item: 'row' }, ({ query, madeMs }, onCounted) =>
     countTables(dialect, query, madeMs, onCounted),
   ),
   dialect,
 });
-
-export const POSTGRES_TABLES = sqlContent(POSTGRES);
-export const MYSQL_TABLES = sqlContent(MYSQL);
-export const SQLITE_TABLES = sqlContent(SQLITE);
-
-/** Other date fields may hold appointments, which look recent regardless of the backup's age. */
-const isWritingTime = (field: string): boolean =>
-  /^\w+$/u.test(field) && (WRITTEN.test(field) || /^(?:_id|at|ts|timestamp)$/iu.test(field));
-
-/** Lists the collections of a restored MongoDB with their document counts and latest timestamps. */
-async function countCollections(query: RestoredQuery, onCounted: (table: CountedTable) => void): Promise<void> {
-  const list = async (question: string): Promise<string[]> =>
-    z.array(z.string()).parse(JSON.parse(await query(question)));
-  for (const name of await list('collections')) {
-    const word = /^[\w.-]+$/u.test(name) ? name : JSON.stringify(name);
-    const fields = (await list(`dates ${word}`)).filter(isWritingTime);
-    const named = fields.filter((field) => field !== '_id').filter(isScanned);
-    let newest: CountedTable['newest'] = null;
-    for (const column of named.length > 0 ? named : fields) {
-      const question = `newest ${word} ${column}`;
-      const at = await query(question);
-      if (Date.parse(at) > (newest === null ? 0 : Date.parse(newest.at))) newest = { at, column, query: question };
-    }
-    onCounted({
-      name: toDisplayName(name),
-      rows: Number(await query(`count ${word}`)),
-      query: `count ${word}`,
-      newest,
-    });
-  }
-}
-
-export const MONGO_COLLECTIONS = databaseContent({ group: 'collection', item: 'document' }, ({ query }, onCounted) =>
-  countCollections(query, onCounted),
-);
 
 /** Above this count, folders are probably per customer or per upload rather than components of the system. */
 const MAX_FOLDERS = 40;

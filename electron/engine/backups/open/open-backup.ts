@@ -7,7 +7,7 @@ import { type AppliedRules, applyRules } from './apply-rules.ts';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { Tally } from '../comparison/tally.ts';
-import { SQLITE_TABLES } from '../contents/content.ts';
+import { SQLITE_TABLES } from '../formats/sqlite/dialect.ts';
 import { toDisplayName, type RestoredQuery } from '../contents/count-tables.ts';
 import { fileReadBy } from '../contents/folder-query.ts';
 import { concatenate } from '../core/file-list.ts';

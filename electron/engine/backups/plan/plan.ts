@@ -5,8 +5,14 @@ import { planLoad } from '../../databases/plan-load.ts';
 import { FILES } from '../contents/content.ts';
 import type { ServerAddress, ServerClient } from '../contents/server-client.ts';
 import { FORMATS } from '../formats/formats.ts';
-import { directTarget, loadCommands, type StockDump, type Values } from '../commands/load-commands.ts';
-import { copyFolder, formatStockCommand, type StockCommand, writePlain } from '../commands/stock-command.ts';
+import { directTarget, loadCommands, type Values } from '../commands/load-commands.ts';
+import {
+  copyFolder,
+  formatStockCommand,
+  type StockCommand,
+  writePlain,
+  type StockDump,
+} from '../commands/stock-command.ts';
 import { type OpenedPath, partOf, plainName, type RestoreTarget, type TakenDatabase } from './opened-path.ts';
 import { type LastLevel, makeFolder, planOpen, SPARE_DATABASE, unpack } from './plan-open.ts';
 import { engineOf } from '../../databases/registry.ts';

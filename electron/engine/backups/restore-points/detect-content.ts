@@ -14,8 +14,9 @@ import { BACKUP_SECRET } from '../core/spec.ts';
 import type { FoundFault } from '../core/fault.ts';
 import { claimedType } from '../file-types/file-types.ts';
 import { withoutWrapping } from '../names/endings.ts';
-import { detectUnopenedKind, type UnopenedKind } from '../formats/unopened-kinds.ts';
+import { detectUnopenedKind } from '../formats/unopened-kinds.ts';
 import { InconclusiveError } from '../core/outcome.ts';
+import type { UnopenedKind } from '../formats/unopened-kind.ts';
 
 const HEAD_BYTES = 64 * 1024;
 

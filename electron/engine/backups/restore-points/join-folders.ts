@@ -4,11 +4,12 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { Marks } from '../formats/format.ts';
 import { ENGINES, FORMATS, repositoryOf } from '../formats/formats.ts';
 import type { ListedFile } from '../sources/location.ts';
-import { incompleteKindOf, UNOPENED_KINDS, type UnopenedKind } from '../formats/unopened-kinds.ts';
+import { incompleteKindOf, UNOPENED_KINDS } from '../formats/unopened-kinds.ts';
 import { backupTitle } from './detect-content.ts';
 import { type JoinedFile, joinSplitFiles, mayBeJoined } from './split-file.ts';
 import { parentOf } from '../streamed/entry-tree.ts';
 import { hasBackupName } from '../names/endings.ts';
+import type { UnopenedKind } from '../formats/unopened-kind.ts';
 
 export interface JoinedItem extends JoinedFile {
   /** Set if the whole folder is one backup: its format, and the marker files that identified it. */

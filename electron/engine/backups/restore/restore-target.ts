@@ -4,8 +4,10 @@ import { basename, dirname, join, sep } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { MYSQL, POSTGRES, SQLITE } from '../contents/sql-dialects.ts';
+import { SQLITE } from '../formats/sqlite/dialect.ts';
 import type { RestoreTarget } from '../plan/opened-path.ts';
+import { POSTGRES } from '../contents/postgres/dialect.ts';
+import { MYSQL } from '../contents/mariadb/dialect.ts';
 
 /** Marker inside a folder that is being restored. It remains if the restore is killed. */
 export const UNFINISHED = '.blackstart-unfinished';

@@ -68,3 +68,11 @@ export function examineRoot(facts: RootFacts): SharedRoot {
     isDoubtful: (path) => doubtful.has(topOf(path)),
   };
 }
+
+/** Guards a step that restores the root of an archive, which may turn out to hold a whole server. */
+export interface RootGuard {
+  /** Whether a file must stay off the target until all paths are known. */
+  isDoubtful(path: string): boolean;
+  /** Returns why the step must not run. Some reasons need no paths. */
+  findProblem(paths: Iterable<string>): string | null;
+}

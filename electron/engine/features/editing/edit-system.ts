@@ -15,7 +15,7 @@ import {
   withSystemField,
   withTopField,
 } from '../../runbooks/authoring/extend-text.ts';
-import { escapeTemplate, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
+import { formatBlock } from '../../runbooks/authoring/runbook-text.ts';
 import { paramValueProblem } from '../../runbooks/format/params.ts';
 import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
 import { entriesOfSystem, RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
@@ -34,6 +34,7 @@ import { formatLinkSpeed, LINK_SPEED_HINT, parseLinkSpeed } from '../../../contr
 import { withStandardForms } from '../../base/files/validate.ts';
 import { entriesAt, listAt, textAt } from '../../base/files/foreign-yaml.ts';
 import { moveSshPorts } from '../../runbooks/system-file/ssh-ports.ts';
+import { escapeTemplate } from '../../runbooks/format/template.ts';
 
 export const invalid = (message: string, hint = 'Correct the value and try again.'): EngineError =>
   new EngineError('usage', message, { hint });

@@ -4,10 +4,11 @@ import { type BackupProof, locationOf, unitsOf } from '../../../contract/prove.t
 import { Backup } from '../../../contract/system.ts';
 import { engineOfFormat } from '../../databases/registry.ts';
 import type { TestedBackup } from '../../runbooks/authoring/draft/definitions.ts';
-import { escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
+import { toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import type { System } from '../../runbooks/system-file/system.ts';
 import { isEncrypted } from '../system-plan/plan-backup.ts';
+import { escapeTemplate } from '../../runbooks/format/template.ts';
 
 const DATABASES = ['postgres', 'mysql', 'sqlite'] as const;
 

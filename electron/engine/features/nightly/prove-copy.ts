@@ -8,7 +8,7 @@ import type { BackupProof, DatedRestorePoint } from '../../../contract/prove.ts'
 import type { RestoreTestRequest } from '../../checks/restore-test/proofs.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets, fillCheck, valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
-import { SQLITE } from '../../backups/contents/sql-dialects.ts';
+import { SQLITE } from '../../backups/formats/sqlite/dialect.ts';
 import { isRecognisedByContent, sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { isVerified } from '../../../contract/nightly.ts';

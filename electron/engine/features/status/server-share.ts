@@ -7,7 +7,7 @@ import type { DatabaseServer, DataItem, Deployment } from '../../../contract/sna
 import { isRebuild } from '../../../contract/step.ts';
 import { prerequisiteOf } from '../../../contract/prerequisites.ts';
 import { restoresOf } from '../../runbooks/system-file/snapshot-checks.ts';
-import { isRestored } from '../../snapshots/checks/judge-coverage.ts';
+import { isRestored } from '../../runbooks/system-file/rebuild/restored-items.ts';
 import type { VerdictFacts } from './verdict-facts.ts';
 import type { RequiredChecks } from './system-checks.ts';
 import type { Acceptances } from '../../findings/acceptances.ts';

@@ -20,7 +20,7 @@ import {
   type SystemFile,
   isOnCluster,
 } from '../../../contract/system.ts';
-import { type Author, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import type { Author } from '../../runbooks/authoring/runbook-text.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { expandListed } from '../../runbooks/system-file/rebuild/listed-steps.ts';
@@ -51,6 +51,7 @@ import { hasAdoptedChecks } from './adopt/adopt-health-checks.ts';
 import { adoptExample } from './adopt/adopt-example.ts';
 import type { Fit } from './adopt/fit-template.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
+import { escapeTemplate } from '../../runbooks/format/template.ts';
 
 export interface AddedSystemRequest {
   system: string;

@@ -7,7 +7,7 @@ import { checkIdOfBackup, Backup } from '../../../contract/system.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { hasPassword } from '../../backups/recognise/describe-backup.ts';
 import { BACKUP_SECRET } from '../../backups/core/spec.ts';
-import { escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
+import { toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { APP_SECRET } from './known-secret.ts';
@@ -17,6 +17,7 @@ import type { SystemPlan } from './system-plan.ts';
 import type { TriedBackup } from './try-checks.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 import { flattenTree, type RestoreTestNode } from '../../../contract/proof-tree.ts';
+import { escapeTemplate } from '../../runbooks/format/template.ts';
 
 export interface PlannedBackup extends TriedBackup {
   /** The backup's name in the system file. */

@@ -17,7 +17,7 @@ import { isFolder } from '../../base/files/file-access.ts';
 import { FILES } from '../../backups/contents/content.ts';
 import { backupName } from '../../backups/names/series.ts';
 import { FORMATS, repositoryOf } from '../../backups/formats/formats.ts';
-import { asProse, asTitle, escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
+import { asProse, asTitle, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { engineOf, engineOfKind } from '../../databases/registry.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
@@ -27,6 +27,7 @@ import { printOpening } from '../../backups/plan/plan.ts';
 import { isDataFolder, listIn, offerParts } from './offer-parts.ts';
 import { backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
 import type { SystemPlan } from './system-plan.ts';
+import { escapeTemplate } from '../../runbooks/format/template.ts';
 
 export type ChosenPart = SystemPart & PartAnswer;
 

@@ -6,7 +6,7 @@ import type { ListedStep, StandardStep } from '../../../contract/listed-step.ts'
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import { MAX_PARALLEL_RESTORES } from '../../../contract/stage-request.ts';
 import type { SystemFile, Target } from '../../../contract/system.ts';
-import { asTitle, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { asTitle } from '../../runbooks/authoring/runbook-text.ts';
 import { contains, holdsDatabaseFiles, isOn, serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { CONFIRM_DATA } from '../../runbooks/system-file/rebuild/listed-steps.ts';
 import { listSqlDatabases } from './health-check/plan-health-check.ts';
@@ -17,6 +17,7 @@ import type { PlannedStep } from './system-plan.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { planImports, type PlannedRestore } from './plan-imports.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { escapeTemplate } from '../../runbooks/format/template.ts';
 
 export interface RebuildRequest {
   deployment: Deployment;

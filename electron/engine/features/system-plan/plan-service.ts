@@ -14,9 +14,10 @@ import {
 } from '../../../contract/system-answers.ts';
 import type { Target } from '../../../contract/system.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
-import { escapeTemplate, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
+import { formatBlock } from '../../runbooks/authoring/runbook-text.ts';
 import { THIS_LAPTOP } from '../../runbooks/system-file/resolved-targets.ts';
 import type { PlannedRunbook, PlannedStep, SystemPlan } from './system-plan.ts';
+import { escapeTemplate } from '../../runbooks/format/template.ts';
 
 const TO_FINISH =
   'Add `targets: { rto: 1h, rpo: 24h }`, the steps that start your application, and who to notify. Then delete this line.';

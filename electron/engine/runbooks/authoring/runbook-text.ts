@@ -5,6 +5,7 @@ import { escapeInvisible } from '../../../contract/escape-invisible.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { BlockType } from '../../../contract/runbook.ts';
 import { Id } from '../../../contract/scalars.ts';
+import { escapeTemplate } from '../format/template.ts';
 
 export { escapeMarkdown, formatFence };
 
@@ -45,10 +46,6 @@ export function withAuthor(text: string, { owner, now }: Author): string {
   return text
     .replace(/^owner: .*/mu, () => `owner: ${JSON.stringify(owner)}`)
     .replace(/^reviewed: .*/mu, `reviewed: ${now.toISOString().slice(0, 10)}`);
-}
-
-export function escapeTemplate(text: string): string {
-  return text.replaceAll('{{', '{{{{');
 }
 
 /** Collapses the text to one line and truncates it at a word boundary. */

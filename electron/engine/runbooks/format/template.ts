@@ -194,3 +194,7 @@ function valueOf(name: string, first: boolean, values: Readonly<Record<string, s
   }
   return value;
 }
+
+export function escapeTemplate(text: string): string {
+  return text.replaceAll('{{', '{{{{');
+}

@@ -3,7 +3,7 @@ import type { RestoredTarget } from '../../../contract/check.ts';
 import type { DatabaseServer, Deployment } from '../../../contract/snapshot.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { restoredTargetOf, serversOf, standsFor } from '../../runbooks/system-file/rebuild/data-of-target.ts';
-import { isRestored } from './judge-coverage.ts';
+import { isRestored } from '../../runbooks/system-file/rebuild/restored-items.ts';
 
 /** A folder around the directory does not count if the server has a target of its own. */
 export function listCopiedServers(deployment: Deployment, targets: readonly RestoredTarget[]): DatabaseServer[] {

@@ -6,7 +6,8 @@ import { listSome } from '../../backups/contents/list-some.ts';
 import { matchesPath } from '../../backups/names/selection.ts';
 import type { BackupListing } from './data/backup-samples.ts';
 import { failed, limitedTo, type Statement, notChecked, warned } from './statement.ts';
-import { findUncovered, type Holds, isRestored } from './judge-coverage.ts';
+import { findUncovered } from './judge-coverage.ts';
+import { type Holds, isRestored } from '../../runbooks/system-file/rebuild/restored-items.ts';
 
 export type Restore = NonNullable<ProbeOf<'snapshot'>['restores']>[number];
 

@@ -6,7 +6,7 @@ import type { Deployment, Snapshot } from '../../../contract/snapshot.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { runtimeFacts, modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { failed, notChecked, passed, type Statement } from './statement.ts';
-import { isRestored } from './judge-coverage.ts';
+import { isRestored } from '../../runbooks/system-file/rebuild/restored-items.ts';
 import { judgeTls, type TlsRequest } from './judge-tls.ts';
 import { isIngressController } from '../links/cluster-links.ts';
 import { isLoopback } from '../../runbooks/system-file/site-of.ts';

@@ -11,8 +11,9 @@ import { databaseId } from '../store/declared-databases.ts';
 import type { BackupListing } from './data/backup-samples.ts';
 import { failed, type Statement, notChecked } from './statement.ts';
 import type { Restore } from './judge-contents.ts';
-import { isExcluded, isRestored } from './judge-coverage.ts';
+import { isExcluded } from './judge-coverage.ts';
 import { listCopiedServers } from './copied-servers.ts';
+import { isRestored } from '../../runbooks/system-file/rebuild/restored-items.ts';
 
 interface Scope {
   snapshot: Deployment;

@@ -15,7 +15,7 @@ import {
   serverCertificate,
 } from '../../checks/readiness/judge-certificate.ts';
 import { failed, type Statement, notChecked, passed, rankOf, warned } from './statement.ts';
-import { isRestored } from './judge-coverage.ts';
+import { isRestored } from '../../runbooks/system-file/rebuild/restored-items.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { isIngressController } from '../links/cluster-links.ts';
 

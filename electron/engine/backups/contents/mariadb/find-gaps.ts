@@ -2,7 +2,7 @@
 import { asLoss, asWarning, type Caveats } from '../../core/caveats.ts';
 import { queryFaultWithoutValues } from '../../core/without-values.ts';
 import { listSome } from '../list-some.ts';
-import { MYSQL } from '../sql-dialects.ts';
+import { MYSQL } from './dialect.ts';
 import { askNames, IS_OF_A_TABLE, SYSTEM } from './ask-catalogue.ts';
 import { findRowsWithoutParent, findCorruptBinaryValues } from './find-spoiled-rows.ts';
 import type { ScratchMariaDb } from './scratch-mariadb.ts';

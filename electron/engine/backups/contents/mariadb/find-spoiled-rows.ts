@@ -4,7 +4,7 @@
  */
 import { pluralize } from '../../../../contract/wording.ts';
 import { listSome } from '../list-some.ts';
-import { MYSQL } from '../sql-dialects.ts';
+import { MYSQL } from './dialect.ts';
 import { askNames, IS_OF_A_TABLE, SYSTEM } from './ask-catalogue.ts';
 import type { ScratchMariaDb } from './scratch-mariadb.ts';
 

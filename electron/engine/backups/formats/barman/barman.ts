@@ -7,7 +7,7 @@ import type { CoveredRange } from '../../../../contract/point-in-time.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { timeFacts } from '../../core/age.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { POSTGRES_TABLES } from '../../contents/content.ts';
+import { POSTGRES_TABLES } from '../../contents/postgres/dialect.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
 import {
   factsOfPath,

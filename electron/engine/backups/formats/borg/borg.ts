@@ -22,7 +22,7 @@ import {
   readSnapshots,
   type SnapshotReader,
 } from '../read-snapshots.ts';
-import { BORG_2 } from '../unopened-kinds.ts';
+import { BORG_2 } from '../unopened-kind.ts';
 import { RecentResult } from '../recent-result.ts';
 import { BACKUP_SECRET, type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import { type CheckVerdict, InconclusiveError } from '../../core/outcome.ts';

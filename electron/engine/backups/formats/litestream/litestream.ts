@@ -6,7 +6,7 @@ import { pluralize } from '../../../../contract/wording.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine, runProgram } from '../../core/run-program.ts';
-import { SQLITE_TABLES } from '../../contents/content.ts';
+import { SQLITE_TABLES } from '../sqlite/dialect.ts';
 import { type FileFormat, notListed } from '../format.ts';
 import { detectEncryption } from '../../layers/detect-encryption.ts';
 import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';

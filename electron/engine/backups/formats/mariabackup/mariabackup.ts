@@ -13,7 +13,7 @@ import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { mariaDbLaptopFault } from '../../core/laptop-faults.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine, runProgram } from '../../core/run-program.ts';
-import { MYSQL_TABLES } from '../../contents/content.ts';
+import { MYSQL_TABLES } from '../../contents/mariadb/dialect.ts';
 import { toDisplayName } from '../../contents/count-tables.ts';
 import { parseServerVersion, serverSeries } from '../../contents/mariadb/mysql-server.ts';
 import {

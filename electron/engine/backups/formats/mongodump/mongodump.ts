@@ -20,7 +20,7 @@ import {
 } from '../../layers/read-compressed.ts';
 import { type BackupInspection, notListed, type SequentialFormat, originBy } from '../format.ts';
 import { faultCorrupt, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
-import { MONGO_COLLECTIONS } from '../../contents/content.ts';
+import { MONGO_COLLECTIONS } from '../../contents/mongodb/collections.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { writeMongodump } from './write-mongodump.ts';
 import { loadedByClient } from '../../commands/load-commands.ts';

@@ -6,7 +6,7 @@ import { createWriteStream, readdirSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { pluralize } from '../../../../contract/wording.ts';
 import { isFolder } from '../../../base/files/file-access.ts';
-import { MYSQL_TABLES } from '../../contents/content.ts';
+import { MYSQL_TABLES } from '../../contents/mariadb/dialect.ts';
 import { listSome } from '../../contents/list-some.ts';
 import { faultTruncated, faultCorrupt, faultEmpty, FaultError } from '../../core/fault.ts';
 import { type FileFormat, notListed } from '../format.ts';

@@ -9,7 +9,7 @@ import { restoreMysqlText } from './restore-text.ts';
 import { intactByCompression, readOrDescribeFault } from '../../layers/read-compressed.ts';
 import { type BackupInspection, notListed, type SequentialFormat, originBy } from '../format.ts';
 import { faultTruncated, faultCorrupt, faultEmpty, type FoundFault } from '../../core/fault.ts';
-import { MYSQL_TABLES } from '../../contents/content.ts';
+import { MYSQL_TABLES } from '../../contents/mariadb/dialect.ts';
 import { listedXormText } from '../xorm-text.ts';
 import { loadedByClient } from '../../commands/load-commands.ts';
 import { pluralize } from '../../../../contract/wording.ts';

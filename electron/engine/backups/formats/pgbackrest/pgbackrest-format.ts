@@ -7,7 +7,7 @@ import type { BackupSource, RecognisedBackup } from '../../../../contract/prove.
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { POSTGRES_TABLES } from '../../contents/content.ts';
+import { POSTGRES_TABLES } from '../../contents/postgres/dialect.ts';
 import type { RepositoryFormat } from '../format.ts';
 import { detectEncryption } from '../../layers/detect-encryption.ts';
 import type { BackupLocation } from '../../sources/location.ts';

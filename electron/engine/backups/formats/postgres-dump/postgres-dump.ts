@@ -11,7 +11,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { ContentFault } from '../../layers/content-fault.ts';
 import { type RestoreOptions, type SequentialFormat, originBy } from '../format.ts';
 import { describeContentFault } from '../../layers/read-compressed.ts';
-import { POSTGRES_TABLES } from '../../contents/content.ts';
+import { POSTGRES_TABLES } from '../../contents/postgres/dialect.ts';
 import { exportPostgres } from '../../contents/postgres/export-postgres.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { QueryFailed, RestoreFailed } from '../../core/restored.ts';

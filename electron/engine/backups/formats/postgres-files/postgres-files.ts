@@ -3,7 +3,7 @@
  * WAL, unless `wal` names an archive.
  */
 import { existsSync } from 'node:fs';
-import { POSTGRES_TABLES } from '../../contents/content.ts';
+import { POSTGRES_TABLES } from '../../contents/postgres/dialect.ts';
 import { startDataFiles, RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
 import { FaultError, faultCorrupt } from '../../core/fault.ts';
 import { type BackupInspection, type BackupReader, type FileFormat, notListed } from '../format.ts';

@@ -14,7 +14,7 @@ import {
 } from '../../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import type { FilePass } from '../../core/file-pass.ts';
-import { BORG_2 } from '../unopened-kinds.ts';
+import { BORG_2 } from '../unopened-kind.ts';
 import { printedBy, streamTarOutput } from '../tar/printed-tar.ts';
 import { backupFailed, FaultError } from '../../core/fault.ts';
 import { InconclusiveError, type CheckVerdict } from '../../core/outcome.ts';

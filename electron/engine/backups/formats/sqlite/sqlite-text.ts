@@ -4,7 +4,7 @@
  */
 import { pluralize } from '../../../../contract/wording.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { SQLITE_TABLES } from '../../contents/content.ts';
+import { SQLITE_TABLES } from './dialect.ts';
 import { faultEmpty, type FoundFault } from '../../core/fault.ts';
 import { type FileFormat, notListed } from '../format.ts';
 import { levelVerified, levelUnverified } from '../../core/ladder.ts';

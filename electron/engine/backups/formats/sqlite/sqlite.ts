@@ -6,7 +6,7 @@ import { notListed, type FileFormat } from '../format.ts';
 import { levelVerified, levelUnverified } from '../../core/ladder.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
 import { faultCorrupt, faultEmpty } from '../../core/fault.ts';
-import { SQLITE_TABLES } from '../../contents/content.ts';
+import { SQLITE_TABLES } from './dialect.ts';
 import { writePlain } from '../../commands/stock-command.ts';
 import type { RestoredBackup } from '../../core/restored.ts';
 import { withFile, readAt } from '../../../base/files/file-access.ts';

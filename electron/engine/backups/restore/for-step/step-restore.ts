@@ -7,14 +7,7 @@ import type { TargetPolicy } from '../../core/repository-source.ts';
 import type { FileOwners } from '../../core/restored-files.ts';
 import type { DatabaseHost } from '../../target-postgres/host-commands.ts';
 import type { BackupRestoreRequest, DumpDelivery } from '../staged.ts';
-
-/** Guards a step that restores the root of an archive, which may turn out to hold a whole server. */
-export interface RootGuard {
-  /** Whether a file must stay off the target until all paths are known. */
-  isDoubtful(path: string): boolean;
-  /** Returns why the step must not run. Some reasons need no paths. */
-  findProblem(paths: Iterable<string>): string | null;
-}
+import type { RootGuard } from '../../../baselines/files/shared-root.ts';
 
 export interface StepRestore
   extends

@@ -8,10 +8,11 @@ import { systemName } from '../../../../contract/wording.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../../base/files/durable-file.ts';
 import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
 import { formatAddressMap, reachedAddresses } from '../../../rebuild/addresses.ts';
-import { escapeMarkdown, escapeTemplate, formatBlock, formatYaml } from '../../../runbooks/authoring/runbook-text.ts';
+import { escapeMarkdown, formatBlock, formatYaml } from '../../../runbooks/authoring/runbook-text.ts';
 import { signRunbooks } from '../../../runbooks/format/manifest.ts';
 import type { KnownStandby, Standby } from './find-standbys.ts';
 import { mapToStandby, toFailoverPair } from './failover-pair.ts';
+import { escapeTemplate } from '../../../runbooks/format/template.ts';
 
 type Step = { title: string; text?: string } & Record<string, unknown>;
 

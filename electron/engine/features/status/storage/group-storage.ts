@@ -4,7 +4,8 @@ import type { StoragePart } from '../../../../contract/server-storage.ts';
 import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import type { StorageEntry, StorageGroup } from '../../../../contract/storage-view.ts';
 import { storageOf, isOn } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
-import { findUncovered, isExcluded, isRestored } from '../../../snapshots/checks/judge-coverage.ts';
+import { findUncovered, isExcluded } from '../../../snapshots/checks/judge-coverage.ts';
+import { isRestored } from '../../../runbooks/system-file/rebuild/restored-items.ts';
 
 export interface Coverage {
   snapshot: Deployment;

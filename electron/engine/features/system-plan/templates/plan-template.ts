@@ -3,11 +3,12 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { type Author, escapeTemplate, withAuthor } from '../../../runbooks/authoring/runbook-text.ts';
+import { type Author, withAuthor } from '../../../runbooks/authoring/runbook-text.ts';
 import { RUNBOOK_SUFFIX } from '../../../runbooks/format/library.ts';
 import { FORMER_FILE, SYSTEM_FILE } from '../../../runbooks/system-file/read-system.ts';
 import { SystemPlan } from '../system-plan.ts';
 import type { TemplateText } from './templates.ts';
+import { escapeTemplate } from '../../../runbooks/format/template.ts';
 
 export interface TemplateCopy {
   /** Path of the runbook. */

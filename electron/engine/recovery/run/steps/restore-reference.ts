@@ -4,7 +4,7 @@ import type { FileOwners } from '../../../backups/core/restored-files.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
 import type { StepState } from '../state/state.ts';
-import type { RootGuard } from '../../../backups/restore/for-step/step-restore.ts';
+import type { RootGuard } from '../../../baselines/files/shared-root.ts';
 import { guardRoot } from '../../../snapshots/checks/comparison/guard-root.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { TreeEntry } from '../../../baselines/files/measured.ts';

@@ -3,7 +3,7 @@ import { prefixOf } from '../../../../contract/stored-data.ts';
 import { findByPrefix } from '../../../backups/stored-data/find-by-prefix.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import { listColumns, type RestoredQuery, toDisplayName } from '../../../backups/contents/count-tables.ts';
-import { POSTGRES, type SqlDialect } from '../../../backups/contents/sql-dialects.ts';
+import type { SqlDialect } from '../../../backups/contents/sql-dialects.ts';
 import { QueryFailed } from '../../../backups/core/restored.ts';
 import { queryFaultWithoutValues } from '../../../backups/core/without-values.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
@@ -12,6 +12,7 @@ import type { Scheme } from './scheme.ts';
 import { CIPHERTEXT_STARTS, isCiphertext, schemeOf, SCHEMES } from './schemes.ts';
 import type { CipherName } from '../../../applications/application.ts';
 import { APPLICATIONS } from '../../../applications/catalogue.ts';
+import { POSTGRES } from '../../../backups/contents/postgres/dialect.ts';
 
 export interface ColumnValues {
   /** TABLE.COLUMN, or the name of the setting that has the query. */
