@@ -26,8 +26,9 @@ const LAYERS = [
   ['sandbox', ''],
   ['rebuild', ''],
   ['health', ''],
+  ['script-writer', ''],
   ['platforms', ''],
-  ['recovery', 'run/state incident comms point-selection tabletop run/rules run/steps run/ad-hoc run/manager'],
+  ['recovery', 'prepare run/state incident comms point-selection tabletop run/rules run/steps run/ad-hoc run/manager'],
   ['reports', 'signed-pages run-report imported-runs replicate'],
   ['data-folder', 'installation open exercises'],
   ['features', 'server-login test-targets start-incident rehearsal'],
@@ -43,13 +44,6 @@ const LAYERS = [
 export const FLOORS = LAYERS.flatMap(([layer, folders]) =>
   folders === '' ? layer : folders.split(' ').map((folder) => `${layer}/${folder}`),
 );
-
-/** Two subfolders of each platform belong to the floors that call them. */
-const PLATFORM_FLOORS = new Map([
-  ['runbooks/(format|system-file)', '(runbooks/(format|system-file)|platforms/[^/]+/steps)'],
-  ['platforms', 'platforms(?!/[^/]+/(steps|script)/)'],
-  ['features/recovery-script', '(features/recovery-script|platforms/[^/]+/script)'],
-]);
 
 const CONTRACT = 'electron/contract/';
 const VERIFIER = 'electron/verifier/';
@@ -85,7 +79,7 @@ const STARTS_PROGRAMS = {
 };
 
 const at = (paths) => `^(${paths.join('|')})`;
-const onFloors = (floors) => at(floors.map((floor) => `${ENGINE}${PLATFORM_FLOORS.get(floor) ?? floor}/`));
+const onFloors = (floors) => at(floors.map((floor) => `${ENGINE}${floor}/`));
 const rule = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
 
 /** Folders covered by the rule. */

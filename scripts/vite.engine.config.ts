@@ -10,6 +10,7 @@ import { inlineApplications } from './inline-applications.ts';
 import { inlineScripts } from './inline-scripts.ts';
 import { OUTSIDE_BUNDLES } from './outside-bundles.mjs';
 import { verifierPage } from './verifier-page.ts';
+import { PLATFORM_STEPS } from '../electron/engine/platforms/steps.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 /** The output folder, relative to the root. It is the same in a checkout and in the package. */
@@ -81,7 +82,11 @@ function runbookKeeper(): Plugin {
         ? `import { readFileSync } from 'node:fs'; import { join } from 'node:path'; export const preparedRunbooks = () => readFileSync(join(import.meta.dirname, '${fileName}'));`
         : null,
     generateBundle() {
-      this.emitFile({ type: 'asset', fileName, source: packPrepared(prepareRunbooks(resolve(ROOT, 'runbooks'))) });
+      this.emitFile({
+        type: 'asset',
+        fileName,
+        source: packPrepared(prepareRunbooks(PLATFORM_STEPS, resolve(ROOT, 'runbooks'))),
+      });
     },
   };
 }

@@ -4,7 +4,7 @@ import { builtInsOf } from '../engine/data-folder/open/run-readiness-checks.ts';
 import { resolveParams } from '../engine/runbooks/format/params.ts';
 import type { Session } from './session.ts';
 import { requireValidParams } from '../engine/runbooks/format/invalid-params.ts';
-import { withParamsOfMode } from '../engine/runbooks/system-file/open-values.ts';
+import { withParamsOfMode } from '../engine/recovery/prepare/open-values.ts';
 import { parseRecoveryTimeOption } from './option-values.ts';
 import { RECOVERY_TIME } from '../contract/point-in-time.ts';
 import { takesNoTime } from '../engine/recovery/run/manager/start.ts';

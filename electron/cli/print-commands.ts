@@ -4,11 +4,12 @@ import { withoutQuotingMarks } from '../contract/quoting.ts';
 import type { Runbook } from '../contract/runbook.ts';
 import { withoutUnsetSshOptions } from '../contract/ssh-place.ts';
 import { assertionsIn, ownPrograms } from '../contract/step.ts';
-import { fillForDisplay, showArgv } from '../engine/recovery/run/rules/template-variables.ts';
+import { showArgv } from '../engine/recovery/run/rules/template-variables.ts';
 import { resolveParams } from '../engine/runbooks/format/params.ts';
 import { rowsOf } from '../engine/runbooks/format/table-rows.ts';
 import { formatForShell } from './own-command.ts';
 import type { Terminal } from './terminal.ts';
+import { fillForDisplay } from '../engine/runbooks/format/fill-for-display.ts';
 
 /** Values that are only known at run time, such as captures, remain as placeholders in braces. */
 export function printCommands(terminal: Terminal, runbook: Runbook, dataDir: string): void {

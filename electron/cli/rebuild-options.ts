@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
 import type { Runbook } from '../contract/runbook.ts';
 import { isRebuild } from '../contract/step.ts';
-import { withExposedParams } from '../engine/runbooks/system-file/open-values.ts';
+import { withExposedParams } from '../engine/recovery/prepare/open-values.ts';
 import { siteParamsOf } from '../engine/runbooks/system-file/rebuild/host-params.ts';
 import { formatServedRegistry } from '../contract/image-server.ts';
 

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
 import { commandLinesOf } from '../../electron/engine/runbooks/format/commands.ts';
-import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 import { listExamples } from '../../electron/engine/features/system-plan/templates/copy-example.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
+import { listRunbooks } from '../support/load-runbook.ts';
 
 let cli: CommandFolder;
 beforeEach(() => {

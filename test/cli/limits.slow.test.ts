@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { COUNT_LIMITS, DEPTH_LIMITS, formatSizeLimit, SIZE_LIMITS } from '../../electron/contract/limits.ts';
 import { readAudienceContacts } from '../../electron/engine/recovery/comms/contact-cards.ts';
-import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
 import { type CommandFolder, commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
+import { parseRunbook } from '../support/load-runbook.ts';
 
 let here: CommandFolder;
 beforeEach(() => {

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { z } from 'zod';
-import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
 import { listTemplates, templateFor } from '../../electron/engine/features/system-plan/templates/templates.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { parseRunbook } from '../support/load-runbook.ts';
 
 useCheapScryptStandIn();
 

@@ -8,10 +8,10 @@ import { AddPlan } from '../../electron/contract/added-runbooks.ts';
 import { ReadinessReport } from '../../electron/contract/readiness.ts';
 import { SignatureState } from '../../electron/contract/runbook.ts';
 import { shownParams } from '../../electron/contract/shown-params.ts';
-import { findRunbook } from '../../electron/engine/runbooks/format/library.ts';
 import { findMissingItems } from '../../electron/engine/runbooks/kit/missing-items.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { checkText, runbookText, writeSystem } from '../support/system-folder.ts';
+import { findRunbook } from '../support/load-runbook.ts';
 
 let cli: CommandFolder;
 let shop: string;

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
-import { printedStep } from '../../electron/engine/features/recovery-script/printed-step.ts';
+import { printedStep } from '../../electron/engine/script-writer/printed-step.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { addImageSetting, expectImageSettingAt } from '../support/hosts/kubernetes/image-setting.ts';

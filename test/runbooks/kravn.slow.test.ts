@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ownPrograms, type StepBlock } from '../../electron/contract/step.ts';
-import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 import { fillTemplate } from '../../electron/engine/runbooks/format/template.ts';
 import { AUDIT_ENTRIES, kravnSql } from '../lab/kravn/kravn-data.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { SHIPPED } from '../support/shipped-runbooks.ts';
+import { listRunbooks } from '../support/load-runbook.ts';
 
 const FOLDER = join(SHIPPED, 'kravn');
 const steps = listRunbooks([FOLDER])[0]?.runbook?.steps ?? [];

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { commandLinesOf } from '../../electron/engine/runbooks/format/commands.ts';
-import { runbookForMode } from '../../electron/engine/runbooks/system-file/for-mode.ts';
+import { runbookForMode } from '../../electron/engine/recovery/prepare/for-mode.ts';
 import { openAwsGateway } from '../lab/kredete/aws-gateway.ts';
 import { loadRunbook } from '../support/load-runbook.ts';
 import { SHIPPED } from '../support/shipped-runbooks.ts';

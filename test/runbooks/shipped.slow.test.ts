@@ -12,10 +12,10 @@ import { SystemFile } from '../../electron/contract/system.ts';
 import { createExerciseCalendar } from '../../electron/engine/data-folder/exercises/calendar.ts';
 import { linesOfRunbook } from '../../electron/contract/run/lines.ts';
 import { listDueExercises } from '../../electron/engine/data-folder/exercises/due-drills.ts';
-import { lintPaths } from '../../electron/engine/runbooks/format/lint.ts';
 import { stubRunSummary } from '../support/paper-drills.ts';
 import { plansIn } from '../released/questions.ts';
 import { SHIPPED, shippedParts, shippedRunbooks } from '../support/shipped-runbooks.ts';
+import { lintPaths } from '../support/load-runbook.ts';
 
 const runbooks = shippedRunbooks();
 const parts = shippedParts();

@@ -4,11 +4,11 @@
  */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { finish, openLab } from '../support/run-lab.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { listRunbooks } from '../support/load-runbook.ts';
 
 useCheapScryptStandIn();
 

@@ -10,12 +10,12 @@ import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { createSecretStore } from '../../electron/engine/base/secrets/secret-store.ts';
 import type { DataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { type CheckRequest, runReadinessChecks } from '../../electron/engine/data-folder/open/run-readiness-checks.ts';
-import { findRunbook } from '../../electron/engine/runbooks/format/library.ts';
 import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
 import { commandFolder } from './command-folder.ts';
 import { SAMPLE_KEY, type SampleReading, storeSnapshot } from './snapshots.ts';
 import { runbookText, writeSystem } from './system-folder.ts';
 import { openFolder } from './till.ts';
+import { findRunbook } from './load-runbook.ts';
 
 export const hoursAgo = (hours: number): number => Math.floor((Date.now() - hours * HOUR_MS) / 1000) * 1000;
 

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { printedStep } from '../../electron/engine/features/recovery-script/printed-step.ts';
+import { printedStep } from '../../electron/engine/script-writer/printed-step.ts';
 import { secretPath } from '../../electron/engine/runbooks/kit/kit-layout.ts';
 import { encryptTo } from '../../electron/engine/snapshots/store/key.ts';
 import { flatSteps, followSteps, stepsIn, writeStepFiles } from './printed-steps.ts';

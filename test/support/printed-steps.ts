@@ -8,7 +8,7 @@ import type { Runbook } from '../../electron/contract/runbook.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { readRuns } from '../../electron/engine/data-folder/open/runs-reader.ts';
 import { rebuildPath } from '../../electron/engine/runbooks/kit/kit-layout.ts';
-import type { PrintedProcedure, PrintedStep } from '../../electron/engine/features/recovery-script/printed-step.ts';
+import type { PrintedProcedure, PrintedStep } from '../../electron/engine/script-writer/printed-step.ts';
 import { type SystemSteps, systemSteps } from '../../electron/engine/features/recovery-script/system-steps.ts';
 import { loadRunbook } from './load-runbook.ts';
 import { SAMPLE_KEY } from './snapshots.ts';

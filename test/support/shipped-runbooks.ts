@@ -1,8 +1,8 @@
 /** Loads the built-in runbooks as the engine does. */
 import { join } from 'node:path';
 import type { Runbook } from '../../electron/contract/runbook.ts';
-import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 import { ROOT } from '../../scripts/places.mjs';
+import { listRunbooks } from './load-runbook.ts';
 
 export const SHIPPED = join(ROOT, 'runbooks');
 

@@ -9,7 +9,11 @@ import { describeChange } from '../../contract/snapshot-changes.ts';
 import { formatUtcDateTime, iso, pluralize } from '../../contract/wording.ts';
 import { writeFileDurably } from '../base/files/durable-file.ts';
 import { parseJson } from '../base/platform/attempt.ts';
-import { addressCapture, listOutsideDatabases, stateCapture } from './kubernetes/steps/outside-databases.ts';
+import {
+  addressCapture,
+  listOutsideDatabases,
+  stateCapture,
+} from '../runbooks/system-file/cluster/outside-databases.ts';
 import { formatAddressMap } from '../rebuild/addresses.ts';
 import { compareFetched } from '../rebuild/compare-fetched.ts';
 import { checkRebuild } from './check-rebuild.ts';

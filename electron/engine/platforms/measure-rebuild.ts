@@ -26,7 +26,7 @@ import type { Instances } from '../snapshots/sources/measure/services/instance.t
 import type { Readers } from './measuring.ts';
 import { type BeforeStart, readDiskComparison } from './server/rebuild/disk-comparison.ts';
 import { compareServer } from './server/measure/compare-server.ts';
-import { listOwnedItems } from './kubernetes/steps/database-owners.ts';
+import { listOwnedItems } from '../runbooks/system-file/cluster/database-owners.ts';
 
 type RebuildContext = Pick<
   ContextOf<'compare'>,

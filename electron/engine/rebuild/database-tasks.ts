@@ -5,7 +5,7 @@ import { findServer } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { archivingCapture } from '../runbooks/system-file/rebuild/database-actions.ts';
 import { nonEmptyLines } from '../base/files/characters.ts';
 import { WARNING } from '../databases/core/warning.ts';
-import { hasProviderSnapshot } from '../platforms/kubernetes/steps/provider-snapshots.ts';
+import { hasProviderSnapshot } from '../runbooks/system-file/cluster/provider-snapshots.ts';
 import { engineOfServer } from '../databases/registry.ts';
 import type { ConfigFile } from '../snapshots/store/source.ts';
 import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';

@@ -2,7 +2,7 @@
 import type { OldSiteProbe, RebuildCheck, RebuildFinding, SiteHandover } from '../../contract/rebuild.ts';
 import type { DataItem, Snapshot } from '../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../contract/system.ts';
-import type { OutsideDatabase } from '../platforms/kubernetes/steps/outside-databases.ts';
+import type { OutsideDatabase } from '../runbooks/system-file/cluster/outside-databases.ts';
 import type { ConfigFile, OpenedSnapshot } from '../snapshots/store/source.ts';
 import type { SnapshotStore } from '../snapshots/store/store.ts';
 import type { HostFacts } from './host-facts.ts';

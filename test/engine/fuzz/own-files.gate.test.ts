@@ -12,12 +12,12 @@ import { MissingPrerequisiteError } from '../../../electron/engine/sandbox/throw
 import { parseScenario } from '../../../electron/engine/recovery/tabletop/scenario/parse-scenario.ts';
 import { writeScenario } from '../../../electron/engine/recovery/tabletop/scenario/write-scenario.ts';
 import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
-import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
-import { withExposedParams } from '../../../electron/engine/runbooks/system-file/open-values.ts';
+import { withExposedParams } from '../../../electron/engine/recovery/prepare/open-values.ts';
 import { readTemplate } from '../../../electron/engine/features/system-plan/templates/templates.ts';
 import { damaged, fuzz, STRAY_VALUE, withOtherValue, YAML_MARKS } from '../../support/fuzz.ts';
 import { importPlan } from '../../support/import-plan.ts';
 import { makeBench } from '../../support/probe.ts';
+import { parseRunbook } from '../../support/load-runbook.ts';
 
 const NOW = new Date('2027-01-01');
 const bench = makeBench();

@@ -10,7 +10,6 @@ import { type SnapshotSettings, SourceKind, type Target } from '../../../electro
 import { planRebuild } from '../../../electron/engine/features/system-plan/plan-rebuild.ts';
 import { platformOf, PLATFORMS } from '../../../electron/engine/platforms/registry.ts';
 import { referencesOf } from '../../../electron/engine/runbooks/format/file-references.ts';
-import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../electron/engine/runbooks/format/rules/order-rules.ts';
 import { modelOf, runtimeFacts } from '../../../electron/engine/runbooks/system-file/platforms/models.ts';
 import { dataItemOfTarget } from '../../../electron/engine/runbooks/system-file/rebuild/data-of-target.ts';
@@ -21,6 +20,7 @@ import { type SampleReading, storeSnapshot } from '../../support/snapshots.ts';
 import { sourceFolder } from '../../support/source-folder.ts';
 import { sampleShop, sampleShopFiles } from '../rebuild/sample-shop.ts';
 import { sampleServer } from '../../support/sample-server.ts';
+import { parseRunbook } from '../../support/load-runbook.ts';
 
 interface Sample {
   reading: SampleReading;

@@ -9,6 +9,7 @@ import { StepPlacer } from '../../../electron/engine/runbooks/system-file/step-p
 import { useCheapScryptStandIn } from '../../support/scrypt.ts';
 import { sampleReading } from '../../support/snapshots.ts';
 import { createLocalHost, LOCAL_SITE } from './local-host.ts';
+import { PLATFORM_STEPS } from '../../../electron/engine/platforms/steps.ts';
 
 useCheapScryptStandIn();
 
@@ -37,11 +38,11 @@ it('installs a package that no accepted snapshot names only after the review', a
   const context = { run, settings, args: { consent: 'all', snapshot: '' } };
   values['install_packages'] = 'all';
 
-  expect(await perform(compileRebuild('check-target', placer), context)).toBeUndefined();
+  expect(await perform(compileRebuild('check-target', placer, PLATFORM_STEPS), context)).toBeUndefined();
   expect(attempts).toBe(0);
   expect(values['snapshot_changes']).toContain('telnetd');
 
-  const afterReview = compileRebuild('load-images', placer).slice(0, 1);
+  const afterReview = compileRebuild('load-images', placer, PLATFORM_STEPS).slice(0, 1);
   const withoutRepository: TaskContext['run'] = async (input) => ({
     ...(await run(input)),
     stdout: `systemd 252\n${EMPTY_HOST}`,

@@ -4,10 +4,10 @@ import type { Runbook } from '../../../electron/contract/runbook.ts';
 import { actionsOf } from '../../../electron/contract/step.ts';
 import { withStepsAt, withTopField } from '../../../electron/engine/runbooks/authoring/extend-text.ts';
 import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
-import { type ParsedRunbook, parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
+import type { ParsedRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../electron/engine/runbooks/format/rules/order-rules.ts';
 import { fillTemplate } from '../../../electron/engine/runbooks/format/template.ts';
-import { runbookForMode } from '../../../electron/engine/runbooks/system-file/for-mode.ts';
+import { runbookForMode } from '../../../electron/engine/recovery/prepare/for-mode.ts';
 import { dataItemOfTarget } from '../../../electron/engine/runbooks/system-file/rebuild/data-of-target.ts';
 import { paramsOfAddress } from '../../../electron/engine/runbooks/system-file/rebuild/host-params.ts';
 import { type PlannedStage, planRebuild } from '../../../electron/engine/features/system-plan/plan-rebuild.ts';
@@ -15,6 +15,7 @@ import { SystemPlan } from '../../../electron/engine/features/system-plan/system
 import { writePlan } from '../../../electron/engine/features/system-plan/write-plan.ts';
 import { sampleShop, sampleShopFiles } from './sample-shop.ts';
 import { formatStages, replaceStages } from '../../../electron/engine/features/system-plan/format-stages.ts';
+import { parseRunbook } from '../../support/load-runbook.ts';
 
 const { deployment } = await sampleShop();
 

@@ -10,7 +10,7 @@ import type { Snapshot } from '../../../electron/contract/snapshot.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { withNewSite } from '../../../electron/engine/data-folder/open/conclude-rebuild.ts';
 import { ComposeModel } from '../../../electron/engine/snapshots/compose-file/compose-model.ts';
-import { MARK_PAUSED, pauseGuards } from '../../../electron/engine/runbooks/system-file/rebuild/paused-services.ts';
+import { pauseGuards } from '../../../electron/engine/runbooks/system-file/rebuild/paused-services.ts';
 import { script } from '../../../electron/engine/databases/core/load-target.ts';
 import { optionalJobs } from '../../../electron/engine/features/system-plan/plan-added.ts';
 import { withOverrideFiles } from '../../../electron/engine/platforms/compose/rebuild/override-files.ts';
@@ -26,6 +26,7 @@ import { rebuildsAsRoot } from '../../../electron/engine/runbooks/system-file/re
 import { compareSnapshots, supersedes } from '../../../electron/engine/snapshots/store/changes.ts';
 import { SITE_HANDOVER, SiteHandover } from '../../../electron/contract/rebuild.ts';
 import { parseTaskArgs } from '../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
+import { MARK_PAUSED } from '../../../electron/engine/platforms/compose/steps/compose-target.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'safeguards-'));
 afterAll(() => rmSync(home, { recursive: true }));

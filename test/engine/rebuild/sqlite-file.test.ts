@@ -19,6 +19,7 @@ import { rebuildFiles } from '../../support/rebuild-files.ts';
 import { useCheapScryptStandIn } from '../../support/scrypt.ts';
 import { SAMPLE_KEY, sampleReading, storeSnapshot } from '../../support/snapshots.ts';
 import { openFolder } from '../../support/till.ts';
+import { PLATFORM_STEPS } from '../../../electron/engine/platforms/steps.ts';
 
 useCheapScryptStandIn();
 
@@ -47,7 +48,11 @@ it.each([
     backups: { db: { at: '/nas/app.db' } },
   } as const;
   const placer = new StepPlacer(new ResolvedTargets(system, 'live', false), 'db', false);
-  const { actions } = compileRestore({ id: 'db', kind: 'restore', backup: 'db', on: 'db', new_host: true }, placer);
+  const { actions } = compileRestore(
+    { id: 'db', kind: 'restore', backup: 'db', on: 'db', new_host: true },
+    placer,
+    PLATFORM_STEPS,
+  );
   const values = { target_occupied: String(occupied), db_new: 'new', db_kept: 'before', db_file_access: '' };
   for (const { run = [], stdin } of actions.slice(1).filter((action) => applies(action, values)))
     execFileSync('env', fillArgs(run, values), { cwd: site, input: stdin === undefined ? '' : 'restored' });

@@ -4,13 +4,13 @@
  * keep a copy of the previous state.
  */
 import { readFileSync } from 'node:fs';
-import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 import { blackstart, RunAnswer, type CommandResult } from '../../integration/command-line.ts';
 import { typed, writeAnswers } from '../answers.ts';
 import { asLabAccount } from '../lab-account.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import type { Fidelity } from '../unit.ts';
 import { Site } from './site.ts';
+import { parseRunbook } from '../../support/load-runbook.ts';
 
 export interface Scenario {
   starter: string;

@@ -13,7 +13,7 @@ import { isRecord } from '../../base/files/plain-data.ts';
 import type { ValuesByName } from './check-scopes.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { isOnCluster } from '../../../contract/system.ts';
-import { LOGIN_VARIABLES } from '../../platforms/kubernetes/steps/cluster-variables.ts';
+import { LOGIN_VARIABLES } from '../../runbooks/system-file/cluster/cluster-variables.ts';
 import { secretNamesIn } from '../../runbooks/format/probe-secrets.ts';
 
 export interface CheckSubject {

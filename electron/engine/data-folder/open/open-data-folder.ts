@@ -47,7 +47,7 @@ import { SshTransport } from '../../base/tool/ssh/ssh-transport.ts';
 import { createHostKeyReader } from '../../audit-log/journal/host-keys.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { currentResultsIn } from '../../snapshots/checks/current-results.ts';
-import { forReadiness } from '../../runbooks/system-file/open-values.ts';
+import { forReadiness } from '../../recovery/prepare/open-values.ts';
 import type { CheckPlan } from '../../checks/readiness/plan-checks.ts';
 import { createRebuildRecords } from './conclude-rebuild.ts';
 import { raiseRotationWhenRestored } from './raise-rotation.ts';

@@ -1,7 +1,7 @@
 /** Scans used to add a host's jobs and services as systems. Their names now select the server system. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
-import { HOST_JOBS } from '../../platforms/jobs/steps/model.ts';
+import { HOST_JOBS } from '../../runbooks/system-file/platforms/jobs-model.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { findSystem, listSystems, validRunbooksOf } from './find-system.ts';

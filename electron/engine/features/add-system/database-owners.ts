@@ -1,6 +1,6 @@
 /** Records which systems own the databases that a namespace uses outside its cluster. */
 import type { RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
-import type { DatabaseOwners } from '../../platforms/kubernetes/steps/database-owners.ts';
+import type { DatabaseOwners } from '../../runbooks/system-file/cluster/database-owners.ts';
 import { withMap } from '../../runbooks/authoring/extend-text.ts';
 import type { LinkedSystem, SystemLinks } from '../../snapshots/links/link-systems.ts';
 import { editSystemFile } from '../editing/edit-system.ts';

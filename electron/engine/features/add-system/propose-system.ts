@@ -37,7 +37,7 @@ import { type CheckSettings, isSameCheck, pickCheck } from '../../../contract/ch
 import { NO_TLS_ON_SERVER } from '../../../contract/prerequisites.ts';
 import { listSqlDatabases } from '../system-plan/health-check/plan-health-check.ts';
 import { listCheckKinds } from './health-check.ts';
-import { HOST_JOBS } from '../../platforms/jobs/steps/model.ts';
+import { HOST_JOBS } from '../../runbooks/system-file/platforms/jobs-model.ts';
 import { findUnconfinable } from '../../platforms/kubernetes/steps/controllers.ts';
 import { warnOfCertificates } from '../../snapshots/checks/certificate-holders.ts';
 

@@ -65,10 +65,10 @@ import { listBuckets, planCopy } from './bucket-copy.ts';
 import type { BucketCopy } from '../../../contract/check.ts';
 import { SmallFolders } from './small-folders.ts';
 import { proposeChecks, type ProposedChecks } from '../health-checks/propose-checks.ts';
-import { type DatabaseOwners, databaseOwnersOf } from '../../platforms/kubernetes/steps/database-owners.ts';
+import { type DatabaseOwners, databaseOwnersOf } from '../../runbooks/system-file/cluster/database-owners.ts';
 import { ownersField } from './database-owners.ts';
 import { engineOfServer } from '../../databases/registry.ts';
-import { findMissingImage } from '../../platforms/kubernetes/steps/sandbox-cluster.ts';
+import { findMissingImage } from '../../runbooks/system-file/cluster/sandbox-cluster.ts';
 import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { describeStoredData, proposeStoredData } from './application-rules.ts';
 

@@ -17,7 +17,7 @@ import {
 } from '../../runbooks/authoring/extend-text.ts';
 import { formatBlock } from '../../runbooks/authoring/runbook-text.ts';
 import { paramValueProblem } from '../../runbooks/format/params.ts';
-import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
+import { withExposedParams } from '../../recovery/prepare/open-values.ts';
 import { entriesOfSystem, RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findPlannedRehearsal } from '../../data-folder/exercises/due-drills.ts';

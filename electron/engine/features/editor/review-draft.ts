@@ -8,6 +8,7 @@ import { lintDraft } from '../../runbooks/format/lint.ts';
 import { COMMAND_RULES } from '../../runbooks/format/lint/command-rules.ts';
 import { parseRunbook } from '../../runbooks/format/parse.ts';
 import type { PlannedRunbook, SavingPlan } from './plan-saving.ts';
+import { PLATFORM_STEPS } from '../../platforms/steps.ts';
 
 /** Their advice names fields that the form does not have. */
 const ABOUT_THE_FORMAT = /^(?:shell|opaque-script|relative-path|kit-program|.*-unasserted)$/u;
@@ -21,7 +22,7 @@ function reviewRunbook({ path, text, ids, keyAt }: PlannedRunbook, { others }: S
     const planned = others.get(join(dirname(path), file));
     return planned === undefined ? onDisk(file) : Buffer.from(planned);
   };
-  const { findings, draft, origins } = parseRunbook(Buffer.from(text), path, readBeside);
+  const { findings, draft, origins } = parseRunbook(PLATFORM_STEPS, Buffer.from(text), path, readBeside);
   const advice = draft === null ? [] : lintDraft(draft, at).map((one) => mapFindingToSource(one, origins));
   const problems = [...findings, ...advice]
     .filter(isShown)

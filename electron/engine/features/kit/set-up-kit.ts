@@ -42,6 +42,7 @@ import { markKitKey, recordSealedCopy } from './kit-key.ts';
 import { SnapshotSecrets } from './seal-secrets.ts';
 import { locateKitBackups } from '../test-and-restore/locate-backups.ts';
 import { checkImportedSigner } from './kit-signer.ts';
+import { PLATFORM_STEPS } from '../../platforms/steps.ts';
 
 export interface KitSetup {
   kit: InstalledKit;
@@ -77,7 +78,7 @@ export async function setUpKit(folder: DataFolder, request: Parameters<KitManage
     });
   }
   const listed = new Set(folder.library.list().map(({ path }) => path));
-  const own = options.withKit === false ? [] : listAddedEntries({ journal, dataDir });
+  const own = options.withKit === false ? [] : listAddedEntries({ platforms: PLATFORM_STEPS, journal, dataDir });
   return {
     kit,
     people,

@@ -16,7 +16,6 @@ import { accountName } from '../../base/platform/account-name.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
-import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { isExample, ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import type { DataFolderOptions } from '../../data-folder/open/folder-options.ts';
 import { type DataFolderReader, readDataFolder } from '../../data-folder/open/read-data-folder.ts';
@@ -28,6 +27,7 @@ import { readOrganisation } from '../recovery-plan/organisation.ts';
 import { readPreparation } from '../../recovery/tabletop/scenario/preparation.ts';
 import { movesDueDate } from '../../../contract/tabletop/result.ts';
 import { nameKey } from '../../audit-log/people/person-name.ts';
+import { fillForDisplay } from '../../runbooks/format/fill-for-display.ts';
 
 interface OwnSystem {
   name: string;
@@ -161,7 +161,7 @@ function describeSystem(
     Object.values(runbook.system?.definition.places ?? {}).flatMap((place) => {
       if (place === 'laptop' || !('aws' in place)) return [];
       const { known } = valuesFor({ dataDir: options.dataDir, options }, runbook);
-      return /^[a-z\d-]+$/u.exec(fillForDisplay(place.aws, { values: known, captures: new Set() })) ?? [];
+      return /^[a-z\d-]+$/u.exec(fillForDisplay(place.aws, { values: known })) ?? [];
     }),
   );
   return {

@@ -5,7 +5,7 @@
 import { statSync } from 'node:fs';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { systemFolder } from '../../snapshots/store/paths.ts';
-import { readShapes } from '../recovery-script/backup-shape.ts';
+import { readShapes } from '../../script-writer/backup-shape.ts';
 import { type StepSources, type SystemSteps, systemSteps } from '../recovery-script/system-steps.ts';
 
 export type PrintedSteps = Pick<SystemSteps, 'procedures' | 'snapshot'>;

@@ -1,6 +1,6 @@
 /** Finds what a runbook's author wrote into a step, but a recovery script should not contain or rely on. */
 import { sep } from 'node:path';
-import type { PrintedProcedure, PrintedStep } from '../recovery-script/printed-step.ts';
+import type { PrintedProcedure, PrintedStep } from '../../script-writer/printed-step.ts';
 import { hasUrlPassword } from './safe-text.ts';
 
 export interface ScreenedSteps {

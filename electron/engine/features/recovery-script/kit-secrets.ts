@@ -7,8 +7,8 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { KIT_PATHS, secretPath, storageSecretPath } from '../../runbooks/kit/kit-layout.ts';
-import { decrypt, type Procedure } from './procedure.ts';
-import { hasVariable, KIT, quoteAll } from './shell-syntax.ts';
+import { decrypt, type Procedure } from '../../script-writer/procedure.ts';
+import { hasVariable, KIT, quoteAll } from '../../script-writer/shell-syntax.ts';
 import { isRepositoryAddress } from '../../../contract/repository-address.ts';
 
 /** The same text can mean something else in another folder, or with other defaults. */

@@ -25,9 +25,9 @@ import { isDataFolder } from '../system-plan/offer-parts.ts';
 import { listPhysicalBackups, replayLog, unpackPhysicalBackup } from '../../backups/plan/physical-backups.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { ManualStaging } from '../../databases/core/manual-staging.ts';
-import { type BackupShape, findTestedShape, guessShape } from './backup-shape.ts';
+import { type BackupShape, findTestedShape, guessShape } from '../../script-writer/backup-shape.ts';
 import { printStorageSecret } from './kit-secrets.ts';
-import type { Procedure } from './procedure.ts';
+import type { Procedure } from '../../script-writer/procedure.ts';
 import {
   hasVariable,
   isPattern,
@@ -38,8 +38,8 @@ import {
   showWord,
   toIdentifier,
   variable,
-} from './shell-syntax.ts';
-import { type BackupUse, NoPrintedCommand, StepList } from './printed-step.ts';
+} from '../../script-writer/shell-syntax.ts';
+import { type BackupUse, NoPrintedCommand, StepList } from '../../script-writer/printed-step.ts';
 import { isRemoteLocation, isRepositoryAddress, withoutLocalScheme } from '../../../contract/repository-address.ts';
 import { loadLogin, TRUST_HOSTS, withoutRestAddress } from './repository-login.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';

@@ -4,9 +4,9 @@ import type { SecretSpec } from '../../../contract/front-matter.ts';
 import { rebuildPath } from '../../runbooks/kit/kit-layout.ts';
 import { describePlace } from '../../runbooks/system-file/resolved-targets.ts';
 import { printSecret } from './kit-secrets.ts';
-import { FUNCTIONS_FILE, type Procedure } from './procedure.ts';
-import { KIT, quote, RAM } from './shell-syntax.ts';
-import { inPhase, StepList, type PrintedStep } from './printed-step.ts';
+import { FUNCTIONS_FILE, type Procedure } from '../../script-writer/procedure.ts';
+import { KIT, quote, RAM } from '../../script-writer/shell-syntax.ts';
+import { inPhase, StepList, type PrintedStep } from '../../script-writer/printed-step.ts';
 
 export function prepareSteps(procedure: Procedure): PrintedStep[] {
   // An address can use a parameter, so the logins are filled before the parameters are listed.

@@ -8,10 +8,10 @@ import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
 import { composeProgram, switchCommand } from '../../runbooks/system-file/targets/compose.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { expectations } from '../../runbooks/system-file/step-placer.ts';
-import type { Procedure } from './procedure.ts';
-import { quote, toIdentifier, variable } from './shell-syntax.ts';
-import type { StepList } from './printed-step.ts';
-import type { StepSettings } from './targets.ts';
+import type { Procedure } from '../../script-writer/procedure.ts';
+import { quote, toIdentifier, variable } from '../../script-writer/shell-syntax.ts';
+import type { StepList } from '../../script-writer/printed-step.ts';
+import type { StepSettings } from '../../script-writer/targets.ts';
 
 /** A step without a target has no separate source form. */
 export type SourceStep = WrittenStep | StepBlock;

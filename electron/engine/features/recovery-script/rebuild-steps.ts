@@ -1,6 +1,6 @@
 /** Chooses the printed steps for each standard step of a rebuild. */
 import { describeRdsRestore } from '../../../contract/rds.ts';
-import { listRdsSources } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
+import { listRdsSources } from '../../runbooks/system-file/cluster/provider-snapshots.ts';
 import type { RebuildVerb } from '../../../contract/rebuild.ts';
 import type { Step } from '../../../contract/runbook.ts';
 import { describeChange } from '../../../contract/snapshot-changes.ts';
@@ -8,29 +8,16 @@ import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { describePlace } from '../../runbooks/system-file/resolved-targets.ts';
 import { hostNames } from '../../rebuild/on-host.ts';
 import { changesSinceAccepted } from '../../rebuild/select-snapshot.ts';
-import { ClusterSteps } from '../../platforms/kubernetes/script/steps.ts';
-import { addAccounts, addPreparation, databasesOf } from './database-steps.ts';
-import { addClientChecks, addRebuildHealthChecks } from './health-check.ts';
-import type { Procedure } from './procedure.ts';
-import { type Rebuild, requireSnapshot } from './recorder.ts';
-import type { SiteSteps } from './site-steps.ts';
-import { type StepList, type PrintedStep, printedStep, continuedTitle } from './printed-step.ts';
+import { addAccounts, addPreparation, databasesOf } from '../../script-writer/database-steps.ts';
+import { addClientChecks, addRebuildHealthChecks } from '../../script-writer/health-check.ts';
+import type { Procedure } from '../../script-writer/procedure.ts';
+import { type Rebuild, requireSnapshot } from '../../script-writer/recorder.ts';
+import type { SiteSteps } from '../../script-writer/site-steps.ts';
+import { type StepList, type PrintedStep, printedStep, continuedTitle } from '../../script-writer/printed-step.ts';
 import { platformKindOf, runtimeFacts, modelOf } from '../../runbooks/system-file/platforms/models.ts';
-import { ComposeSteps } from '../../platforms/compose/script/steps.ts';
-import { SystemdSteps } from '../../platforms/systemd/script/steps.ts';
-import type { SourceKind } from '../../../contract/system.ts';
-import { JobSteps } from '../../platforms/jobs/script/steps.ts';
 import { withOwnPage } from '../../runbooks/system-file/health-check.ts';
-import { ServerSteps } from '../../platforms/server/script/steps.ts';
 import { mainUrlOf } from '../../runbooks/system-file/health-check-address.ts';
-
-const SITE_STEPS: Readonly<Record<SourceKind, new (rebuild: Rebuild) => SiteSteps>> = {
-  compose: ComposeSteps,
-  systemd: SystemdSteps,
-  jobs: JobSteps,
-  server: ServerSteps,
-  kubernetes: ClusterSteps,
-};
+import { SITE_STEPS } from '../../platforms/scripts.ts';
 
 const isLoad = ({ block }: Step): boolean => ['load-database-images', 'load-images'].includes(block.at?.verb ?? '');
 

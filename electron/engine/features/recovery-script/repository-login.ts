@@ -1,7 +1,7 @@
 /** The commands that give restic or Borg the kit's credentials for a remote repository. */
 import { parseRepositoryAddress } from '../../../contract/repository-address.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
-import { quote, variable } from './shell-syntax.ts';
+import { quote, variable } from '../../script-writer/shell-syntax.ts';
 import { withUserInfo } from '../../backups/sources/repository/login-text.ts';
 import type { StockCommand } from '../../backups/commands/stock-command.ts';
 

@@ -8,19 +8,20 @@ import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-b
 import type { StepAction } from '../../../contract/step.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { CREATED } from '../../../contract/run/created-roles.ts';
-import { ActionValues } from './action-values.ts';
+import { ActionValues } from '../../script-writer/action-values.ts';
 import { mountClaim } from '../../platforms/kubernetes/script/claim-pods.ts';
 import type { BackupOpener } from './open-backup.ts';
-import { ActionPrinter } from './print-actions.ts';
-import type { StepList } from './printed-step.ts';
-import { PrintingPlacer } from './printing-placer.ts';
-import type { Procedure } from './procedure.ts';
-import { quote, quoteAll, showWord, toIdentifier, variable } from './shell-syntax.ts';
+import { ActionPrinter } from '../../script-writer/print-actions.ts';
+import type { StepList } from '../../script-writer/printed-step.ts';
+import { PrintingPlacer } from '../../script-writer/printing-placer.ts';
+import type { Procedure } from '../../script-writer/procedure.ts';
+import { quote, quoteAll, showWord, toIdentifier, variable } from '../../script-writer/shell-syntax.ts';
 import { ATTRIBUTES_LOST, ATTRIBUTES_OUTCOME } from '../../../contract/run/lost-attributes.ts';
 import { writerOfTarget } from '../../rebuild/folder-writer.ts';
 import { accessOfFile, listingOfTarget } from '../../rebuild/production-listing.ts';
 import { selectBaseline } from '../../rebuild/select-baseline.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { PLATFORM_STEPS } from '../../platforms/steps.ts';
 
 const STAGING_FUNCTIONS = scriptFile(new URL('./staging-functions.sh', import.meta.url));
 const ACCOUNT_WAS_CREATED = 'ACTION NEEDED: the account of the owner was created. Set its password, and unlock it.';
@@ -46,7 +47,7 @@ export interface Restore {
  */
 export function defineRestore(restore: Restore, hasOwners: boolean): string {
   const { procedure, list, step, request, staging, place } = restore;
-  const { actions } = compileRestore(step, new PrintingPlacer(procedure, step.on));
+  const { actions } = compileRestore(step, new PrintingPlacer(procedure, step.on), PLATFORM_STEPS);
   const values = new ActionValues(procedure.values, request.prefix);
   const printer = new ActionPrinter(procedure, values, {
     stage: () => [...stage(restore, values, hasOwners), ...assignFacts(restore, values, actions)],

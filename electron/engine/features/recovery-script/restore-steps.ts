@@ -14,11 +14,11 @@ import { isDataFolder, patternOfPart, toOnly } from '../system-plan/offer-parts.
 import { DATA_DIRECTORY_NOTE, dumpDatabase, manualDumpCommand } from '../../backups/plan/physical-backups.ts';
 import { type OpenLevel, unpacksToFile } from '../../backups/plan/plan-open.ts';
 import { defineRestore, type Restore } from './restore-function.ts';
-import { levelOfName } from './backup-shape.ts';
+import { levelOfName } from '../../script-writer/backup-shape.ts';
 import { BackupOpener } from './open-backup.ts';
-import type { Procedure } from './procedure.ts';
-import { isPattern, quote, quotePattern, showWord, variable } from './shell-syntax.ts';
-import { NoPrintedCommand, type StepList } from './printed-step.ts';
+import type { Procedure } from '../../script-writer/procedure.ts';
+import { isPattern, quote, quotePattern, showWord, variable } from '../../script-writer/shell-syntax.ts';
+import { NoPrintedCommand, type StepList } from '../../script-writer/printed-step.ts';
 import { guardRoot } from '../../snapshots/checks/comparison/guard-root.ts';
 import { restoredTargetOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 

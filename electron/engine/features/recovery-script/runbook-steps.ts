@@ -10,14 +10,21 @@ import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { TargetError } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { dryRunClaimPods } from '../../platforms/kubernetes/script/claim-pods.ts';
 import { addVeleroRestore } from '../../platforms/kubernetes/script/velero-steps.ts';
-import { describeProviderRestores } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
+import { describeProviderRestores } from '../../runbooks/system-file/cluster/provider-snapshots.ts';
 import { isVeleroPath } from '../../../contract/velero.ts';
-import { addHealthChecks, PRINT_STATUS } from './health-check.ts';
-import type { Procedure } from './procedure.ts';
+import { addHealthChecks, PRINT_STATUS } from '../../script-writer/health-check.ts';
+import type { Procedure } from '../../script-writer/procedure.ts';
 import { ProgramSteps, type SourceStep } from './program-steps.ts';
 import { addReview, describeOldSite, rebuildSteps } from './rebuild-steps.ts';
 import { addRestore } from './restore-steps.ts';
-import { NoPrintedCommand, StepList, inPhase, type Phase, type PrintedStep, printedStep } from './printed-step.ts';
+import {
+  NoPrintedCommand,
+  StepList,
+  inPhase,
+  type Phase,
+  type PrintedStep,
+  printedStep,
+} from '../../script-writer/printed-step.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { NOT_READ_ONLY } from '../../../contract/run/command-prompts.ts';
 

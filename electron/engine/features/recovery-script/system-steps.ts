@@ -5,12 +5,13 @@ import type { Suspicion } from '../../../contract/suspicion.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import type { OpenedSnapshot } from '../../snapshots/store/source.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
-import { readShapes } from './backup-shape.ts';
+import { readShapes } from '../../script-writer/backup-shape.ts';
 import { prepareSteps } from './prepare-steps.ts';
-import { Procedure } from './procedure.ts';
+import { Procedure } from '../../script-writer/procedure.ts';
 import { stepsOf } from './runbook-steps.ts';
 
-import type { PrintedFile, PrintedProcedure } from './printed-step.ts';
+import type { PrintedFile, PrintedProcedure } from '../../script-writer/printed-step.ts';
+import { runTask } from '../../platforms/tasks.ts';
 
 /** The programs that open a kit. */
 const SHARED_PROGRAMS = ['ssss-combine', 'age', 'age-keygen'];
@@ -50,7 +51,7 @@ export function systemSteps(
   // This is the latest snapshot that is not suspect.
   const [clean] = system === undefined ? [] : store.forBackup(system, Infinity, suspicions);
   const snapshot = clean ?? (system === undefined ? null : store.latest(system));
-  const facts = { runbooks, store, snapshot, shapes: readShapes(journal) };
+  const facts = { runbooks, store, snapshot, shapes: readShapes(journal), runTask };
   const all = runbooks
     .toSorted((a, b) => Number(isRebuild(b)) - Number(isRebuild(a)))
     .map((runbook) => describeRunbook(new Procedure(runbook, facts)));

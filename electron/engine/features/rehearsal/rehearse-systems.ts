@@ -11,7 +11,7 @@ import { selectSystems } from '../start-incident/select-systems.ts';
 import { abortUnfinished, conductRehearsal, notStarted } from './conduct-rehearsal.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
-import { withRecoveryTime } from '../../runbooks/system-file/recovery-time-param.ts';
+import { withRecoveryTime } from '../../recovery/prepare/recovery-time-param.ts';
 
 interface RehearsalRequest {
   /** System names, runbook ids or paths. */

@@ -6,7 +6,7 @@ import { withToolbox } from '../../checks/readiness/readiness.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { Cluster } from '../../platforms/kubernetes/rebuild/cluster.ts';
 import { findListenAddress } from '../../platforms/kubernetes/rebuild/serve-images.ts';
-import { CLUSTER_VARIABLES } from '../../platforms/kubernetes/steps/cluster-variables.ts';
+import { CLUSTER_VARIABLES } from '../../runbooks/system-file/cluster/cluster-variables.ts';
 import { prepareSandbox } from '../../snapshots/image-server/sandbox-server.ts';
 
 /** @throws EngineError `usage` or `not-found` */

@@ -10,7 +10,7 @@ import { isRebuild } from '../../../contract/step.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
 import { paramsOfNextAttempt } from '../../recovery/incident/next-starts.ts';
 import { type IncidentRecord, type PlanRecord, readIncidents } from '../../recovery/incident/read-incidents.ts';
-import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
+import { withExposedParams } from '../../recovery/prepare/open-values.ts';
 import { siteParamsOf } from '../../runbooks/system-file/rebuild/host-params.ts';
 import { defaultsOf } from '../../runbooks/system-file/health-check-address.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';

@@ -5,7 +5,7 @@ import type { SystemOutlook } from '../../../contract/incident-start.ts';
 import type { RunPreparation } from '../../../contract/run-methods.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { findSuspicion } from '../../../contract/suspicion.ts';
-import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
+import { withExposedParams } from '../../recovery/prepare/open-values.ts';
 import { changesSinceAccepted, selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';

@@ -1,7 +1,7 @@
 /** Lists the snapshots that a rebuild can use, before its run starts. */
 import type { SnapshotChoice } from '../../../contract/rebuild.ts';
 import type { MethodParams } from '../../../contract/methods.ts';
-import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
+import { withExposedParams } from '../../recovery/prepare/open-values.ts';
 import { selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';

@@ -28,8 +28,8 @@ import { type SelectedSystem, selectSystems, siteKeyOf, listPredecessors } from 
 import { findRestoreLimit, limitUnlisted } from './limit-unlisted.ts';
 import { keepNamedBases } from './named-base-backups.ts';
 import { paramsOfTarget } from './target-params.ts';
-import { databaseOwnersOf, SKIP_OWNED_DATABASES } from '../../platforms/kubernetes/steps/database-owners.ts';
-import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
+import { databaseOwnersOf, SKIP_OWNED_DATABASES } from '../../runbooks/system-file/cluster/database-owners.ts';
+import { withExposedParams } from '../../recovery/prepare/open-values.ts';
 
 type Values = Record<string, string>;
 

@@ -23,7 +23,7 @@ import type { FindRunbook } from '../../recovery/run/manager/start.ts';
 import { leadingRestore } from '../../rebuild/leading-restore.ts';
 import { iso } from '../../../contract/wording.ts';
 import { listBestCopies } from '../../recovery/point-selection/best-copies.ts';
-import { withoutOwnedDatabases } from '../../platforms/kubernetes/steps/database-owners.ts';
+import { withoutOwnedDatabases } from '../../runbooks/system-file/cluster/database-owners.ts';
 import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
 
 /**

@@ -5,7 +5,7 @@ import { isRebuild } from '../../../contract/step.ts';
 import type { Target } from '../../../contract/system.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { soleValueIn } from '../../recovery/point-selection/copy-values.ts';
-import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
+import { withExposedParams } from '../../recovery/prepare/open-values.ts';
 import { paramsOfAddress } from '../../runbooks/system-file/rebuild/host-params.ts';
 import { hostOfSite, siteOfHost } from '../../runbooks/system-file/site-of.ts';
 import { defaultsOf, fillValues } from '../../runbooks/system-file/health-check-address.ts';

@@ -2,10 +2,10 @@
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
 import type { Param } from '../../../contract/front-matter.ts';
 import { isRepositoryAddress } from '../../../contract/repository-address.ts';
+import { fillForDisplay } from '../../runbooks/format/fill-for-display.ts';
 
 export interface FilledRunbook {
   runbook: Runbook;
@@ -21,7 +21,7 @@ export function fillRunbook(runbook: Runbook, dataDir: string): FilledRunbook {
   const usual = Object.fromEntries(questions.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])));
   return {
     runbook,
-    fill: (text) => fillForDisplay(text, { values: { ...usual, ...builtIns }, captures: new Set() }),
+    fill: (text) => fillForDisplay(text, { values: { ...usual, ...builtIns } }),
     pathOf: (file) => (file.startsWith('~/') ? resolve(homedir(), file.slice(2)) : resolve(builtIns.runbook_dir, file)),
   };
 }

@@ -15,7 +15,7 @@ import {
   withoutSuspect,
 } from './backup-history.ts';
 import type { SnapshotSettings } from '../../../contract/system.ts';
-import { listRdsSources, providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
+import { listRdsSources, providerSnapshotsOf } from '../../runbooks/system-file/cluster/provider-snapshots.ts';
 import type { MissingBackup } from './missing-backups.ts';
 
 export interface BackupTests {

@@ -28,7 +28,7 @@ import {
   describeProbeImage,
   findSandboxLack,
   findSandboxObstacle,
-} from '../../platforms/kubernetes/steps/sandbox-cluster.ts';
+} from '../../runbooks/system-file/cluster/sandbox-cluster.ts';
 import { judgeSystem } from './judge-system.ts';
 import { sandboxOf, hasSandbox } from '../system-plan/sandbox-target.ts';
 import type { LinkedFacts } from './linked-facts.ts';

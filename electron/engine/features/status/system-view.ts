@@ -8,9 +8,8 @@ import { CountsStore } from '../../backups/comparison/kept-counts.ts';
 import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
 import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { runbookFolder, valuesOfTargets } from '../../recovery/run/manager/start.ts';
-import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
-import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
-import { addressCapture, hostParam } from '../../platforms/kubernetes/steps/outside-databases.ts';
+import { withExposedParams } from '../../recovery/prepare/open-values.ts';
+import { addressCapture, hostParam } from '../../runbooks/system-file/cluster/outside-databases.ts';
 import { describePlace, ResolvedTargets } from '../../runbooks/system-file/resolved-targets.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { entriesOfSystem, whyReadOnly } from '../../data-folder/open/edit-own-files.ts';
@@ -30,6 +29,7 @@ import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { addressOfSandbox } from '../system-plan/sandbox-target.ts';
 import { prerequisiteOf } from '../../../contract/prerequisites.ts';
 import { viewStorage } from './storage/view-storage.ts';
+import { fillForDisplay } from '../../runbooks/format/fill-for-display.ts';
 
 export function viewSystem(folder: DataFolder, judged: JudgedSystem): SystemView {
   const row = withoutInputs(judged);
@@ -133,7 +133,7 @@ function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPla
   const resolver = new ResolvedTargets(runbook.system?.definition ?? null, 'check');
   const places = Object.entries(runbook.system?.definition.places ?? {}).map(([name, place]): SystemPlace => ({
     name,
-    title: fillForDisplay(describePlace(resolver.place(name)), { values, captures: new Set() }),
+    title: fillForDisplay(describePlace(resolver.place(name)), { values }),
     fields: fields(valuesFilledInto(place).map((one) => (one in known ? one : (hosts.get(one) ?? one)))),
   }));
   const loose = fields(valuesOfTargets(runbook).filter((name) => name !== HEALTH_CHECK_ADDRESS));

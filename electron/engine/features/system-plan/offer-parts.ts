@@ -11,7 +11,7 @@ import { hasSystemDumpName, hasOnlySystemData } from '../../backups/contents/sys
 import { backupName, isDated, withoutDates, withoutTags, withoutVersions } from '../../backups/names/series.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { engineOfFormat } from '../../databases/registry.ts';
-import { toWritablePattern } from './writable-text.ts';
+import { toWritablePattern } from '../../base/files/writable-text.ts';
 import { matchesPath } from '../../backups/names/selection.ts';
 
 type Offer = Omit<SystemPart, 'id'>;

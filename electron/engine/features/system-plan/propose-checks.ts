@@ -10,7 +10,7 @@ import { HOUR_MS } from '../../../contract/wording.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { isTransientTable } from '../../backups/names/transient-data.ts';
 import { withoutDates } from '../../backups/names/series.ts';
-import { isWritable } from './writable-text.ts';
+import { isWritable } from '../../base/files/writable-text.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
 const MAX_COUNTED = 3;

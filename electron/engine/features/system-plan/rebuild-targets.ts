@@ -9,7 +9,7 @@ import { escapeTemplate } from '../../runbooks/format/template.ts';
 import { serverOf, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { proposeLogins } from './propose-login.ts';
 import { loginOf, type OutsideSettings, sshAddressOf } from '../../../contract/outside-server.ts';
-import { listOutsideDatabases } from '../../platforms/kubernetes/steps/outside-databases.ts';
+import { listOutsideDatabases } from '../../runbooks/system-file/cluster/outside-databases.ts';
 import { THIS_LAPTOP } from '../../runbooks/system-file/resolved-targets.ts';
 import { engineOfServer, engineOf } from '../../databases/registry.ts';
 import type { Platform, TargetPlan } from '../../platforms/platform.ts';

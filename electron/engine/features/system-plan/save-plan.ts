@@ -7,7 +7,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { rememberFiles, saveRunbook, withRunbooksLast } from '../../runbooks/authoring/save-runbook.ts';
 import type { SystemPlan } from './system-plan.ts';
-import { requireWritable } from './writable-text.ts';
+import { requireWritable } from '../../base/files/writable-text.ts';
 import { parsePlanned, type Untried, writePlan } from './write-plan.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';

@@ -16,7 +16,7 @@ import { formatHours, toAssertions } from './propose-checks.ts';
 import { QueryFailed } from '../../backups/core/restored.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
-import { isWritable, toWritablePattern } from './writable-text.ts';
+import { isWritable, toWritablePattern } from '../../base/files/writable-text.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import type { PartRestore } from '../../../contract/check.ts';
 

@@ -8,7 +8,7 @@ import type { BackupAssignment } from '../../../contract/system-settings.ts';
 import type { RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withMap } from '../../runbooks/authoring/extend-text.ts';
-import { providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
+import { providerSnapshotsOf } from '../../runbooks/system-file/cluster/provider-snapshots.ts';
 import type { BackupSearch, FoundBackups } from '../add-system/found-backups.ts';
 import { mainSettingsOf } from '../system-plan/health-check/plan-health-check.ts';
 import { type OfferedBackup, proposeCovers } from '../system-plan/offer-backups.ts';

@@ -8,7 +8,7 @@ import type { SystemSettings } from '../../../contract/system-settings.ts';
 import { type Backup, isOnCluster, type SystemFile } from '../../../contract/system.ts';
 import { databaseOf } from '../../databases/registry.ts';
 import { pausedServices } from '../../rebuild/paused-workloads.ts';
-import { providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
+import { providerSnapshotsOf } from '../../runbooks/system-file/cluster/provider-snapshots.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { isExcluded } from '../../snapshots/checks/judge-coverage.ts';

@@ -9,9 +9,8 @@ import type { StageRequest } from '../../../contract/stage-request.ts';
 import { isRebuild, stageRequestOf } from '../../../contract/step.ts';
 import { soleValueIn } from '../../recovery/point-selection/copy-values.ts';
 import { paramsOfScope, runbookFolder, valuesOfTargetTests } from '../../recovery/run/manager/start.ts';
-import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { TARGET_CHECK_PREFIX, testedTarget } from '../../runbooks/system-file/derived-checks.ts';
-import { forReadiness, withExposedParams } from '../../runbooks/system-file/open-values.ts';
+import { forReadiness, withExposedParams } from '../../recovery/prepare/open-values.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { describePlace, ResolvedTargets } from '../../runbooks/system-file/resolved-targets.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -23,6 +22,7 @@ import { checkRebuildTarget } from './check-rebuild-target.ts';
 import { inspectTarget } from './look-at-target.ts';
 import { offerDroppedTable } from './offer-dropped-table.ts';
 import { withTargetAccess } from './place-access.ts';
+import { fillForDisplay } from '../../runbooks/format/fill-for-display.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -80,7 +80,7 @@ export async function testTargets(folder: DataFolder, id: string, params: Values
   const mismatch = describeHostMismatch(opened, { ...before, ...given, ...followHost(opened, before, params) });
   const { runbook, params: changed } = forReadiness(read, given);
   const values = valuesFor(folder, runbook, changed).known;
-  const fill = (text: string): string => fillForDisplay(text, { values, captures: new Set() });
+  const fill = (text: string): string => fillForDisplay(text, { values });
   const logins = await testLogins(folder, runbook, changed);
   const knocked = logins.size === 0 ? await Promise.all(listServers(read, fill).map(testTcpPort)) : [];
   const resolver = new ResolvedTargets(runbook.system?.definition ?? null, 'check');

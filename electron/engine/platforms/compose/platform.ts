@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { AbsolutePath, type ComposeProject } from '../../../contract/snapshot.ts';
 import { onHost } from '../../rebuild/on-host.ts';
-import { COMPOSE_MODEL } from './steps/model.ts';
+import { COMPOSE_MODEL } from '../../runbooks/system-file/platforms/compose-model.ts';
 import type { HostAccess, SourceFolder } from '../../snapshots/sources/host-access.ts';
 import { type KeyRequest, prepareReadOnlyKey } from '../../snapshots/sources/read-only-key.ts';
 import { accessTo, type SourceRequest } from '../../snapshots/sources/source-request.ts';

@@ -2,7 +2,7 @@
 import type { Deployment, HostJobs } from '../../../contract/snapshot.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { onHost } from '../../rebuild/on-host.ts';
-import { HOST_JOBS, JOBS_MODEL } from './steps/model.ts';
+import { HOST_JOBS, JOBS_MODEL } from '../../runbooks/system-file/platforms/jobs-model.ts';
 import type { SettingsOf } from '../../runbooks/system-file/platforms/platform-model.ts';
 import { type Candidate, type Discovery, HOST_TARGET } from '../../snapshots/sources/candidate.ts';
 import type { HostAccess } from '../../snapshots/sources/host-access.ts';

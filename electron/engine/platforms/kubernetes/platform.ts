@@ -1,7 +1,7 @@
 /** One namespace of a Kubernetes cluster. */
 import type { KubernetesNamespace } from '../../../contract/snapshot.ts';
 import type { KubernetesSettings } from '../../../contract/system.ts';
-import { KUBERNETES_MODEL } from './steps/model.ts';
+import { KUBERNETES_MODEL } from '../../runbooks/system-file/platforms/kubernetes-model.ts';
 import type { Platform } from '../platform.ts';
 import { KUBERNETES_PLANNING } from './planning.ts';
 import { discoverNamespaces, readClusterInventory } from './read/discover-namespaces.ts';

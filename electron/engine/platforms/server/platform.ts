@@ -4,7 +4,7 @@ import type { WholeServer } from '../../../contract/snapshot.ts';
 import type { TaskContext } from '../../rebuild/task.ts';
 import { onHost } from '../../rebuild/on-host.ts';
 import type { SettingsOf } from '../../runbooks/system-file/platforms/platform-model.ts';
-import { SERVER_MODEL } from './steps/model.ts';
+import { SERVER_MODEL } from '../../runbooks/system-file/platforms/server-model.ts';
 import { type Candidate, type Discovery, HOST_TARGET } from '../../snapshots/sources/candidate.ts';
 import { readHostFacts } from '../../snapshots/sources/host-facts.ts';
 import type { ProductionHost } from '../../snapshots/sources/production-host.ts';

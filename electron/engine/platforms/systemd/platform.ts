@@ -2,7 +2,7 @@
 import type { SystemdServices } from '../../../contract/snapshot.ts';
 import { onHost } from '../../rebuild/on-host.ts';
 import type { SettingsOf } from '../../runbooks/system-file/platforms/platform-model.ts';
-import { SYSTEMD_MODEL } from './steps/model.ts';
+import { SYSTEMD_MODEL } from '../../runbooks/system-file/platforms/systemd-model.ts';
 import { type KeyRequest, prepareReadOnlyKey } from '../../snapshots/sources/read-only-key.ts';
 import { accessTo } from '../../snapshots/sources/source-request.ts';
 import type { Platform } from '../platform.ts';

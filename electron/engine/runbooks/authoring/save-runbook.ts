@@ -7,7 +7,7 @@ import { createFolderDurably, withDiskErrors, writeFileDurably } from '../../bas
 import { attempt } from '../../base/platform/attempt.ts';
 import { RUNBOOK_SUFFIX } from '../format/library.ts';
 import { readRunbookBytes } from '../format/read-runbook.ts';
-import { lintRunbook } from '../format/lint.ts';
+import { lintRunbook, type LintOptions } from '../format/lint.ts';
 import { parseOutline } from '../format/outline.ts';
 import { parseOrReuse } from '../format/parse-recent.ts';
 import type { LintFinding, Runbook } from '../../../contract/runbook.ts';
@@ -74,11 +74,11 @@ interface CheckedText {
 }
 
 /** Lints and parses a runbook that is not saved yet. */
-export function checkRunbookText(text: string, path: string | null, at: Date): CheckedText {
+export function checkRunbookText(text: string, path: string | null, options: LintOptions): CheckedText {
   const bytes = Buffer.from(text);
   const file = path ?? 'unsaved.runbook.md';
-  const { id, findings } = lintRunbook(bytes, file, { at });
-  return { id, findings, runbook: parseOrReuse(bytes, file).runbook };
+  const { id, findings } = lintRunbook(bytes, file, options);
+  return { id, findings, runbook: parseOrReuse(options.platforms, bytes, file).runbook };
 }
 
 /** Returns the text without the `unreviewed` flags of its steps. */

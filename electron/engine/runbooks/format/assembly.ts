@@ -28,6 +28,7 @@ import { findSystem, type SystemLookup } from '../system-file/read-system.ts';
 import { withSharedFront } from '../system-file/shared-values.ts';
 import { findImpliedStep, IMPLIED_VERBS, type ImpliedVerb } from '../system-file/rebuild/implied-steps.ts';
 import { moveEndOfRecovery } from '../system-file/rebuild/script-steps.ts';
+import type { PlatformSteps } from '../system-file/platforms/platform-steps.ts';
 
 export interface Assembled {
   /** The blocks that could be parsed, or null if the front matter is invalid. */
@@ -76,17 +77,20 @@ export class Assembly {
   private hasInvalidList = false;
   private id: string | null = null;
   private lookup: SystemLookup = { system: null, faults: [], digests: {} };
-  private joiner = new SystemJoiner(null, this.findings);
+  private joiner: SystemJoiner;
   private ownParams: string[] = [];
 
   private readonly outline: Outline;
   private readonly path: string;
   private readonly readBeside: ReadBeside;
+  private readonly platforms: PlatformSteps;
 
-  constructor(outline: Outline, path: string, readBeside: ReadBeside) {
+  constructor(outline: Outline, path: string, readBeside: ReadBeside, platforms: PlatformSteps) {
     this.outline = outline;
     this.path = path;
     this.readBeside = readBeside;
+    this.platforms = platforms;
+    this.joiner = new SystemJoiner(null, platforms, this.findings);
   }
 
   /** The result has no digest yet, because the digest also covers the system file. */
@@ -207,7 +211,7 @@ export class Assembly {
     const { system, faults } = this.lookup;
     for (const { file, line, rule, message, fix } of faults)
       this.findings.push(errorAt(locate(['system']), rule, `In ${file}, line ${line}: ${message}`, fix));
-    this.joiner = new SystemJoiner(system, this.findings);
+    this.joiner = new SystemJoiner(system, this.platforms, this.findings);
     this.ownParams = isRecord(own['params']) ? Object.keys(own['params']) : [];
     return system === null ? own : withSharedFront(own, system);
   }

@@ -40,12 +40,13 @@ export function planAddition(
   from: string,
   sources: PlanSources,
 ): { plan: AddPlan; place: RunbookPlace; survey: Survey; former: Addition | undefined; superseded: Addition[] } {
-  const { journal, dataDir, clock } = sources;
+  const { journal, dataDir, clock, platforms } = sources;
   const former = readAdditions(journal).find((one) => one.from === from);
   const isOnlyCopy = former?.copy != null && !existsSync(from);
   const place = isOnlyCopy ? { folder: folderOf(former, dataDir), file: former.file } : placeOf(from, dataDir);
-  const entries = readEntries(place);
+  const entries = readEntries(platforms, place);
   const linted = lintPaths(place.file === null ? [place.folder] : entries.map(({ path }) => path), {
+    platforms,
     at: new Date(clock.now()),
   }).files;
   if (linted.length === 0)

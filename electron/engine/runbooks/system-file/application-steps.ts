@@ -21,6 +21,7 @@ import { compileStep } from './compile.ts';
 import { NoHealthCheckTarget, DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll, WHAT_TO_ADD } from './health-check.ts';
 import { listSkipped, selectChecks } from './select-checks.ts';
 import { authOf } from './health-check-token.ts';
+import type { PlatformSteps } from './platforms/platform-steps.ts';
 
 const SCRATCH = 'started_application';
 const TITLE = 'the application, running on this laptop without network access';
@@ -32,6 +33,7 @@ const LIVE_ONLY = /^(?:at|undo|alternate|needs_alive|timeout|quiet_alarm|attach|
 
 interface RehearsalContext {
   resolver: ResolvedTargets;
+  platforms: PlatformSteps;
   system: System;
   before: readonly Step[];
 }
@@ -40,10 +42,8 @@ interface RehearsalContext {
  * Also starts the application if no `start` step can do so.
  * @throws NoSandbox
  */
-export function compileApplicationCheck(
-  written: WrittenStepOf<'check'>,
-  { resolver, system, before }: RehearsalContext,
-): StepBlock {
+export function compileApplicationCheck(written: WrittenStepOf<'check'>, context: RehearsalContext): StepBlock {
+  const { resolver, system, before } = context;
   const { application } = system.definition;
   const works = mainCheckOf(system.definition);
   if (application === undefined || works === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
@@ -72,7 +72,7 @@ export function compileApplicationCheck(
   const asks = {
     budget: question.within,
     ...commonFields(written),
-    verify: placedVerify(written, resolver),
+    verify: placedVerify(written, context),
     wait_until: { ...question, run, on: THIS_LAPTOP },
   };
   resolver.scratch[SCRATCH] = { kind: 'directory', temporary: true };
@@ -82,8 +82,8 @@ export function compileApplicationCheck(
       ? block
       : StepBlock.parse({ ...block, implied_checks: [{ title: titleOfCheck(works) }, ...skipped] });
   if (starter === undefined)
-    return withRows(compileApplicationStep({ ...asks, ...starts }, STARTS_APPLICATION, resolver));
-  const block = withRows(compileApplicationStep({ ...asks, kind: 'wait' }, ASKS_APPLICATION, resolver));
+    return withRows(compileApplicationStep({ ...asks, ...starts }, STARTS_APPLICATION, context));
+  const block = withRows(compileApplicationStep({ ...asks, kind: 'wait' }, ASKS_APPLICATION, context));
   const isUp = {
     run: ['test', '-e', `${folder}/up`],
     every: '1s',
@@ -92,7 +92,7 @@ export function compileApplicationCheck(
   starter.rehearsed = compileApplicationStep(
     { ...commonFields(starter.block), ...starts, wait_until: isUp },
     STARTS_APPLICATION,
-    resolver,
+    context,
   );
   return block;
 }
@@ -123,8 +123,11 @@ function findTemplate(before: readonly Step[], when: string | undefined): Step |
  * The step's other assertions run on their own targets.
  * @throws NoSandbox
  */
-function placedVerify({ id, on, verify }: WrittenStepOf<'check'>, resolver: ResolvedTargets): StepBlock['verify'] {
-  return verify && compileStep({ id, kind: 'wait', on, verify }, resolver).verify;
+function placedVerify(
+  { id, on, verify }: WrittenStepOf<'check'>,
+  { resolver, platforms }: RehearsalContext,
+): StepBlock['verify'] {
+  return verify && compileStep({ id, kind: 'wait', on, verify }, resolver, platforms).verify;
 }
 
 function commonFields(step: object): Record<string, unknown> {
@@ -133,7 +136,7 @@ function commonFields(step: object): Record<string, unknown> {
   );
 }
 
-function compileApplicationStep(fields: object, does: string, resolver: ResolvedTargets): StepBlock {
-  const block = compileStep(WrittenStep.parse(fields), resolver);
+function compileApplicationStep(fields: object, does: string, { resolver, platforms }: RehearsalContext): StepBlock {
+  const block = compileStep(WrittenStep.parse(fields), resolver, platforms);
   return { ...block, at: { name: 'application', title: TITLE, does, confined: true } };
 }

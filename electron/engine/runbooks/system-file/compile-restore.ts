@@ -13,10 +13,7 @@ import { engineOf, type BoundDatabase, databaseOf } from '../../databases/regist
 import { probeOfBackup } from './backups.ts';
 import { kindOf } from './targets/behaviour-of.ts';
 import { isVeleroPath } from '../../../contract/velero.ts';
-import { veleroActions } from '../../platforms/kubernetes/steps/velero-actions.ts';
 import { TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
-import { withClaimPod } from '../../platforms/kubernetes/steps/claim-actions.ts';
-import { GROUP_MAP, USER_MAP } from '../../platforms/systemd/steps/systemd-target.ts';
 import { machineOf, ResolvedTargets, sshHostOf } from './resolved-targets.ts';
 import type { StepPlacer } from './step-placer.ts';
 import type { LoadTarget } from '../../databases/core/load-target.ts';
@@ -24,6 +21,8 @@ import { planLoad } from '../../databases/plan-load.ts';
 import { modelOf } from './platforms/models.ts';
 import { usualPathOfVolume } from './rebuild/data-of-target.ts';
 import { secretsOfProbe } from '../format/probe-secrets.ts';
+import { GROUP_MAP, USER_MAP } from './rebuild/rebuild-target.ts';
+import type { PlatformSteps } from './platforms/platform-steps.ts';
 
 type Restore = WrittenStepOf<'restore'>;
 
@@ -32,6 +31,7 @@ const FOLDER_INPUT = { data: "a tar archive of the folder's contents", others: [
 export function compileRestore(
   step: Restore,
   placer: StepPlacer,
+  platforms: PlatformSteps,
 ): Pick<Restore, 'needs_alive'> & { actions: StepAction[] } {
   const backup = findBackup(step, placer.resolver);
   const place = placer.place();
@@ -94,7 +94,7 @@ export function compileRestore(
   return {
     actions: [
       stageAction(stage, loadTarget),
-      ...loadActions(stage, loadTarget, placer),
+      ...loadActions(stage, loadTarget, placer, platforms),
       ...unsealingAfter(step, placer),
     ],
     needs_alive: needed.length === 0 ? undefined : [...new Set(needed)],
@@ -105,9 +105,17 @@ export function compileRestore(
 const unsealingAfter = (step: Restore, placer: StepPlacer): StepAction[] =>
   step.new_host === true ? [] : unsealActions(placer, placer.place());
 
-function loadActions({ backup }: StageRequest, target: LoadTarget, placer: StepPlacer): StepAction[] {
-  if (isVeleroPath(backup.only)) return veleroActions(placer, target);
-  return withClaimPod(placer, placer.place(), planLoad(target));
+function loadActions(
+  stage: StageRequest,
+  target: LoadTarget,
+  placer: StepPlacer,
+  platforms: PlatformSteps,
+): StepAction[] {
+  for (const platform of Object.values(platforms)) {
+    const actions = platform.load?.(stage, target, placer) ?? null;
+    if (actions !== null) return actions;
+  }
+  return planLoad(target);
 }
 
 function restoreKindOf({ name, definition }: ResolvedTarget): RestoreKind {

@@ -19,8 +19,9 @@ import { compileStopOrStart } from './stop-and-start.ts';
 import { HEALTH_CHECK } from '../../../contract/application.ts';
 import { asWaitStep, checkActions, isHealthCheckStep, runsOnce, selectAskedChecks } from './health-check.ts';
 import { scriptModes } from './rebuild/script-steps.ts';
-import { ownerOfTarget } from '../../platforms/kubernetes/steps/database-owners.ts';
+import { ownerOfTarget } from './cluster/database-owners.ts';
 import { systemName } from '../../../contract/wording.ts';
+import type { PlatformSteps } from './platforms/platform-steps.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -33,7 +34,7 @@ const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = {
 };
 
 /** @throws TargetError, or NoSandbox in a rehearsal. */
-export function compileStep(written: WrittenStep, resolver: ResolvedTargets): StepBlock {
+export function compileStep(written: WrittenStep, resolver: ResolvedTargets, platforms: PlatformSteps): StepBlock {
   if (isHealthCheckStep(written, resolver.system)) return compileHealthChecks(written, resolver);
   if (written.kind === 'check' && written.checks !== undefined)
     throw new TargetError(
@@ -41,7 +42,7 @@ export function compileStep(written: WrittenStep, resolver: ResolvedTargets): St
       `Set check: ${HEALTH_CHECK}, and list the checks in the system file.`,
       ['checks'],
     );
-  return compileWith(written, resolver, compileWork);
+  return compileWith(written, resolver, (step, placer) => compileWork(step, placer, platforms));
 }
 
 function compileHealthChecks(written: WrittenStepOf<'check'>, resolver: ResolvedTargets): StepBlock {
@@ -57,7 +58,11 @@ function compileHealthChecks(written: WrittenStepOf<'check'>, resolver: Resolved
   });
 }
 
-function compileWith(written: WrittenStep, resolver: ResolvedTargets, work: typeof compileWork): StepBlock {
+function compileWith(
+  written: WrittenStep,
+  resolver: ResolvedTargets,
+  work: (step: WrittenStep, placer: StepPlacer) => Fields,
+): StepBlock {
   const step = resolver.isRehearsal ? withRehearsalCommand(written) : written;
   const verb = step.kind === 'rebuild' ? step.do : undefined;
   const on = step.kind === 'rebuild' ? requireSnapshots(resolver.system).settings.on : step.on;
@@ -114,7 +119,7 @@ function commandIn({ run, pipe, modes }: Fields): unknown {
   return pipe === undefined && isRecord(modes) ? modes['rehearsal'] : { pipe };
 }
 
-function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
+function compileWork(step: WrittenStep, placer: StepPlacer, platforms: PlatformSteps): Fields {
   switch (step.kind) {
     case 'run':
     case 'secret':
@@ -129,7 +134,7 @@ function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
       const { system, isRehearsal } = placer.resolver;
       const owner = step.new_host === true && !isRehearsal ? ownerOfTarget(system, step.on) : undefined;
       if (owner !== undefined) return { ...written, ...options, ...leaveToOwner(step, owner) };
-      const { actions, needs_alive } = compileRestore(step, placer);
+      const { actions, needs_alive } = compileRestore(step, placer, platforms);
       return { kind: 'run', ...written, ...options, needs_alive, ...withActions(step, actions, placer) };
     }
     case 'restore-rds':
@@ -146,7 +151,7 @@ function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
         do: undefined,
         url: undefined,
         ...scriptModes(placer.resolver.system, step.do),
-        ...withActions(step, compileRebuild(step.do, placer, step), placer),
+        ...withActions(step, compileRebuild(step.do, placer, platforms, step), placer),
       };
     case 'check': {
       const isBuiltIn = step.check === STORED_DATA_CHECK && placer.resolver.system?.stored_data !== undefined;

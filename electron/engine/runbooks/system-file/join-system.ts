@@ -22,24 +22,27 @@ import { digestProcedure } from './procedure-digest.ts';
 import { defaultsOf } from './health-check-address.ts';
 import { expectsContent, isHealthCheckStep, withOwnPage } from './health-check.ts';
 import { ownPathOf } from './rebuild/data-of-target.ts';
+import type { PlatformSteps } from './platforms/platform-steps.ts';
 
 export class SystemJoiner {
   readonly #system: System | null;
+  readonly #platforms: PlatformSteps;
   readonly #findings: LintFinding[];
   readonly #live: ResolvedTargets;
   readonly #steps = new Map<StepBlock, { written: WrittenStep; locate: FieldLocator }>();
   readonly #checks: WrittenCheck[] = [];
 
   /** @param findings Receives compilation errors. */
-  constructor(system: System | null, findings: LintFinding[]) {
+  constructor(system: System | null, platforms: PlatformSteps, findings: LintFinding[]) {
     this.#system = system;
+    this.#platforms = platforms;
     this.#findings = findings;
     this.#live = new ResolvedTargets(system?.definition ?? null, 'live');
   }
 
   /** Returns null if the step is invalid. */
   step(written: WrittenStep, locate: FieldLocator): StepBlock | null {
-    const block = this.#trying(locate, () => compileStep(written, this.#live));
+    const block = this.#trying(locate, () => compileStep(written, this.#live, this.#platforms));
     if (block !== null) this.#steps.set(block, { written, locate });
     return block;
   }
@@ -67,10 +70,7 @@ export class SystemJoiner {
     for (const step of runbook.steps) {
       const read = this.#steps.get(step.block);
       // Without a system file, the only possible target is this laptop.
-      if (read !== undefined && (this.#system !== null || step.block.at !== undefined))
-        this.#trying(read.locate, () =>
-          rehearseStep(step, read.written, { resolver, checks: this.#checks, before, system: this.#system }),
-        );
+      if (this.#system !== null || step.block.at !== undefined) this.#rehearse(step, resolver, before);
       const hasAddress = (written: WrittenStep): boolean =>
         step.block.at !== undefined || namesPlace(written) || isHealthCheckStep(written, this.#live.system);
       if (read !== undefined && this.#system !== null && hasAddress(read.written)) step.written = read.written;
@@ -138,16 +138,19 @@ export class SystemJoiner {
     if (!isRebuild({ steps }) || resolver.hosted === undefined) return null;
     const before: Step[] = [];
     for (const step of steps) {
-      const read = this.#steps.get(step.block);
       const copy: Step = { ...step, rehearsed: undefined };
-      if (read !== undefined)
-        this.#trying(read.locate, () =>
-          rehearseStep(copy, read.written, { resolver, checks: this.#checks, before, system: this.#system }),
-        );
+      this.#rehearse(copy, resolver, before);
       if (JSON.stringify(copy.rehearsed) !== JSON.stringify(step.rehearsed)) step.hosted = copy.rehearsed ?? step.block;
       before.push(copy);
     }
     return resolver;
+  }
+
+  #rehearse(step: Step, resolver: ResolvedTargets, before: readonly Step[]): void {
+    const read = this.#steps.get(step.block);
+    if (read === undefined) return;
+    const context = { resolver, platforms: this.#platforms, checks: this.#checks, before, system: this.#system };
+    this.#trying(read.locate, () => rehearseStep(step, read.written, context));
   }
 
   #trying<T>(locate: FieldLocator, spell: () => T): T | null {

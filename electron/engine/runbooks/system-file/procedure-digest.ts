@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { type ListedCheck, listHealthChecks, toWorks } from '../../../contract/health-checks.ts';
 import { isOnCluster, type SystemFile, usesRootlessDocker } from '../../../contract/system.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
-import { listOutsideDatabases } from '../../platforms/kubernetes/steps/outside-databases.ts';
+import { listOutsideDatabases } from './cluster/outside-databases.ts';
 import { fillValues, hostOf, withHost } from './health-check-address.ts';
 
 const FOR_PEOPLE: ReadonlySet<WrittenStep['kind']> = new Set(['manual', 'approve', 'notify']);

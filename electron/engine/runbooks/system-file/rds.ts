@@ -4,7 +4,7 @@ import { type AwsRegion, describeRdsRestore, RDS_TEST_HOST, type RdsRestore } fr
 import type { StepAction } from '../../../contract/step.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import type { WrittenRdsCheck, WrittenStepOf } from '../../../contract/written-step.ts';
-import { listRdsSources } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
+import { listRdsSources } from './cluster/provider-snapshots.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
 import { probeOfRestoredData } from './snapshot-checks.ts';
 import { StepPlacer } from './step-placer.ts';

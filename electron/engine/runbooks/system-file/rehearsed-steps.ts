@@ -9,11 +9,13 @@ import { isHealthCheckStep, NoHealthCheckTarget } from './health-check.ts';
 import { compileApplicationCheck } from './application-steps.ts';
 import type { System } from './system.ts';
 import { valuesFilledInto } from '../format/template.ts';
+import type { PlatformSteps } from './platforms/platform-steps.ts';
 
 export const OF_CHECK_ALONE = /^(?:id|title|severity|expires|remedy|suspects|needs_alive|covers|target)$/u;
 
 interface RehearsalContext {
   resolver: ResolvedTargets;
+  platforms: PlatformSteps;
   checks: readonly WrittenCheck[];
   before: readonly Step[];
   system: System | null;
@@ -23,13 +25,10 @@ interface RehearsalContext {
  * Sets `rehearsed` if it differs from the live block.
  * @throws TargetError
  */
-export function rehearseStep(
-  step: Step,
-  written: WrittenStep,
-  { resolver, checks, before, system }: RehearsalContext,
-): void {
+export function rehearseStep(step: Step, written: WrittenStep, context: RehearsalContext): void {
+  const { resolver, before } = context;
   if (isLeftOut(step.block)) return;
-  const block = inSandbox(step.block, written, { resolver, checks, before, system });
+  const block = inSandbox(step.block, written, context);
   const missing = resolver.system === null ? undefined : findOmittedDependency(block, before);
   const rehearsed = missing === undefined ? block : notVerified(step.block, `A rehearsal of step ${missing}.`);
   if (JSON.stringify(rehearsed) !== JSON.stringify(step.block)) step.rehearsed = rehearsed;
@@ -41,13 +40,13 @@ export const isLeftOut = ({ modes }: StepBlock): boolean =>
 function inSandbox(
   live: StepBlock,
   written: WrittenStep,
-  { resolver, checks, before, system }: RehearsalContext,
+  { resolver, platforms, checks, before, system }: RehearsalContext,
 ): StepBlock {
   try {
     const hasNothingToAsk = resolver.hosted === undefined && resolver.system?.rehearsal?.works === undefined;
     if (system !== null && isHealthCheckStep(written, resolver.system) && hasNothingToAsk)
-      return compileApplicationCheck(written, { resolver, system, before });
-    const block = compileStep(written, resolver);
+      return compileApplicationCheck(written, { resolver, platforms, system, before });
+    const block = compileStep(written, resolver, platforms);
     const check = block.kind === 'check' ? checks.find(({ id }) => id === block.check) : undefined;
     if (block.kind !== 'check' || check === undefined || !namesPlace(check)) return block;
     const fields = Object.entries(compileCheck(check, resolver)).filter(([field]) => !OF_CHECK_ALONE.test(field));

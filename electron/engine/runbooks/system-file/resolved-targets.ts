@@ -10,8 +10,8 @@ import { ASK_CLUSTER, PINNED_FIELDS } from './targets/kubernetes.ts';
 import { parentNameOf } from './targets/parent-name.ts';
 import { THROWAWAY_LOGIN, throwawayHost } from './targets/throwaway-host.ts';
 import { TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
-import { listOutsideDatabases } from '../../platforms/kubernetes/steps/outside-databases.ts';
-import { databasePodName, inDatabasePod, sandboxClusterOf } from '../../platforms/kubernetes/steps/sandbox-cluster.ts';
+import { listOutsideDatabases } from './cluster/outside-databases.ts';
+import { databasePodName, inDatabasePod, sandboxClusterOf } from './cluster/sandbox-cluster.ts';
 import { modelOf } from './platforms/models.ts';
 import type { PlatformModel } from './platforms/platform-model.ts';
 

@@ -6,7 +6,7 @@ import type { Step } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import { checkIdOfBackup, type SystemFile } from '../../../contract/system.ts';
-import { listRdsSources, providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
+import { listRdsSources, providerSnapshotsOf } from './cluster/provider-snapshots.ts';
 import { engineOfKind, databaseOf } from '../../databases/registry.ts';
 import { restoredTargetOf } from './rebuild/data-of-target.ts';
 import type { ResolvedTargets } from './resolved-targets.ts';

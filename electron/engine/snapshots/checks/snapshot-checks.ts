@@ -56,7 +56,7 @@ import { howToExclude } from '../../../contract/setup-commands.ts';
 import { readExcludeRules } from './comparison/exclude-rules.ts';
 import type { KnownData } from './comparison/unrestored-dumps.ts';
 import { judgeBucketCopies } from './judge-bucket-copies.ts';
-import { listOwnedItems, withoutOwnedDatabases } from '../../platforms/kubernetes/steps/database-owners.ts';
+import { listOwnedItems, withoutOwnedDatabases } from '../../runbooks/system-file/cluster/database-owners.ts';
 
 type OfSystem = Pick<Runbook, 'system'>;
 type SnapshotProbe = ProbeOf<'snapshot'>;

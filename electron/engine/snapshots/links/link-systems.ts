@@ -32,10 +32,10 @@ import {
   type DatabaseOwners,
   databaseOwnersOf,
   ownerOfDatabase,
-} from '../../platforms/kubernetes/steps/database-owners.ts';
+} from '../../runbooks/system-file/cluster/database-owners.ts';
 import { findManagedDomain, outsideDatabaseNeedsOf } from './outside-databases.ts';
 import type { SnapshotSettings } from '../../../contract/system.ts';
-import { providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
+import { providerSnapshotsOf } from '../../runbooks/system-file/cluster/provider-snapshots.ts';
 
 export interface LinkedSystem {
   system: string;

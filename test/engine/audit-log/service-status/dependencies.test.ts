@@ -5,10 +5,10 @@ import {
   blocksRecovery,
   listDependencies,
 } from '../../../../electron/engine/audit-log/service-status/dependencies.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { lanterns } from '../../../support/lanterns.ts';
 import { block } from '../../runbooks/format/compose.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 function runbook(body: string, front = ''): Runbook {
   const checks =

@@ -7,7 +7,6 @@ import { plan, printPlan } from '../../../../electron/engine/backups/plan/plan.t
 import { parseTarget } from '../../../../electron/engine/backups/restore/restore-target.ts';
 import { canKeepOwners } from '../../../../electron/engine/backups/restore/target-server.ts';
 import { directTarget } from '../../../../electron/engine/backups/commands/load-commands.ts';
-import { fillForDisplay } from '../../../../electron/engine/recovery/run/rules/template-variables.ts';
 import type { LoadTarget } from '../../../../electron/engine/databases/core/load-target.ts';
 import { planLoad } from '../../../../electron/engine/databases/plan-load.ts';
 import {
@@ -16,6 +15,7 @@ import {
   ResolvedTargets,
 } from '../../../../electron/engine/runbooks/system-file/resolved-targets.ts';
 import { withoutEmptyOptions } from '../../../../electron/engine/runbooks/format/template.ts';
+import { fillForDisplay } from '../../../../electron/engine/runbooks/format/fill-for-display.ts';
 
 const OWNED: OwnedDump = {
   form: 'archive',
@@ -138,7 +138,7 @@ describe.each([
     const { argv } = wrapForTarget(place, { argv: [program], env: {} });
     expect(withoutEmptyOptions(argv, values).join(' ')).not.toMatch(/--(?:host|port|user|config)/u);
     expect(withoutEmptyOptions(argv, { ...values, user: 'kim' }).join(' ')).toContain('--user');
-    expect(fillForDisplay(describePlace(place), { values, captures: new Set() })).toMatch(
+    expect(fillForDisplay(describePlace(place), { values })).toMatch(
       /^(?:the database shop|MongoDB at mongodb:\/\/db1)(?:$|, on )/u,
     );
   });

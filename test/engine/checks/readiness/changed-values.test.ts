@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { findChangedValues } from '../../../../electron/engine/checks/readiness/changed-values.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { wikiRunbook, wikiStep } from '../../../support/command-folder.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 const PARAMS = `params:
   drive: { type: string, default: /media/drive }

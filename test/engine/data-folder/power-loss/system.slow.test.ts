@@ -3,7 +3,6 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { editSystem } from '../../../../electron/engine/features/editing/edit-system.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { BY, SYSTEM_EDIT } from '../../../support/record/kept-work.ts';
 import {
   afterRestart,
@@ -13,6 +12,7 @@ import {
   type PowerCuts,
 } from '../../../support/record/power-cuts.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 /** Number of acknowledgements after which each stage is complete. */
 const SAVED = 1;

@@ -6,7 +6,7 @@ import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { savePlan } from '../../../../electron/engine/features/system-plan/save-plan.ts';
 import { LiveObject } from '../../../../electron/engine/platforms/kubernetes/read/kubectl.ts';
 import { ancestorsOf } from '../../../../electron/engine/runbooks/format/rules/order-rules.ts';
-import { runbookForMode } from '../../../../electron/engine/runbooks/system-file/for-mode.ts';
+import { runbookForMode } from '../../../../electron/engine/recovery/prepare/for-mode.ts';
 import { isLeftOut } from '../../../../electron/engine/runbooks/system-file/rehearsed-steps.ts';
 import { proposeAdoption } from '../../../support/adopted.ts';
 import { commandFolder, errorOf } from '../../../support/command-folder.ts';

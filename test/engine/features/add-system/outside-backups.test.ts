@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { OutsideSettings } from '../../../../electron/contract/outside-server.ts';
 import { VELERO_CRD } from '../../../../electron/contract/velero.ts';
 import { planRebuild } from '../../../../electron/engine/features/system-plan/plan-rebuild.ts';
-import { findSandboxObstacle } from '../../../../electron/engine/platforms/kubernetes/steps/sandbox-cluster.ts';
+import { findSandboxObstacle } from '../../../../electron/engine/runbooks/system-file/cluster/sandbox-cluster.ts';
 import { judgeWithProviderSnapshots } from '../../../../electron/engine/snapshots/checks/judge-provider-snapshots.ts';
 import { withVeleroNeed } from '../../../../electron/engine/snapshots/links/cluster-links.ts';
 import { linkSystems } from '../../../../electron/engine/snapshots/links/link-systems.ts';

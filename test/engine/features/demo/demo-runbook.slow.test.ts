@@ -9,9 +9,9 @@ import { toDemoRunbook } from '../../../../electron/engine/features/demo/example
 import { openConsoleEngine } from '../../../../electron/engine/window-api/page-engine.ts';
 import { commandLinesOf } from '../../../../electron/engine/runbooks/format/commands.ts';
 import { valueTypes } from '../../../../electron/engine/runbooks/format/expression.ts';
-import { findRunbook } from '../../../../electron/engine/runbooks/format/library.ts';
 import { callEngine } from '../../../support/call-engine.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
+import { findRunbook } from '../../../support/load-runbook.ts';
 
 const { node, launcher, runbooks } = findInstallation();
 

@@ -8,11 +8,11 @@ import { systemClock } from '../../../../electron/engine/base/platform/clock.ts'
 import { type DataFolder, openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { openDraft } from '../../../../electron/engine/features/editor/open-draft.ts';
 import { saveDraft } from '../../../../electron/engine/features/editor/save-draft.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../../electron/engine/runbooks/format/rules/order-rules.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
 import { newDraft, openSaved, planIn, stepOf, temporaryFolder } from '../../../support/drafts.ts';
 import { sampleShop, sampleShopFiles } from '../../rebuild/sample-shop.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 function laptop() {
   const cli = commandFolder();

@@ -6,9 +6,9 @@ import { expect, it } from 'vitest';
 import type { Draft, Item, Passage } from '../../../../electron/contract/editor/draft.ts';
 import * as edits from '../../../../electron/contract/editor/edits.ts';
 import { toPassage } from '../../../../electron/contract/editor/passages.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { ROOT } from '../../../../scripts/places.mjs';
 import { newDraft, openSaved, planIn, saveIn, stepOf, temporaryFolder } from '../../../support/drafts.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 const HEAD = '| Action | Owner | Time |\n| - | - | - |';
 /** Each `W` becomes a word that occurs nowhere else. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { screenSteps } from '../../../../electron/engine/features/recovery-plan/screen-steps.ts';
-import { type PrintedStep, printedStep } from '../../../../electron/engine/features/recovery-script/printed-step.ts';
+import { type PrintedStep, printedStep } from '../../../../electron/engine/script-writer/printed-step.ts';
 
 function screen(fields: Partial<PrintedStep>) {
   const stages = [{ title: 'Restore', steps: [printedStep('Load', fields)] }];

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { KIT_PATHS, secretPath } from '../../../../electron/engine/runbooks/kit/kit-layout.ts';
 import { encryptTo } from '../../../../electron/engine/snapshots/store/key.ts';
-import { printedStep } from '../../../../electron/engine/features/recovery-script/printed-step.ts';
+import { printedStep } from '../../../../electron/engine/script-writer/printed-step.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
 import { SAMPLE_KEY, SAMPLE_RECIPIENT } from '../../../support/snapshots.ts';
 import { flatSteps, followSteps, stepsIn, writeStepFiles } from '../../../support/printed-steps.ts';

@@ -5,7 +5,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { printedStep } from '../../../../electron/engine/features/recovery-script/printed-step.ts';
+import { printedStep } from '../../../../electron/engine/script-writer/printed-step.ts';
 import { type CommandFolder, commandFolder } from '../../../support/command-folder.ts';
 import { type MariaDbSource, startMariaDbSource } from '../../../support/mariadb.ts';
 import { type Source, startSource } from '../../../support/postgres.ts';

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { printedStep } from '../../../../electron/engine/features/recovery-script/printed-step.ts';
+import { printedStep } from '../../../../electron/engine/script-writer/printed-step.ts';
 import { type CommandFolder, commandFolder } from '../../../support/command-folder.ts';
 import { rebuildFiles } from '../../../support/rebuild-files.ts';
 import { shippedRunbooks } from '../../../support/shipped-runbooks.ts';

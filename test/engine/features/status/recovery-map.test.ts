@@ -17,10 +17,10 @@ import {
 import { fillRunbook } from '../../../../electron/engine/features/status/filled-runbook.ts';
 import { buildChain } from '../../../../electron/engine/features/status/map/chain.ts';
 import { findLoops } from '../../../../electron/engine/features/status/map/loops.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { type CommandFolder, commandFolder } from '../../../support/command-folder.ts';
 import { addSmallSystem } from '../../../support/small-systems.ts';
 import { runbookText, systemText } from '../../../support/system-folder.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 const Status = z.object({ map: RecoveryMap, findings: z.array(Finding) });
 

@@ -6,8 +6,7 @@ import { stageRequestOf } from '../../../../electron/contract/step.ts';
 import { SystemFile } from '../../../../electron/contract/system.ts';
 import { DAY_MS } from '../../../../electron/contract/wording.ts';
 import { findDueRehearsal, pruneUnneeded } from '../../../../electron/engine/features/nightly/night-snapshots.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
-import { runbookForMode } from '../../../../electron/engine/runbooks/system-file/for-mode.ts';
+import { runbookForMode } from '../../../../electron/engine/recovery/prepare/for-mode.ts';
 import { listAttempts } from '../../../../electron/engine/features/status/rehearsals.ts';
 import { recordNightlyRehearsal } from '../../../../electron/engine/rebuild/nightly-rehearsals.ts';
 import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
@@ -21,6 +20,7 @@ import { sampleKubernetesReading } from '../../../support/kubernetes-snapshots.t
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { estimateRecovery } from '../../../../electron/engine/recovery/run/rules/estimate-recovery.ts';
 import { expectDurations, findRehearsedTimes } from '../../../../electron/engine/recovery/run/rules/rehearsed-times.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 useCheapScryptStandIn();
 

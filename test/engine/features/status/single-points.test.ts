@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { parseMountTable } from '../../../../electron/engine/base/files/mount-table.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { fillRunbook } from '../../../../electron/engine/features/status/filled-runbook.ts';
 import { findSinglePoints } from '../../../../electron/engine/features/status/single-points.ts';
 import { runbookText, systemText } from '../../../support/system-folder.ts';
 import { toSinglePoints } from '../../../../electron/contract/single-points.ts';
 import { describeFinding, type Finding } from '../../../../electron/contract/findings.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'single-points-')));
 afterAll(() => rmSync(root, { recursive: true }));

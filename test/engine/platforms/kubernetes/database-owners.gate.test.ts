@@ -9,8 +9,7 @@ import { proposeOwners } from '../../../../electron/engine/features/add-system/d
 import { mapHostsOfNamespace } from '../../../../electron/engine/features/start-incident/moved-hosts.ts';
 import { listGaps } from '../../../../electron/engine/platforms/kubernetes/measure/gaps.ts';
 import { lintDraft } from '../../../../electron/engine/runbooks/format/lint.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
-import { runbookForMode } from '../../../../electron/engine/runbooks/system-file/for-mode.ts';
+import { runbookForMode } from '../../../../electron/engine/recovery/prepare/for-mode.ts';
 import {
   type LinkedSystem,
   linkSystems,
@@ -20,6 +19,7 @@ import { listDatabaseNotes } from '../../../../electron/engine/snapshots/links/o
 import { rebuildFiles } from '../../../support/rebuild-files.ts';
 import { sampleImage, sampleReading, sampleWorkload } from '../../../support/snapshots.ts';
 import { liveDeployment, readCaptured, variables } from './read/captured-namespace.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 const ADDRESS = '192.0.2.10';
 const OWNERS = { shop: 'db' };

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { listPendingInputs } from '../../../../electron/engine/recovery/run/manager/pending-inputs.ts';
-import { lintPaths } from '../../../../electron/engine/runbooks/format/lint.ts';
 import { finish, openLab, type RunLab, step } from '../../../support/run-lab.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { lintPaths } from '../../../support/load-runbook.ts';
 
 useCheapScryptStandIn();
 

@@ -1,5 +1,6 @@
 /** Builds minimal runbooks so that a test only has to specify what it cares about. */
-import { parseRunbook, type ParsedRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
+import type { ParsedRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 const FRONT = `blackstart: 1
 id: sample

@@ -5,8 +5,8 @@ import { formatBlock, formatYaml } from '../../../../electron/engine/runbooks/au
 import { listDraftFaults } from '../../../../electron/engine/runbooks/format/drafts/draft-faults.ts';
 import { isExampleValue } from '../../../../electron/engine/runbooks/format/drafts/example-values.ts';
 import { isReadOnly } from '../../../../electron/engine/runbooks/format/drafts/read-only-commands.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
-import { runbookForMode } from '../../../../electron/engine/runbooks/system-file/for-mode.ts';
+import { runbookForMode } from '../../../../electron/engine/recovery/prepare/for-mode.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 const TENANT = { type: 'string', prompt: 'tenant', default: 'live', rehearsal: 'live-copy' };
 /** As earlier releases wrote it, without `imported`. */

@@ -3,8 +3,7 @@ import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import { EngineError } from '../../../../electron/contract/errors.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
-import { loadRunbook } from '../../../support/load-runbook.ts';
+import { loadRunbook, parseRunbook } from '../../../support/load-runbook.ts';
 import { block, compose, parse, rulesOf, step } from './compose.ts';
 import { TEXTS } from '../../../support/texts.ts';
 

@@ -6,13 +6,13 @@ import { openJournal } from '../../../../electron/engine/audit-log/journal/open-
 import type { Journal } from '../../../../electron/engine/audit-log/journal/journal.ts';
 import { pinTools, readPinnedTools } from '../../../../electron/engine/runbooks/kit/pins.ts';
 import { createReadinessChecks, type ReadinessChecks } from '../../../../electron/engine/checks/readiness/readiness.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
 import { createRedactor } from '../../../../electron/engine/base/secrets/create-redactor.ts';
 import { runTool } from '../../../../electron/engine/base/tool/run-tool.ts';
 import { setClock } from '../../../support/set-clock.ts';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { compose, step } from '../format/compose.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 let folder = '';
 let journal: Journal;

@@ -1,10 +1,10 @@
 import { renderToStaticMarkup } from 'react-dom/server';
 import { expect, it } from 'vitest';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
-import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { RunbookDocument } from '../../../../renderer/src/screens/runbooks/RunbookReader.tsx';
 import { summariseRunbook } from '../../../../renderer/src/screens/runbooks/summarise-runbook.ts';
 import { wikiRunbook, wikiStep } from '../../../support/command-folder.ts';
+import { parseRunbook } from '../../../support/load-runbook.ts';
 
 function runbookOf(id: string, step: string): Runbook {
   const text = wikiRunbook(`## Work\n${wikiStep('work', step)}`, 'roles: { dba: { approves: true } }\n');

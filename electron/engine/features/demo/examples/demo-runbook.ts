@@ -21,6 +21,7 @@ import { type DemoLaptop, planDemoSteps } from './demo-steps.ts';
 import { readSample, SAMPLE, type Sample, sampleFolder } from './sample.ts';
 import { canRunPostgres, findPostgresClient } from './sample-backup.ts';
 import { describeSampleBackup, listSampleChecks } from './sample-checks.ts';
+import { PLATFORM_STEPS } from '../../../platforms/steps.ts';
 
 type Target = Pick<DataFolderOptions, 'dataDir' | 'env'>;
 
@@ -54,7 +55,7 @@ export function deriveDemo(place: Target, example: Example): DerivedDemo {
     });
   const demo = readDemoFile(example);
   // Only the built-in folder is searched, because a kit may override an example with a real system's runbook.
-  const source = findRunbook(demo.runbook, [findInstallation().runbooks]);
+  const source = findRunbook(demo.runbook, [findInstallation().runbooks], { platforms: PLATFORM_STEPS });
   const tools = toolEnvironment(place.env, []);
   const laptop: DemoLaptop = {
     canRestore: sample.format === 'sqlite' || canRunPostgres(place),

@@ -6,8 +6,8 @@ import {
   type PrintedProcedure,
   type PrintedStep,
   type PrintedVariable,
-} from '../printed-step.ts';
-import { quote, quoteAll, toIdentifier } from '../shell-syntax.ts';
+} from '../../../script-writer/printed-step.ts';
+import { quote, quoteAll, toIdentifier, toOneLine } from '../../../script-writer/shell-syntax.ts';
 
 /** A step with its continuations. They are finished and repeated together. */
 type Unit = [PrintedStep, ...PrintedStep[]];
@@ -19,9 +19,6 @@ const block = (condition: string, lines: readonly string[]): string[] => [
   'fi',
 ];
 const shortHash = (text: string): string => hash('sha256', text).slice(0, 8);
-
-/** Control characters from a snapshot must not reach the terminal, or end a comment. */
-export const toOneLine = (text: string): string => text.replace(/\p{C}+/gu, ' ');
 
 /** Double quotes keep a sentence with apostrophes readable. */
 export const quoteText = (text: string): string =>

@@ -4,9 +4,9 @@
  */
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import type { CopiedBackup } from '../../../runbooks/kit/kit-contents.ts';
-import { quoteAll } from '../shell-syntax.ts';
+import { quoteAll, toOneLine } from '../../../script-writer/shell-syntax.ts';
 import type { SystemSteps } from '../system-steps.ts';
-import { formatProcedure, quoteText, toOneLine } from './format-steps.ts';
+import { formatProcedure, quoteText } from './format-steps.ts';
 
 const DIALOGUE = scriptFile(new URL('./dialogue.sh', import.meta.url));
 const SESSION = scriptFile(new URL('./session.sh', import.meta.url));

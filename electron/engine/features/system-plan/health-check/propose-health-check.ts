@@ -1,6 +1,6 @@
 /** Proposes a page of the live site, and a text on it that comes from the data. */
 import type { LivePage, ReadPage } from '../../../snapshots/sources/live-site.ts';
-import { isWritable } from '../writable-text.ts';
+import { isWritable } from '../../../base/files/writable-text.ts';
 import type { KnownPage } from './backup-texts.ts';
 
 export interface HealthEvidence {

@@ -8,27 +8,20 @@ import { selectImages, serviceImages } from '../rebuild/images.ts';
 import { composeOptions, projectOf } from '../rebuild/project.ts';
 import { blobName } from '../../../snapshots/store/oci.ts';
 import { listPreparers } from '../rebuild/preparers.ts';
-import { databasesOf } from '../../../features/recovery-script/database-steps.ts';
-import { offlineContext, type Rebuild, type Recorder } from '../../../features/recovery-script/recorder.ts';
-import {
-  ARGUMENTS,
-  FILES,
-  quote,
-  quoteAll,
-  shellScript,
-  failWith,
-} from '../../../features/recovery-script/shell-syntax.ts';
-import { CREATE_BLOB_FOLDER, printBlob } from '../../../features/recovery-script/print-blob.ts';
-import type { StepList } from '../../../features/recovery-script/printed-step.ts';
-import { HostSteps, type HostTexts } from '../../../features/recovery-script/host-steps.ts';
+import { databasesOf } from '../../../script-writer/database-steps.ts';
+import { offlineContext, type Rebuild, type Recorder } from '../../../script-writer/recorder.ts';
+import { ARGUMENTS, FILES, quote, quoteAll, shellScript, failWith } from '../../../script-writer/shell-syntax.ts';
+import { CREATE_BLOB_FOLDER, printBlob } from '../../../script-writer/print-blob.ts';
+import type { StepList } from '../../../script-writer/printed-step.ts';
+import { HostSteps, type HostTexts } from '../../../script-writer/host-steps.ts';
 import type { RebuildTarget } from '../../../runbooks/system-file/rebuild/rebuild-target.ts';
 import { COMPOSE } from '../rebuild/tasks.ts';
 import { archivingMark, wrappedServers } from '../rebuild/override-files.ts';
 import { NO_ARCHIVING_FILE } from '../own-files.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import { hexOf } from '../../../snapshots/store/paths.ts';
-import { demand, NOT_ROOT } from '../../../features/recovery-script/check-script.ts';
-import type { ScriptParts } from '../../../features/recovery-script/host-scripts.ts';
+import { demand, NOT_ROOT } from '../../../script-writer/check-script.ts';
+import type { ScriptParts } from '../../../script-writer/host-scripts.ts';
 import type { OpenedSnapshot } from '../../../snapshots/store/source.ts';
 import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 

@@ -4,7 +4,6 @@ import { asShellLine } from '../../../runbooks/system-file/targets/command-wrapp
 import { composeProgram, serviceContainers, STOP_KEPT } from '../../../runbooks/system-file/targets/compose.ts';
 import { script } from '../../../databases/core/load-target.ts';
 import { installFiles, reinstallFiles } from '../../../runbooks/system-file/rebuild/install-files.ts';
-import { MARK_PAUSED } from '../../../runbooks/system-file/rebuild/paused-services.ts';
 import {
   forEachInput,
   type RebuildSite,
@@ -15,6 +14,7 @@ import type { BackupImport, SystemFile } from '../../../../contract/system.ts';
 import { TargetError } from '../../../runbooks/system-file/targets/target-behaviour.ts';
 import { task } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 import { taskCaptures } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { FIND_MARKS } from '../../../runbooks/system-file/rebuild/paused-services.ts';
 
 type Engine = 'docker' | 'podman';
 
@@ -39,6 +39,7 @@ const CREATE_ZONE_FILE = scriptFile(new URL('./create-zone-file.sh', import.meta
 const SET_ASIDE_CONTAINER = scriptFile(new URL('./set-aside-container.sh', import.meta.url));
 const WRITE_HOLDS = scriptFile(new URL('./write-holds.sh', import.meta.url));
 const IMPORT_BACKUP = scriptFile(new URL('./import-backup.sh', import.meta.url));
+export const MARK_PAUSED = [FIND_MARKS, scriptFile(new URL('./mark-paused.sh', import.meta.url))];
 
 /** The engine's format strings must not be taken for templates of the runbook. */
 const withEngine = (engine: Engine, code: string): string[] => [`engine=${engine}`, code.replaceAll('{{', '{{{{')];

@@ -2,12 +2,12 @@
 import { jobsOf, releaseScriptOf } from '../paused-state.ts';
 import { JOBS } from '../rebuild/tasks.ts';
 import { jobsTarget } from '../steps/jobs-target.ts';
-import { NOT_ROOT } from '../../../features/recovery-script/check-script.ts';
-import type { ScriptParts } from '../../../features/recovery-script/host-scripts.ts';
-import type { HostTexts } from '../../../features/recovery-script/host-steps.ts';
-import type { StepList } from '../../../features/recovery-script/printed-step.ts';
-import type { Rebuild } from '../../../features/recovery-script/recorder.ts';
-import { quoteAll, shellScript } from '../../../features/recovery-script/shell-syntax.ts';
+import { NOT_ROOT } from '../../../script-writer/check-script.ts';
+import type { ScriptParts } from '../../../script-writer/host-scripts.ts';
+import type { HostTexts } from '../../../script-writer/host-steps.ts';
+import type { StepList } from '../../../script-writer/printed-step.ts';
+import type { Rebuild } from '../../../script-writer/recorder.ts';
+import { quoteAll, shellScript } from '../../../script-writer/shell-syntax.ts';
 import { systemdScripts } from '../../systemd/script/scripts.ts';
 import { SystemdSteps } from '../../systemd/script/steps.ts';
 

@@ -4,7 +4,7 @@ import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { runQuietly } from '../../../base/tool/run-quietly.ts';
 import type { Answer } from '../../../snapshots/store/kubectl.ts';
-import { LOGIN_VARIABLES } from '../steps/cluster-variables.ts';
+import { LOGIN_VARIABLES } from '../../../runbooks/system-file/cluster/cluster-variables.ts';
 import { parseRepository } from './repository-address.ts';
 
 export interface GitAccess {

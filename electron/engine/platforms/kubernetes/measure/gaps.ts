@@ -7,7 +7,7 @@ import type { Measurement } from '../../../baselines/measurement.ts';
 import { isMeasuredService } from '../../../baselines/services/measured.ts';
 import { isServed } from '../../../baselines/sites/measured.ts';
 import { isExcluded } from '../../../snapshots/checks/judge-coverage.ts';
-import { withoutOwnedDatabases } from '../steps/database-owners.ts';
+import { withoutOwnedDatabases } from '../../../runbooks/system-file/cluster/database-owners.ts';
 
 /** The databases of a server stand for its claim. */
 function isMeasured({ id, kind, files_of: server }: DataItem, { files, databases }: Measurement): boolean {

@@ -11,7 +11,7 @@ import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
 import { ASK_CLUSTER } from '../../../runbooks/system-file/targets/kubernetes.ts';
-import { KUBECTL_VARIABLES } from '../steps/cluster-variables.ts';
+import { KUBECTL_VARIABLES } from '../../../runbooks/system-file/cluster/cluster-variables.ts';
 import {
   askLocally,
   GET_OBJECTS,

@@ -8,7 +8,7 @@ import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { runQuietly } from '../../../base/tool/run-quietly.ts';
 import { createPrivateTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
-import { CLUSTER_VARIABLES } from '../steps/cluster-variables.ts';
+import { CLUSTER_VARIABLES } from '../../../runbooks/system-file/cluster/cluster-variables.ts';
 import { formatImageName, type ImageName } from '../../../snapshots/store/image-name.ts';
 import type { Answer } from '../../../snapshots/store/kubectl.ts';
 import { incomingFolder } from '../../../snapshots/store/paths.ts';

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { DatabaseServer, SnapshotImage } from '../../../../contract/snapshot.ts';
 import { type DatabaseId, ADDRESSING } from '../../../../contract/databases.ts';
-import { databasePodName, databaseImageOf } from '../steps/sandbox-cluster.ts';
+import { databasePodName, databaseImageOf } from '../../../runbooks/system-file/cluster/sandbox-cluster.ts';
 import type { AddressMap } from '../../../rebuild/addresses.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { engineOf, engineOfServer } from '../../../databases/registry.ts';

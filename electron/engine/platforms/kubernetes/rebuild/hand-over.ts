@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { formatClusterAddress } from '../../../../contract/cluster-address.ts';
 import { NO_CLASS, type SiteHandover } from '../../../../contract/rebuild.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
-import { addressCapture, hostParam } from '../steps/outside-databases.ts';
+import { addressCapture, hostParam } from '../../../runbooks/system-file/cluster/outside-databases.ts';
 import { parseHostMap } from '../../../rebuild/addresses.ts';
 import type { SiteMove } from '../../../rebuild/task.ts';
 import { quietDatabases } from './archiving.ts';

@@ -5,17 +5,26 @@ import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts'
 import type { SystemFile } from '../../../../contract/system.ts';
 import { SERVER_PRODUCTS } from '../../../../contract/databases.ts';
 import { fillTemplate } from '../../../runbooks/format/template.ts';
-import { addressCapture, hostParam, listOutsideDatabases, type OutsideDatabase } from '../steps/outside-databases.ts';
+import {
+  addressCapture,
+  hostParam,
+  listOutsideDatabases,
+  type OutsideDatabase,
+} from '../../../runbooks/system-file/cluster/outside-databases.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import { asListItems } from '../../../../contract/run/confirm-statement.ts';
-import { describeProviderRestores, hasProviderSnapshot, listRdsSources } from '../steps/provider-snapshots.ts';
+import {
+  describeProviderRestores,
+  hasProviderSnapshot,
+  listRdsSources,
+} from '../../../runbooks/system-file/cluster/provider-snapshots.ts';
 import { type AddressMap, formatAddressMap, parseHostMap } from '../../../rebuild/addresses.ts';
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { CheckRequest, TargetReport } from '../../../rebuild/platform.ts';
 import type { Runner, TaskContext } from '../../../rebuild/task.ts';
 import { engineOf, engineOfServer } from '../../../databases/registry.ts';
 import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
-import { databaseOwnersOf, ownerOfDatabase } from '../steps/database-owners.ts';
+import { databaseOwnersOf, ownerOfDatabase } from '../../../runbooks/system-file/cluster/database-owners.ts';
 import { systemName } from '../../../../contract/wording.ts';
 
 type Values = Readonly<Record<string, string>>;

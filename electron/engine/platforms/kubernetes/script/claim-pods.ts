@@ -9,10 +9,10 @@ import { findClaimImage, nameInCluster } from '../rebuild/images.ts';
 import type { Fields } from '../rebuild/objects.ts';
 import { planObjects } from '../rebuild/planned-objects.ts';
 import { clusterContext, kubectl, storeObjects } from './cluster-objects.ts';
-import type { OpenSnapshot, Procedure } from '../../../features/recovery-script/procedure.ts';
-import { type Rebuild, requireSnapshot } from '../../../features/recovery-script/recorder.ts';
-import { ARGUMENTS, quoteAll } from '../../../features/recovery-script/shell-syntax.ts';
-import type { StepList } from '../../../features/recovery-script/printed-step.ts';
+import type { OpenSnapshot, Procedure } from '../../../script-writer/procedure.ts';
+import { type Rebuild, requireSnapshot } from '../../../script-writer/recorder.ts';
+import { ARGUMENTS, quoteAll } from '../../../script-writer/shell-syntax.ts';
+import type { StepList } from '../../../script-writer/printed-step.ts';
 
 const claimOf = ({ values }: Procedure, volume: ResolvedTarget): string =>
   values.fill(volume.behaviour.fields['volume'] ?? '');

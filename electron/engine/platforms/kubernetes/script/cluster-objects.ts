@@ -3,9 +3,9 @@ import { entriesAt } from '../../../base/files/foreign-yaml.ts';
 import { type ClusterContext, namespaceOf } from '../rebuild/cluster.ts';
 import { samplesOf } from '../rebuild/images.ts';
 import { type Fields, fieldsAt, listOf, removeFields } from '../rebuild/objects.ts';
-import { decrypt, type OpenSnapshot, type Procedure } from '../../../features/recovery-script/procedure.ts';
-import { offlineContext, type Rebuild } from '../../../features/recovery-script/recorder.ts';
-import { FILES, quoteAll, variable } from '../../../features/recovery-script/shell-syntax.ts';
+import { decrypt, type OpenSnapshot, type Procedure } from '../../../script-writer/procedure.ts';
+import { offlineContext, type Rebuild } from '../../../script-writer/recorder.ts';
+import { FILES, quoteAll, variable } from '../../../script-writer/shell-syntax.ts';
 
 /** Stands for the operator's registry in the stored objects. */
 export const REGISTRY_MARK = 'registry.blackstart.invalid';

@@ -7,10 +7,10 @@ import { type PhasedEntry, phaseOf } from '../rebuild/phases.ts';
 import { planObjects } from '../rebuild/planned-objects.ts';
 import { asUnenforced, UNENFORCED } from '../rebuild/webhooks.ts';
 import { entriesOf } from '../../../snapshots/store/kubernetes-files.ts';
-import type { StepList } from '../../../features/recovery-script/printed-step.ts';
-import type { OpenSnapshot } from '../../../features/recovery-script/procedure.ts';
-import type { Rebuild } from '../../../features/recovery-script/recorder.ts';
-import { quoteAll, variable } from '../../../features/recovery-script/shell-syntax.ts';
+import type { StepList } from '../../../script-writer/printed-step.ts';
+import type { OpenSnapshot } from '../../../script-writer/procedure.ts';
+import type { Rebuild } from '../../../script-writer/recorder.ts';
+import { quoteAll, variable } from '../../../script-writer/shell-syntax.ts';
 import { applyObjects, clusterContext, kubectl, storeObjects } from './cluster-objects.ts';
 
 /** The plan of an earlier snapshot may be on paper already, so its steps stay as they are. */

@@ -4,7 +4,7 @@ import { shortCommit } from '../../../../contract/gitops.ts';
 import { declaredImageOf, type KubernetesNamespace, type Workload } from '../../../../contract/snapshot.ts';
 import { PUSH } from '../steps/cluster-target.ts';
 import { restoredTargetOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
-import { listOutsideDatabases } from '../steps/outside-databases.ts';
+import { listOutsideDatabases } from '../../../runbooks/system-file/cluster/outside-databases.ts';
 import { canStop, planQuietly } from '../rebuild/apply-tasks.ts';
 import { type ClusterContext, namespaceOf } from '../rebuild/cluster.ts';
 import { withoutDns } from '../rebuild/external-dns.ts';
@@ -18,7 +18,7 @@ import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import { isKarpenter } from '../../../snapshots/store/acting-controllers.ts';
 import { listDeployed } from '../../../snapshots/store/git-bundles.ts';
 import { parseImageName } from '../../../snapshots/store/image-name.ts';
-import { CREATE_BLOB_FOLDER, printBlob } from '../../../features/recovery-script/print-blob.ts';
+import { CREATE_BLOB_FOLDER, printBlob } from '../../../script-writer/print-blob.ts';
 import { SKOPEO_FOLDER_VERSION, skopeoFiles } from '../../../snapshots/store/registry-form.ts';
 import {
   applyObjects,
@@ -28,22 +28,22 @@ import {
   REGISTRY_MARK,
   storeObjects,
 } from './cluster-objects.ts';
-import { databasesOf } from '../../../features/recovery-script/database-steps.ts';
-import { ADDRESS } from '../../../features/recovery-script/health-check.ts';
-import { CONTEXT } from '../../../features/recovery-script/procedure.ts';
-import type { Rebuild } from '../../../features/recovery-script/recorder.ts';
-import { failWith, quote, quoteAll, variable } from '../../../features/recovery-script/shell-syntax.ts';
-import { releaseFile, type SiteSteps } from '../../../features/recovery-script/site-steps.ts';
-import type { StepList } from '../../../features/recovery-script/printed-step.ts';
+import { databasesOf } from '../../../script-writer/database-steps.ts';
+import { ADDRESS } from '../../../script-writer/health-check.ts';
+import { CONTEXT } from '../../../script-writer/procedure.ts';
+import type { Rebuild } from '../../../script-writer/recorder.ts';
+import { failWith, quote, quoteAll, variable } from '../../../script-writer/shell-syntax.ts';
+import { releaseFile, type SiteSteps } from '../../../script-writer/site-steps.ts';
+import type { StepList } from '../../../script-writer/printed-step.ts';
 import { isSecretOrConfigMap } from '../rebuild/kept-objects.ts';
 import { completeCluster, prepareCluster, releaseSeparate, withoutSeparate } from './cluster-wide.ts';
-import { clusterRequirements } from '../steps/requirements.ts';
+import { clusterRequirements } from '../../../runbooks/system-file/cluster/requirements.ts';
 import { findProviders } from '../../../snapshots/links/cluster-providers.ts';
-import { baselineText } from '../../../features/recovery-script/baseline-text.ts';
+import { baselineText } from '../../../script-writer/baseline-text.ts';
 import type { PlannedObject } from '../rebuild/phases.ts';
 import { describeIdentity } from '../rebuild/workload-identities.ts';
 import { planHistory } from '../rebuild/history.ts';
-import { databaseOwnersOf } from '../steps/database-owners.ts';
+import { databaseOwnersOf } from '../../../runbooks/system-file/cluster/database-owners.ts';
 import { systemName } from '../../../../contract/wording.ts';
 
 type Select = (planned: PlannedObject[], context: ClusterContext) => Fields[] | Promise<Fields[]>;

@@ -14,10 +14,10 @@ import {
   restoreOfSnapshot,
   type RestoreRequest,
 } from '../velero/restore-objects.ts';
-import type { StepList } from '../../../features/recovery-script/printed-step.ts';
-import type { OpenSnapshot, Procedure } from '../../../features/recovery-script/procedure.ts';
-import { type Rebuild, requireSnapshot } from '../../../features/recovery-script/recorder.ts';
-import { ARGUMENTS, quoteAll, variable } from '../../../features/recovery-script/shell-syntax.ts';
+import type { StepList } from '../../../script-writer/printed-step.ts';
+import type { OpenSnapshot, Procedure } from '../../../script-writer/procedure.ts';
+import { type Rebuild, requireSnapshot } from '../../../script-writer/recorder.ts';
+import { ARGUMENTS, quoteAll, variable } from '../../../script-writer/shell-syntax.ts';
 import { listVariants } from './claim-pods.ts';
 import { clusterContext, kubectl, storeObjects } from './cluster-objects.ts';
 

@@ -2,17 +2,24 @@
 import type { StepAction } from '../../../../contract/step.ts';
 import { isOnCluster } from '../../../../contract/system.ts';
 import { claimPodName, isClaim } from '../../../runbooks/system-file/targets/claim.ts';
-import { type ResolvedTarget, TargetError } from '../../../runbooks/system-file/targets/target-behaviour.ts';
+import { TargetError } from '../../../runbooks/system-file/targets/target-behaviour.ts';
 import { machineOf } from '../../../runbooks/system-file/resolved-targets.ts';
 import type { StepPlacer } from '../../../runbooks/system-file/step-placer.ts';
 import { clusterArgs } from './cluster-access.ts';
 import { task } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
+import type { StageRequest } from '../../../../contract/stage-request.ts';
+import { isVeleroPath } from '../../../../contract/velero.ts';
+import type { LoadTarget } from '../../../databases/core/load-target.ts';
+import { planLoad } from '../../../databases/plan-load.ts';
+import { veleroActions } from './velero-actions.ts';
 
-/** Returns the actions unchanged unless the target is a claim, or is in one. */
-export function withClaimPod(placer: StepPlacer, place: ResolvedTarget, actions: StepAction[]): StepAction[] {
-  const volume = machineOf(place);
+/** Returns null unless Velero restores the backup, or the target is a claim or is in one. */
+export function claimActions({ backup }: StageRequest, target: LoadTarget, placer: StepPlacer): StepAction[] | null {
+  if (isVeleroPath(backup.only)) return veleroActions(placer, target);
+  const volume = machineOf(placer.place());
   const cluster = volume !== null && isClaim(volume) ? volume.parent : null;
-  if (cluster === null) return actions;
+  if (cluster === null) return null;
+  const actions = planLoad(target);
   if (!isOnCluster(placer.resolver.system?.snapshot))
     throw new TargetError(
       'A restore into a claim requires a snapshot, which has the image for a temporary pod.',

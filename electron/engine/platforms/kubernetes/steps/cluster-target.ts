@@ -6,10 +6,20 @@ import { engineOfKind } from '../../../databases/registry.ts';
 import type { ResolvedTarget } from '../../../runbooks/system-file/targets/target-behaviour.ts';
 import { APPLY, clusterArgs, RECORD_COUNT, TEMPORARY_LABEL } from './cluster-access.ts';
 import { restoredTargetOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
-import { describeProviderRestores, listRdsSources, providerSnapshotsOf } from './provider-snapshots.ts';
+import {
+  describeProviderRestores,
+  listRdsSources,
+  providerSnapshotsOf,
+} from '../../../runbooks/system-file/cluster/provider-snapshots.ts';
 import { listDatabases } from '../../../runbooks/system-file/rebuild/database-actions.ts';
 import { ENDPOINT_CAPTURES, requestAction } from '../../../runbooks/system-file/rebuild/health-actions.ts';
-import { addressCapture, hostParam, inspectServer, listOutsideDatabases, stateCapture } from './outside-databases.ts';
+import {
+  addressCapture,
+  hostParam,
+  inspectServer,
+  listOutsideDatabases,
+  stateCapture,
+} from '../../../runbooks/system-file/cluster/outside-databases.ts';
 import {
   decryptCommand,
   type RebuildSite,
@@ -25,7 +35,7 @@ import {
   type WithTask,
 } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 import { taskCaptures } from '../../../runbooks/system-file/rebuild/task-values.ts';
-import { ownerOfTarget } from './database-owners.ts';
+import { ownerOfTarget } from '../../../runbooks/system-file/cluster/database-owners.ts';
 
 /** A signature policy decides what may run. Here images are only copied, by their digest. */
 export const PUSH = [

@@ -4,7 +4,7 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
-import { describeRelease } from '../steps/model.ts';
+import { describeRelease } from '../../../runbooks/system-file/platforms/server-model.ts';
 import { inspectUnits, judgeSystemd, judgeUnits } from '../../systemd/rebuild/inspect-services.ts';
 import { unitsOf } from '../../systemd/rebuild/units.ts';
 import { FIND_USE, listForeignUses } from './find-use.ts';

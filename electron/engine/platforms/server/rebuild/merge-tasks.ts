@@ -6,7 +6,6 @@ import { hash } from 'node:crypto';
 import { formatIdMap, parseIdMap } from '../../../backups/restore/id-map.ts';
 import { type RebuildTask, type TaskContext, type TaskResult, waitUntil } from '../../../rebuild/task.ts';
 import { listStoredLayers, type StoredLayer } from '../../../snapshots/store/layer-images.ts';
-import { GROUP_MAP, USER_MAP } from '../../systemd/steps/systemd-target.ts';
 import {
   accountsArchive,
   listProgramFiles,
@@ -26,6 +25,7 @@ import { addressesOf } from '../site/join-site.ts';
 import { type MovedZones, moveZones } from '../site/zones.ts';
 import { listSettings } from './settings-files.ts';
 import { serverOf, setupOf, swapFilesOf } from './server-snapshot.ts';
+import { GROUP_MAP, USER_MAP } from '../../../runbooks/system-file/rebuild/rebuild-target.ts';
 
 /** The target undoes the policy well before this. */
 const LOGIN_SECONDS = 150;

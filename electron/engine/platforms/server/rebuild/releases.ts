@@ -3,13 +3,13 @@ import { shellWord } from '../../../../contract/quoting.ts';
 import type { PausedJob } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
-import { pauseFile } from '../../systemd/steps/systemd-target.ts';
 import { listUserTimers, mayHaveUserJobs } from '../user-units.ts';
 import { listSchedulers } from '../schedulers.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
 import { SYSTEMD } from '../../systemd/rebuild/tasks.ts';
 import { serverOf, STATE_FOLDER } from './server-snapshot.ts';
 import { isJobsOnly } from './jobs-only.ts';
+import { pauseFile } from '../../../runbooks/system-file/rebuild/paused-services.ts';
 
 export const SMTP = 25;
 

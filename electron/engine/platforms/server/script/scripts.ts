@@ -5,7 +5,7 @@ import { openRequest, programWithHardLinks, selectLayersInData } from '../rebuil
 import { serverOf } from '../rebuild/server-snapshot.ts';
 import { SERVER } from '../rebuild/tasks.ts';
 import { KIT_PATHS } from '../../../runbooks/kit/kit-layout.ts';
-import { describeRelease } from '../steps/model.ts';
+import { describeRelease } from '../../../runbooks/system-file/platforms/server-model.ts';
 import { CALL_MERGE } from '../steps/merge-command.ts';
 import { mergeTarget } from '../steps/server-target.ts';
 import { task } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
@@ -13,12 +13,12 @@ import { keepCommand } from '../../../runbooks/system-file/rebuild/keep-files.ts
 import { archiveOf, filesOfArchive } from '../../../snapshots/store/files-archive.ts';
 import { listStoredLayers } from '../../../snapshots/store/layer-images.ts';
 import { blobName } from '../../../snapshots/store/oci.ts';
-import { demand, NOT_ROOT, refuse } from '../../../features/recovery-script/check-script.ts';
-import type { HostScripts, ScriptParts } from '../../../features/recovery-script/host-scripts.ts';
-import { fillPlaceholders, withPlaceholders } from '../../../features/recovery-script/old-addresses.ts';
-import type { OpenSnapshot } from '../../../features/recovery-script/procedure.ts';
-import { offlineContext, type Rebuild, Recorder } from '../../../features/recovery-script/recorder.ts';
-import { quote, quoteAll, shellScript } from '../../../features/recovery-script/shell-syntax.ts';
+import { demand, NOT_ROOT, refuse } from '../../../script-writer/check-script.ts';
+import type { HostScripts, ScriptParts } from '../../../script-writer/host-scripts.ts';
+import { fillPlaceholders, withPlaceholders } from '../../../script-writer/old-addresses.ts';
+import type { OpenSnapshot } from '../../../script-writer/procedure.ts';
+import { offlineContext, type Rebuild, Recorder } from '../../../script-writer/recorder.ts';
+import { quote, quoteAll, shellScript } from '../../../script-writer/shell-syntax.ts';
 import { systemdScripts } from '../../systemd/script/scripts.ts';
 
 const STAGED_SETTINGS = '/settings.blackstart-stage/root';

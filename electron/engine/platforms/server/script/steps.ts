@@ -2,12 +2,12 @@
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { releaseScriptPath } from '../rebuild/releases.ts';
 import { serverOf } from '../rebuild/server-snapshot.ts';
-import { describeRelease } from '../steps/model.ts';
-import { ADDRESSES } from '../../../features/recovery-script/old-addresses.ts';
-import { askForAddress } from '../../../features/recovery-script/host-steps.ts';
-import type { StepList } from '../../../features/recovery-script/printed-step.ts';
-import type { Rebuild } from '../../../features/recovery-script/recorder.ts';
-import { ARGUMENTS, quoteAll, variable } from '../../../features/recovery-script/shell-syntax.ts';
+import { describeRelease } from '../../../runbooks/system-file/platforms/server-model.ts';
+import { ADDRESSES } from '../../../script-writer/old-addresses.ts';
+import { askForAddress } from '../../../script-writer/host-steps.ts';
+import type { StepList } from '../../../script-writer/printed-step.ts';
+import type { Rebuild } from '../../../script-writer/recorder.ts';
+import { ARGUMENTS, quoteAll, variable } from '../../../script-writer/shell-syntax.ts';
 import { SystemdSteps } from '../../systemd/script/steps.ts';
 import { addMergeFiles, serverScripts, startScript } from './scripts.ts';
 

@@ -4,9 +4,14 @@ import { scriptFile } from '../../../base/shell/script-file.ts';
 import { script } from '../../../databases/core/load-target.ts';
 import { task, type TaskGroups } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 import { reinstallFiles } from '../../../runbooks/system-file/rebuild/install-files.ts';
-import type { RebuildSite, RebuildTarget } from '../../../runbooks/system-file/rebuild/rebuild-target.ts';
+import {
+  type RebuildSite,
+  type RebuildTarget,
+  GROUP_MAP,
+  USER_MAP,
+} from '../../../runbooks/system-file/rebuild/rebuild-target.ts';
 import { taskCaptures } from '../../../runbooks/system-file/rebuild/task-values.ts';
-import { GROUP_MAP, unitActions, USER_MAP, accountActions } from '../../systemd/steps/systemd-target.ts';
+import { unitActions, accountActions } from '../../systemd/steps/systemd-target.ts';
 import { jobsTarget } from '../../jobs/steps/jobs-target.ts';
 import { CALL_MERGE } from './merge-command.ts';
 

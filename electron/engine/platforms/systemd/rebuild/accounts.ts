@@ -1,10 +1,10 @@
 /** Creates the accounts of a snapshot. Each keeps its id if that is free, and its files follow it by name. */
 import { formatIdMap, parseIdMap } from '../../../backups/restore/id-map.ts';
-import { GROUP_MAP, USER_MAP } from '../steps/systemd-target.ts';
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext, type TaskResult } from '../../../rebuild/task.ts';
 import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { GROUP_MAP, USER_MAP } from '../../../runbooks/system-file/rebuild/rebuild-target.ts';
 
 export const SANDBOX_IDS = 65_536;
 

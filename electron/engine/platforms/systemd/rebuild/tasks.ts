@@ -7,7 +7,6 @@ import { formatBytes } from '../../../../contract/wording.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
-import { pauseFile } from '../steps/systemd-target.ts';
 import { archiveOf } from '../../../snapshots/store/files-archive.ts';
 import { parseAddressMap, withNewAddresses } from '../../../rebuild/addresses.ts';
 import { explainStart, judgeStart, judgeStopped } from '../../../rebuild/failed-services.ts';
@@ -33,6 +32,7 @@ import { digestArchive, keepTask } from '../../../rebuild/kept-files.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { archivingJobOf } from '../../../databases/postgres/archive-release.ts';
 import { copiedServersOf } from '../../../snapshots/checks/copied-servers.ts';
+import { pauseFile } from '../../../runbooks/system-file/rebuild/paused-services.ts';
 
 const namesOf = (units: readonly Unit[]): string[] => units.map(({ name }) => name);
 const released = ({ snapshot, settings }: TaskContext): Unit[] => releasedUnits(unitsOf(snapshot()), settings);

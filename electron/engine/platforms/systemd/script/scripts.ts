@@ -4,10 +4,10 @@ import { dataFolders } from '../../../rebuild/host-facts.ts';
 import { SYSTEMD } from '../rebuild/tasks.ts';
 import { releasedUnits, servicesOf, unitsOf } from '../rebuild/units.ts';
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
-import type { Rebuild } from '../../../features/recovery-script/recorder.ts';
-import { failWith, quoteAll } from '../../../features/recovery-script/shell-syntax.ts';
-import { demand, NOT_ROOT, refuse } from '../../../features/recovery-script/check-script.ts';
-import type { ScriptParts } from '../../../features/recovery-script/host-scripts.ts';
+import type { Rebuild } from '../../../script-writer/recorder.ts';
+import { failWith, quoteAll } from '../../../script-writer/shell-syntax.ts';
+import { demand, NOT_ROOT, refuse } from '../../../script-writer/check-script.ts';
+import type { ScriptParts } from '../../../script-writer/host-scripts.ts';
 import { isPackageName } from '../../../snapshots/store/packages.ts';
 import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
 

@@ -3,12 +3,12 @@ import type { SystemdServices } from '../../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../../contract/wording.ts';
 import { dataFolders } from '../../../rebuild/host-facts.ts';
 import { contains } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
-import { printBlob } from '../../../features/recovery-script/print-blob.ts';
+import { printBlob } from '../../../script-writer/print-blob.ts';
 import { installCommand, isPackageName } from '../../../snapshots/store/packages.ts';
-import type { Rebuild } from '../../../features/recovery-script/recorder.ts';
-import { ARGUMENTS, quoteAll, shellScript } from '../../../features/recovery-script/shell-syntax.ts';
-import type { StepList } from '../../../features/recovery-script/printed-step.ts';
-import { HostSteps, type HostTexts } from '../../../features/recovery-script/host-steps.ts';
+import type { Rebuild } from '../../../script-writer/recorder.ts';
+import { ARGUMENTS, quoteAll, shellScript } from '../../../script-writer/shell-syntax.ts';
+import type { StepList } from '../../../script-writer/printed-step.ts';
+import { HostSteps, type HostTexts } from '../../../script-writer/host-steps.ts';
 import { systemdScripts } from './scripts.ts';
 import { servicesOf, unitsOf } from '../rebuild/units.ts';
 

@@ -7,22 +7,14 @@ import {
   forEachInput,
   type RebuildSite,
   type RebuildTarget,
+  USER_MAP,
+  GROUP_MAP,
 } from '../../../runbooks/system-file/rebuild/rebuild-target.ts';
 import { keepFiles } from '../../../runbooks/system-file/rebuild/keep-files.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { task, type TaskGroups } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 import { taskCaptures } from '../../../runbooks/system-file/rebuild/task-values.ts';
-
-/** The captures that translate the old host's ids to the new host's, such as `0=0,1500=998`. */
-export const USER_MAP = 'uid_map';
-export const GROUP_MAP = 'gid_map';
-
-/**
- * While this drop-in exists, nothing can start the unit: neither a unit that depends on it, nor its package, nor a
- * reboot.
- */
-const PAUSE_DROP_IN = 'blackstart-paused.conf';
-export const pauseFile = (unit: string): string => `/etc/systemd/system/${unit}.d/${PAUSE_DROP_IN}`;
+import { pauseFile, PAUSE_DROP_IN } from '../../../runbooks/system-file/rebuild/paused-services.ts';
 
 const withInput = (lines: readonly string[]): string[] => ['xargs', '-0', '-r', ...script(['set -e', ...lines])];
 

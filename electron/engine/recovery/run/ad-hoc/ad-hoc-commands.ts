@@ -14,7 +14,6 @@ import { storeSecret } from '../../../audit-log/credentials/obtain-secret.ts';
 import { secretFilesIn } from '../../../runbooks/format/template.ts';
 import { THIS_LAPTOP } from '../../../runbooks/system-file/resolved-targets.ts';
 import type { Actor } from '../rules/decide-command.ts';
-import { fillForDisplay } from '../rules/template-variables.ts';
 import { fetchFromSources } from '../steps/obtain-secrets.ts';
 import { fillArgv, fillEnv, findAssertionSecrets } from '../steps/programs.ts';
 import type { RunContext } from '../steps/run-context.ts';
@@ -22,6 +21,7 @@ import { writeSecretFiles } from '../steps/secret-files.ts';
 import { exitCodes } from '../steps/step-result.ts';
 import { inputFor, listCommandTargets, type ReachableTarget } from './command-targets.ts';
 import { HeldOutputs } from './held-outputs.ts';
+import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
 
 type CommandRequest = Extract<RunCommand, { do: 'command' }>;
 

@@ -9,7 +9,7 @@ import type { RunState, StepState } from '../state/state.ts';
 import type { Phase, Runbook, Step } from '../../../../contract/runbook.ts';
 import { type FoundRunbook, type StartContext, refuseCircularCall, freezeRunbook } from './start.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
-import { withParamsOfMode } from '../../../runbooks/system-file/open-values.ts';
+import { withParamsOfMode } from '../../prepare/open-values.ts';
 
 export interface RunbookEdit {
   view: EditedRunbook;

@@ -9,8 +9,9 @@ import type { StepOf } from '../../../../contract/step.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { runQuietly } from '../../../base/tool/run-quietly.ts';
 import { withToolbox } from '../../../checks/readiness/readiness.ts';
-import { fillForDisplay, showArgv } from '../rules/template-variables.ts';
+import { showArgv } from '../rules/template-variables.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
+import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
 
 const CHECK_MS = 3 * 60_000;
 

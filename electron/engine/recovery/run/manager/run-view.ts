@@ -23,7 +23,7 @@ import { destructiveEffectOfStep } from '../rules/line-gate.ts';
 import { OPENED_ROW } from '../rules/interrupted-transfer.ts';
 import { type RuleOut, createRuleOut, forecastLongestPath } from '../rules/longest-path.ts';
 import { modeRule } from '../rules/mode-rules.ts';
-import { type TemplateVariables, fillForDisplay, pastScratchVariables } from '../rules/template-variables.ts';
+import { type TemplateVariables, pastScratchVariables } from '../rules/template-variables.ts';
 import { findStepSecrets, secretFilePlaceholders, secretPlaceholder, selectPrograms } from '../steps/programs.ts';
 import { readBlobText } from '../../../audit-log/journal/blob-text.ts';
 import { withoutEmptyOptions } from '../../../runbooks/format/template.ts';
@@ -43,6 +43,7 @@ import { describeUnrestored } from '../../../../contract/recovery-time.ts';
 import { findJobsOnlyCheck } from '../state/unrestored.ts';
 import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { listAtStepParams } from '../state/step-parameters.ts';
+import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
 
 export interface RunViewSource {
   runState: RunState;

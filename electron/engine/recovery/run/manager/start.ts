@@ -21,9 +21,9 @@ import { refuseUnsafeRehearsal } from '../../../runbooks/format/drafts/unsafe-re
 import { listOwnCommands } from '../../../runbooks/format/own-commands.ts';
 import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { runbookForMode } from '../../../runbooks/system-file/for-mode.ts';
+import { runbookForMode } from '../../prepare/for-mode.ts';
 import { withRenamedValues, withValuesOfCalled } from '../../../runbooks/system-file/shared-values.ts';
-import { withParamsOfMode } from '../../../runbooks/system-file/open-values.ts';
+import { withParamsOfMode } from '../../prepare/open-values.ts';
 import { HEALTH_CHECK_ADDRESS } from '../../../runbooks/system-file/health-check-address.ts';
 import { parsePersonName } from '../../../audit-log/people/person-name.ts';
 import type { HostParams } from '../../../../contract/host-address.ts';

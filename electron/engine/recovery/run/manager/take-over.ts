@@ -23,7 +23,7 @@ import { type StartContext, freezeRunbook } from './start.ts';
 import { readTakenOverEvents, serializeEvents } from './taken-over-events.ts';
 import { asEventData } from './live-run.ts';
 import { replayRun } from './run-index.ts';
-import { withParamsOfMode } from '../../../runbooks/system-file/open-values.ts';
+import { withParamsOfMode } from '../../prepare/open-values.ts';
 import { fetchChoiceOf } from './create-run.ts';
 import { hasOtherPlanVersion, PLAN_VERSION } from '../state/plan-version.ts';
 

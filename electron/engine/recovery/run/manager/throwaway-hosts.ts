@@ -3,7 +3,7 @@ import type { RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { withToolbox } from '../../../checks/readiness/readiness.ts';
-import { withoutThrowawayHost } from '../../../runbooks/system-file/for-mode.ts';
+import { withoutThrowawayHost } from '../../prepare/for-mode.ts';
 import type { GuestHost } from '../../../sandbox/host-group.ts';
 import type { SizedHostSpec } from '../../../sandbox/rebuild-host.ts';
 import { MissingPrerequisiteError, type ThrowawayHost } from '../../../sandbox/throwaway-host.ts';

@@ -5,9 +5,9 @@ import { type RunState, type StepState, requireStep, valuesInScope } from '../st
 import { commandLinesOf, destructiveEffectOfKind, destructiveEffectOfLine } from '../../../runbooks/format/commands.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { downWithAlternate, modeRule } from './mode-rules.ts';
-import { fillForDisplay } from './template-variables.ts';
 import { isPartOfRebuild, stageRequestOf } from '../../../../contract/step.ts';
 import { listParamsOfStep } from '../state/step-parameters.ts';
+import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
 
 /** Returns true if a ready step must wait for the operator to start it. */
 export function waitsForStageStart(runState: RunState, step: StepState): boolean {

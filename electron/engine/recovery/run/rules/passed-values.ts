@@ -7,7 +7,8 @@ import {
   sharedNames,
   writtenValues,
 } from '../../../runbooks/system-file/passed-templates.ts';
-import { fillForDisplay, fillWithVariables, findFrozenRunbook, type TemplateVariables } from './template-variables.ts';
+import { fillWithVariables, findFrozenRunbook, type TemplateVariables } from './template-variables.ts';
+import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
 
 function describeCall(runState: RunState, { plan: { scope, path, block } }: StepState): Call {
   const caller = findFrozenRunbook(runState, scope);

@@ -5,16 +5,10 @@ import { runbookOf } from '../state/plan.ts';
 import type { RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
 import { paramsEscapingRehearsal, rehearsalRefusalReason } from '../../../runbooks/format/rules/rehearsal-rules.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
-import { withColumnNames } from '../../../runbooks/format/table-rows.ts';
-import {
-  fillTemplate,
-  type TemplatePlace,
-  withoutEmptyAddress,
-  withoutEmptyOptions,
-} from '../../../runbooks/format/template.ts';
+import { fillTemplate, type TemplatePlace, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
 import { containsMask } from '../../../base/secrets/create-redactor.ts';
-import { quoteValue } from '../../../../contract/quoting.ts';
 import type { PinnedTarget } from '../../../../contract/runbook.ts';
+import { type DisplayVariables, fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
 
 export interface BuiltInVariables {
   run_dir: string;
@@ -23,14 +17,8 @@ export interface BuiltInVariables {
 }
 
 /** Variable values by name, and the names that were captured from tool output. */
-export interface TemplateVariables {
-  values: Readonly<Record<string, string>>;
+export interface TemplateVariables extends DisplayVariables {
   captures: ReadonlySet<string>;
-  /**
-   * Set if no more values will arrive, as in a tabletop exercise. An unset variable is displayed as `‹name›`, with its
-   * sample if it has one.
-   */
-  samples?: ReadonlyMap<string, string | null>;
 }
 
 export function findFrozenRunbook(runState: RunState, scope: string): RunbookSnapshot {
@@ -131,20 +119,6 @@ export function fillWithVariables(
     });
   }
   return filled;
-}
-
-/** Renders a template for display. Placeholders without a value are left unchanged. */
-export function fillForDisplay(text: string, names: TemplateVariables): string {
-  return withoutEmptyAddress(withColumnNames(text), names.values).replace(
-    /\{\{\{\{|\{\{([a-z][a-z0-9_.-]*)([|a-z]*)\}\}/gu,
-    (_whole, name: string | undefined, marks: string) => {
-      const value = name === undefined ? '{{' : names.values[name];
-      if (value !== undefined) return quoteValue(value, name === undefined ? '' : marks);
-      if (names.samples === undefined) return `{{${name ?? ''}}}`;
-      const sample = names.samples.get(name ?? '') ?? null;
-      return `‹${name ?? ''}${sample === null ? '' : `, e.g. ${sample}`}›`;
-    },
-  );
 }
 
 /** Renders a command for display. */

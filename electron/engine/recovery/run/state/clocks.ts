@@ -18,7 +18,7 @@ import { iso } from '../../../../contract/wording.ts';
 import { restoresService } from './plan.ts';
 import { measureCoverage } from './coverage.ts';
 import { lacksServer, listOpenRestores, listUnrestored } from './unrestored.ts';
-import { databaseOwnersOf } from '../../../platforms/kubernetes/steps/database-owners.ts';
+import { databaseOwnersOf } from '../../../runbooks/system-file/cluster/database-owners.ts';
 import { summariseWalk } from './walk.ts';
 
 export type ClockName = 'tool' | 'human' | 'blocked';

@@ -11,7 +11,7 @@ import { hasSshTarget } from '../../../base/tool/ssh/ssh-stage.ts';
 import { commandLinesOf } from '../../../runbooks/format/commands.ts';
 import { describeResumable, isTransferring, OPENED_ROW, readsData } from '../rules/interrupted-transfer.ts';
 import { listStagingActions } from '../rules/joint-restores.ts';
-import { fillForDisplay, type TemplateVariables } from '../rules/template-variables.ts';
+import type { TemplateVariables } from '../rules/template-variables.ts';
 import { separateAssertions } from './evaluate-assertions.ts';
 import { fetchFromSources } from './obtain-secrets.ts';
 import { findAssertionSecrets } from './programs.ts';
@@ -19,6 +19,7 @@ import type { RunContext, StepExecution } from './run-context.ts';
 import { describeFailures } from './step-result.ts';
 import { isLeftOut, type RowStep, rowStepsOf } from './row-steps.ts';
 import { verifyWithoutOutput } from './verify-without-output.ts';
+import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
 
 interface Inspection {
   holds: boolean | null;

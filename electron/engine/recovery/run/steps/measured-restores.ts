@@ -20,10 +20,10 @@ import {
   type RestoreToMeasure,
 } from '../../../snapshots/checks/comparison/restore-measurement.ts';
 import { physicalFactsOf } from '../rules/physical-restore.ts';
-import { fillForDisplay } from '../rules/template-variables.ts';
 import { runbookOf } from '../state/plan.ts';
 import { requireStep, type StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
+import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
 
 export type Reference = Pick<RestoreToMeasure, 'deployment' | 'selected'>;
 

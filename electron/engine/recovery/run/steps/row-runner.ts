@@ -6,7 +6,6 @@ import { toSentence } from '../../../../contract/wording.ts';
 import type { SentStream } from '../../../base/tool/sent-stream.ts';
 import type { OutputSink, ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
-import { fillForDisplay } from '../rules/template-variables.ts';
 import { pollUntil } from './evaluate-assertions.ts';
 import type { FolderTurn } from './folder-turn.ts';
 import { type Attempt, judgeProgram, prepareProgram, type ProgramOptions, runPreparedProgram } from './program-step.ts';
@@ -18,6 +17,7 @@ import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput, storeOutput } from './run-helper.ts';
 import { describeFailures } from './step-result.ts';
 import { verifyWithoutOutput } from './verify-without-output.ts';
+import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
 
 const CLEAN_UP = 'Remove the incomplete data';
 const CLEAN_UP_MS = 60_000;

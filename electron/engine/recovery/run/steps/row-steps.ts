@@ -3,7 +3,8 @@ import type { AssertionResult } from '../../../../contract/assertion.ts';
 import type { StepState } from '../state/state.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
-import { fillForDisplay, type TemplateVariables } from '../rules/template-variables.ts';
+import type { TemplateVariables } from '../rules/template-variables.ts';
+import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
 
 export interface RowStep {
   /** The row's identifier in the journal. `name` is the same text with values substituted. */

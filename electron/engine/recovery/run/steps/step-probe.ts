@@ -4,9 +4,9 @@ import { stageRequestOf } from '../../../../contract/step.ts';
 import { probeOf } from '../../../checks/readiness/probe-of.ts';
 import { leadingRestore } from '../../../rebuild/leading-restore.ts';
 import { secretsOfProbe } from '../../../runbooks/format/probe-secrets.ts';
-import { fillForDisplay } from '../rules/template-variables.ts';
 import { runbookOf } from '../state/plan.ts';
 import { type RunState, type StepState, valuesInScope } from '../state/state.ts';
+import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
 
 /** The result still has its templates. */
 export function findStepProbe(runState: RunState, { plan: { block, scope } }: StepState): Probe | undefined {
@@ -24,6 +24,6 @@ export function findProbeSecrets(runState: RunState, step: StepState): string[] 
   if (probe === undefined) return [];
   const { scope } = step.plan;
   const fill = (name: string): string =>
-    name.includes('{{') ? fillForDisplay(name, { values: valuesInScope(runState, scope), captures: new Set() }) : name;
+    name.includes('{{') ? fillForDisplay(name, { values: valuesInScope(runState, scope) }) : name;
   return secretsOfProbe(probe, runbookOf(runState.plan, scope).front, fill);
 }

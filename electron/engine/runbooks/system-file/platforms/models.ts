@@ -1,11 +1,11 @@
 /** The pure half of every platform. */
 import { type SnapshotSettings, type SourceKind, sourceKindOf } from '../../../../contract/system.ts';
-import { COMPOSE_MODEL } from '../../../platforms/compose/steps/model.ts';
-import { KUBERNETES_MODEL } from '../../../platforms/kubernetes/steps/model.ts';
+import { COMPOSE_MODEL } from './compose-model.ts';
+import { KUBERNETES_MODEL } from './kubernetes-model.ts';
 import type { PlatformModel, Runtime, RuntimeFacts, RuntimeOf, SettingsOf } from './platform-model.ts';
-import { SYSTEMD_MODEL } from '../../../platforms/systemd/steps/model.ts';
-import { JOBS_MODEL } from '../../../platforms/jobs/steps/model.ts';
-import { SERVER_MODEL } from '../../../platforms/server/steps/model.ts';
+import { SYSTEMD_MODEL } from './systemd-model.ts';
+import { JOBS_MODEL } from './jobs-model.ts';
+import { SERVER_MODEL } from './server-model.ts';
 
 const MODELS: { readonly [Kind in SourceKind]: PlatformModel<SettingsOf<Kind>, RuntimeOf<Kind>> } = {
   compose: COMPOSE_MODEL,

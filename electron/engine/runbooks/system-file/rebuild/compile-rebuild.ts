@@ -1,23 +1,19 @@
 /** Compiles a `rebuild` step to actions on the system's host or cluster. */
 import { type RebuildVerb, SITE_HANDOVER, SNAPSHOT_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
-import { type SnapshotSettings, type SourceKind, sourceKindOf, type SystemFile } from '../../../../contract/system.ts';
+import { type SnapshotSettings, sourceKindOf, type SystemFile } from '../../../../contract/system.ts';
 import { TargetError } from '../targets/target-behaviour.ts';
 import type { StepPlacer } from '../step-placer.ts';
-import { clusterActions, clusterTarget } from '../../../platforms/kubernetes/steps/cluster-target.ts';
-import { composeTarget, containerEngineOf } from '../../../platforms/compose/steps/compose-target.ts';
 import { databaseActions, unsealActions, listDatabaseServers } from './database-actions.ts';
 import { CLIENT_CHECKS, healthActions } from './health-actions.ts';
-import { hostActions, reviewedPackageActions } from './host-actions.ts';
+import { reviewedPackageActions } from './host-actions.ts';
 import type { RebuildSite, RebuildTarget, SiteActions } from './rebuild-target.ts';
-import { systemdTarget } from '../../../platforms/systemd/steps/systemd-target.ts';
-import { jobsTarget } from '../../../platforms/jobs/steps/jobs-target.ts';
 import type { WrittenStep } from '../../../../contract/written-step.ts';
 import { withOwnPage } from '../health-check.ts';
 import { task } from './declared-tasks.ts';
 import { taskCaptures } from './task-values.ts';
-import { serverTarget } from '../../../platforms/server/steps/server-target.ts';
 import { scriptActions } from './script-steps.ts';
+import type { PlatformSteps } from '../platforms/platform-steps.ts';
 
 export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   provision: '15m',
@@ -50,19 +46,15 @@ export function requireSnapshots(system: SystemFile | null): { system: SystemFil
   );
 }
 
-/** These are no part of the platforms' models, because resolving the targets that they use needs the models. */
-const COMPILERS: Readonly<Record<SourceKind, (site: RebuildSite) => RebuildTarget & SiteActions>> = {
-  compose: (site) => ({ ...hostActions(site), ...composeTarget(site, containerEngineOf(site.system)) }),
-  systemd: (site) => ({ ...hostActions(site), ...systemdTarget(site) }),
-  jobs: (site) => ({ ...hostActions(site), ...jobsTarget(site) }),
-  server: (site) => ({ ...hostActions(site), ...serverTarget(site) }),
-  kubernetes: (site) => ({ ...clusterActions(site), ...clusterTarget(site) }),
-};
-
 /** `verify-data` is compiled to a check instead. */
 type CommandVerb = Exclude<RebuildVerb, 'verify-data'>;
 
-export function compileRebuild(verb: CommandVerb, placer: StepPlacer, step?: WrittenStep): StepAction[] {
+export function compileRebuild(
+  verb: CommandVerb,
+  placer: StepPlacer,
+  platforms: PlatformSteps,
+  step?: WrittenStep,
+): StepAction[] {
   const { system, settings } = requireSnapshots(placer.resolver.system);
   const host = placer.place();
   const site: RebuildSite = {
@@ -72,7 +64,7 @@ export function compileRebuild(verb: CommandVerb, placer: StepPlacer, step?: Wri
     databases: listDatabaseServers(placer.resolver, host.name),
     there: (argv, readsInput) => placer.at(host, argv, { readsInput }),
   };
-  const actions = actionsOfVerb(verb, site, COMPILERS[sourceKindOf(settings)](site));
+  const actions = actionsOfVerb(verb, site, platforms[sourceKindOf(settings)].rebuild(site));
   if (actions.length > 0) return actions;
   throw new TargetError(`This system has nothing to do for ${verb}.`, 'Remove the step.', ['do']);
 }

@@ -10,8 +10,8 @@ import { posix } from 'node:path';
 import { projectName, serviceContainers } from '../targets/compose.ts';
 import { decryptCommand, forEachInput, type RebuildSite } from './rebuild-target.ts';
 import { task } from './declared-tasks.ts';
-import { listOutsideDatabases } from '../../../platforms/kubernetes/steps/outside-databases.ts';
-import { ownerOfTarget } from '../../../platforms/kubernetes/steps/database-owners.ts';
+import { listOutsideDatabases } from '../cluster/outside-databases.ts';
+import { ownerOfTarget } from '../cluster/database-owners.ts';
 
 /** Returns the names of the targets on database servers on the host or cluster, or beside the cluster. */
 export function listDatabases(resolver: ResolvedTargets, host: string): string[] {

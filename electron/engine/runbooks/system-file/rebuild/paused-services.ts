@@ -4,19 +4,12 @@
  */
 import { serviceContainers } from '../targets/compose.ts';
 import { script } from '../../../databases/core/load-target.ts';
-import { pauseFile } from '../../../platforms/systemd/steps/systemd-target.ts';
 import { FIND_STATE_FOLDER } from './rebuild-target.ts';
-import { scriptFile } from '../../../base/shell/script-file.ts';
 
 /** Sets `$d` to the folder of the marks for project `$1`. It only exists on a rebuilt site. */
-const FIND_MARKS = `${FIND_STATE_FOLDER}; d=$d/blackstart-paused/$1`;
+export const FIND_MARKS = `${FIND_STATE_FOLDER}; d=$d/blackstart-paused/$1`;
 const IF_MARKED = 'if [ -e "$d/$2.paused" ]; then echo "$2 stays paused."; exit; fi';
 const RUN_REST = 'shift 2; exec "$@"';
-
-export const MARK_PAUSED = [
-  FIND_MARKS,
-  scriptFile(new URL('../../../platforms/compose/steps/mark-paused.sh', import.meta.url)),
-];
 
 type Guard = (service: string, command: readonly string[]) => string[];
 
@@ -39,6 +32,13 @@ export function pauseGuards(engine: string, project: string): Record<'stop' | 's
     running: guard(IF_MARKED),
   };
 }
+
+/**
+ * While this drop-in exists, nothing can start the unit: neither a unit that depends on it, nor its package, nor a
+ * reboot.
+ */
+export const PAUSE_DROP_IN = 'blackstart-paused.conf';
+export const pauseFile = (unit: string): string => `/etc/systemd/system/${unit}.d/${PAUSE_DROP_IN}`;
 
 /** Prints `paused` instead of running the command if the unit is paused. systemd itself refuses to start it. */
 export const unlessUnitPaused: Guard = (unit, command) =>

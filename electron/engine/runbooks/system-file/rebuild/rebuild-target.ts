@@ -81,3 +81,7 @@ export const decryptCommand = (site: RebuildSite, file: string): string =>
 /** Sets `$d` to the folder in which a rebuild stores its own files on a host. */
 export const FIND_STATE_FOLDER =
   'd=${XDG_STATE_HOME:-$HOME/.local/state}; [ "${BLACKSTART_LOGIN_UID:-$(id -u)}" != 0 ] || d=/var/lib';
+
+/** The captures that translate the old host's ids to the new host's, such as `0=0,1500=998`. */
+export const USER_MAP = 'uid_map';
+export const GROUP_MAP = 'gid_map';

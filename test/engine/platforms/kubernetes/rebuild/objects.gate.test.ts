@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { textAt } from '../../../../../electron/engine/base/files/foreign-yaml.ts';
 import { systemClock } from '../../../../../electron/engine/base/platform/clock.ts';
-import { listOutsideDatabases } from '../../../../../electron/engine/platforms/kubernetes/steps/outside-databases.ts';
+import { listOutsideDatabases } from '../../../../../electron/engine/runbooks/system-file/cluster/outside-databases.ts';
 import { quietDatabases } from '../../../../../electron/engine/platforms/kubernetes/rebuild/archiving.ts';
 import { chooseClasses } from '../../../../../electron/engine/platforms/kubernetes/rebuild/classes.ts';
 import { judgeNodes } from '../../../../../electron/engine/platforms/kubernetes/rebuild/inspect-cluster.ts';

@@ -4,15 +4,15 @@ import type { Runbook } from '../../../../../electron/contract/runbook.ts';
 import type { DatabaseServer, Deployment } from '../../../../../electron/contract/snapshot.ts';
 import { actionsOf } from '../../../../../electron/contract/step.ts';
 import { lintDraft } from '../../../../../electron/engine/runbooks/format/lint.ts';
-import { parseRunbook } from '../../../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../../../electron/engine/runbooks/format/rules/order-rules.ts';
 import { fillTemplate } from '../../../../../electron/engine/runbooks/format/template.ts';
-import { runbookForMode } from '../../../../../electron/engine/runbooks/system-file/for-mode.ts';
+import { runbookForMode } from '../../../../../electron/engine/recovery/prepare/for-mode.ts';
 import { dataItemOfTarget } from '../../../../../electron/engine/runbooks/system-file/rebuild/data-of-target.ts';
 import { paramsOfAddress } from '../../../../../electron/engine/runbooks/system-file/rebuild/host-params.ts';
 import { planRebuild } from '../../../../../electron/engine/features/system-plan/plan-rebuild.ts';
 import { sampleKubernetesReading } from '../../../../support/kubernetes-snapshots.ts';
 import { rebuildFiles } from '../../../../support/rebuild-files.ts';
+import { parseRunbook } from '../../../../support/load-runbook.ts';
 
 const { deployment: inside } = await sampleKubernetesReading();
 const OPERATED = 'cluster.postgresql.cnpg.io/pg';

@@ -3,10 +3,10 @@ import { isRepeated } from '../../../../../electron/contract/run/repeated-steps.
 import { changeValue } from '../../../../../electron/engine/recovery/run/rules/change-value.ts';
 import { listRunValues, viewRunValues } from '../../../../../electron/engine/recovery/run/rules/run-values.ts';
 import { requireStep } from '../../../../../electron/engine/recovery/run/state/state.ts';
-import { parseRunbook } from '../../../../../electron/engine/runbooks/format/parse.ts';
-import { withExposedParams } from '../../../../../electron/engine/runbooks/system-file/open-values.ts';
+import { withExposedParams } from '../../../../../electron/engine/recovery/prepare/open-values.ts';
 import { simulatedRun, type SimulatedRun } from '../../../../support/paper-run.ts';
 import { sampleShop, sampleShopFiles } from '../../../rebuild/sample-shop.ts';
+import { parseRunbook } from '../../../../support/load-runbook.ts';
 
 const files = sampleShopFiles((await sampleShop()).deployment);
 const read = (file: string): Buffer | null => (files[file] === undefined ? null : Buffer.from(files[file]));
