@@ -83,7 +83,7 @@ const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
       expect(KINDS_READ).toMatch(/\bzip\b/u);
     },
     'samples.ts': hasCode(/^ {2}zip: \{\s*make:/mu),
-    'backup-kinds.md': hasRow('zip'),
+    'backups.md': hasRow('zip'),
     'verdicts.md': hasRow('zip'),
   },
   mongodb: {

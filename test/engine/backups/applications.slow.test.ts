@@ -40,9 +40,10 @@ const nodeOf = ({ parts }: FileProof, name: string) => parts.find((part) => part
 const ANY_DATABASE = sqlite('CREATE TABLE lamps(id); INSERT INTO lamps VALUES (1)');
 
 it('the manual says of each application whether its layout was seen or only read', () => {
-  const manual = readFileSync(join(import.meta.dirname, '../../../docs/backup-kinds.md'), 'utf8');
+  const manual = readFileSync(join(import.meta.dirname, '../../../docs/install.md'), 'utf8');
+  const [, seen, read] = /^\| Application layouts \|([^|]*)\|([^|]*)\|/mu.exec(manual) ?? [];
   const described = APPLICATIONS.filter(({ layouts }) => layouts.length > 0);
-  for (const { name, layout_source: source } of described) expect(manual).toContain(`| ${name} | ${source} |`);
+  for (const { name, layout_source: source } of described) expect({ seen, read }[source]).toContain(name);
 });
 
 describe('Gitea', () => {
