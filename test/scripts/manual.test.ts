@@ -110,28 +110,33 @@ it('the manual has exactly the screenshots that "npm run pictures" takes', () =>
   expect(new Set(globSync('*.png', { cwd: join(ROOT, 'docs', 'pictures') }))).toEqual(taken);
 });
 
-it.each(['backup-kinds.md', 'spec/verdicts.md'])('%s names every kind of backup', (name) => {
+it.each(['backups.md', 'dev/spec/verdicts.md'])('%s names every kind of backup', (name) => {
   expect(BackupEngine.options.filter((engine) => !page(name).includes(`\`${engine}\``))).toEqual([]);
 });
 
-it('the example on the page about writing runbooks is the file that runs', () => {
-  expect(page('writing-runbooks.md')).toContain(`\n${page('examples/wiki/wiki.runbook.md')}\`\`\`\`\n`);
+it('the check on the page about writing runbooks is the one that runs', () => {
+  expect(blocks(page('runbooks.md'), 'yaml check')).toEqual(
+    blocks(page('examples/wiki/wiki.runbook.md'), 'yaml check'),
+  );
 });
 
 it('the first example on the page about writing runbooks matches its files', () => {
-  const text = page('writing-runbooks.md');
+  const text = page('runbooks.md');
   expect(blocks(text, 'yaml')[0]).toBe(page('examples/photos/system.yaml'));
   expect(text).toContain(`\n${page('examples/photos/photos.runbook.md')}\`\`\`\`\n`);
 });
 
 it('the page about writing runbooks names every kind of step and of check', () => {
-  const text = page('writing-runbooks.md');
+  const text = page('runbooks.md');
   const kinds = [...StepBlock.options, ...CheckBlock.options].map(({ shape }) => shape.kind.value);
   expect(kinds.filter((kind) => !text.includes(`\`${kind}\``))).toEqual([]);
 });
 
 it('the answers shown in the manual are valid', () => {
-  const shown = ['command-line.md', 'tabletop.md'].flatMap((name) => blocks(page(name), 'yaml'));
+  const tabletops = blocks(page('exercises.md'), 'yaml').filter((text) => text.startsWith('exercise:'));
+  const shown = ['command-line.md', 'dev/behaviour/tabletop.md']
+    .flatMap((name) => blocks(page(name), 'yaml'))
+    .concat(tabletops);
   expect(shown.length).toBeGreaterThan(1);
   for (const text of shown) expect(() => parseAnswers(text, 'answers.yaml')).not.toThrow();
 });

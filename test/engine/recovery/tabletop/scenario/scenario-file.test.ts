@@ -26,7 +26,7 @@ function refusalOf(text: string) {
 
 it('parses the example in the manual', () => {
   const [, text = ''] =
-    /```markdown\n([\s\S]*?)```/u.exec(readFileSync(join(ROOT, 'docs', 'tabletop.md'), 'utf8')) ?? [];
+    /```markdown\n([\s\S]*?)```/u.exec(readFileSync(join(ROOT, 'docs', 'exercises.md'), 'utf8')) ?? [];
   expect(parseScenario(text)).toMatchObject({
     minutes: 45,
     objectives: ['Resume work at another site'],
