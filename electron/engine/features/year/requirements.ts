@@ -1,4 +1,4 @@
-/** Paraphrases of the clauses that require recovery tests. See docs/reports.md for the sources. */
+/** Paraphrases of the clauses that require recovery tests. See docs/audit.md for the sources. */
 import type { Requirement, TestKind } from '../../../contract/year.ts';
 
 const CLAUSES: readonly (readonly [TestKind, string, string, string])[] = [
