@@ -1,4 +1,4 @@
-/** The signed list of an audit pack's files. The format is specified in docs/spec/audit-pack.md. */
+/** The signed list of an audit pack's files. The format is specified in docs/dev/spec/audit-pack.md. */
 
 export const MANIFEST_PATH = 'MANIFEST';
 export const PACK_LIMITS = { files: 20_000, manifestBytes: 4 * 1024 * 1024, totalBytes: 1024 ** 3 } as const;

@@ -142,7 +142,7 @@ it('the answers shown in the manual are valid', () => {
 });
 
 it('the escrow specification lists every escrow event', () => {
-  const text = page('spec/escrow.md');
+  const text = page('dev/spec/escrow.md');
   expect(Object.keys(ESCROW_EVENTS).filter((type) => !text.includes(`\`${type}\``))).toEqual([]);
 });
 

@@ -1,4 +1,4 @@
-/** Compares two measurements of a system's databases. `docs/spec/baseline-databases.md` has the rules. No side effects. */
+/** Compares two measurements of a system's databases. `docs/dev/spec/baseline-databases.md` has the rules. No side effects. */
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import type { Compared, Occasion } from '../occasion.ts';
 import { type Cells, different, notCompared } from '../rows.ts';

@@ -1,4 +1,4 @@
-/** Compares the files of two measurements. No side effects. The rules are in docs/spec/baseline-files.md. */
+/** Compares the files of two measurements. No side effects. The rules are in docs/dev/spec/baseline-files.md. */
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import { declaredImageOf, type Deployment } from '../../../contract/snapshot.ts';
 import { detectApplications } from '../../applications/detect.ts';
