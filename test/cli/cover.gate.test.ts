@@ -102,12 +102,12 @@ test.each([
   [DUMP.replace('app shop', 'app postgres'), COPY, 1, 'missing'],
   [DUMP.replace('shop-db-1', 'db'), COPY, 1, 'missing'],
   [DUMP.replace('\\', ''), COPY, 1, 'missing'],
-])('%s with %s, %i days old: %s', (job, at, days, state) => {
+])('%s with %s, %i days old: %s', async (job, at, days, state) => {
   const { folder } = deployment({ 'compose.yaml': COMPOSE, crontab: `0 2 * * * ${job}\n` });
   const proof = { ...SHOP_PROOF, copy: { ...SHOP_PROOF.copy, at } };
   const backups = listKnownBackups([proof], [], Date.parse(proof.ended_at) + days * 86_400_000);
   const evidence = { backups, checks: [], kit: [], listings: [], images: [], local: new Map() };
-  const { items } = judgeCover(readDeployment([folder], { deployedAt: '/srv/shop' }), evidence, {});
+  const { items } = judgeCover(await readDeployment([folder], { deployedAt: '/srv/shop' }), evidence, {});
   expect(items.filter(({ id }) => id === 'database:db' || id === 'volume:pg')).toMatchObject([{ state }, { state }]);
 });
 
@@ -130,16 +130,22 @@ test('a crontab gives what its jobs and scripts need, and none of their password
   ]);
 });
 
-test('a script counts for what it runs, not for what it only prints, and not when it is no valid shell', () => {
-  const jobsOf = (script: string) => {
+test('a script counts for what it runs, not for what it only prints, and not when it is no valid shell', async () => {
+  const jobsOf = async (script: string) => {
     const { folder, write } = deployment({ 'b.sh': `#!/bin/sh\n${script}\n` });
-    const { jobs, notes } = readDeployment([write('crontab', `0 2 * * * ${folder}/b.sh\n`)], {});
+    const { jobs, notes } = await readDeployment([write('crontab', `0 2 * * * ${folder}/b.sh\n`)], {});
     return { targets: jobs.map(({ target }) => target), notes: [...notes].length };
   };
   const dump = 'pg_dump shop | gzip > "/b/shop-$(date +%F).gz"';
-  expect(jobsOf(`if true; then ${dump}; fi`)).toEqual({ targets: ['/b/shop-*.gz'], notes: 0 });
-  expect(jobsOf(`cat <<EOF\n${dump}\nEOF`)).toEqual({ targets: [], notes: 0 });
-  expect(jobsOf(`if true; then ${dump}`)).toEqual({ targets: [], notes: 1 });
+  expect(await jobsOf(`if true; then ${dump}; fi`)).toEqual({ targets: ['/b/shop-*.gz'], notes: 0 });
+  for (const wrapped of [`flock /run/b -c 'pg_dump shop' >/b/a`, 'DUMP="pg_dump shop"; pushd /b; $DUMP >a'])
+    expect(await jobsOf(wrapped)).toEqual({ targets: ['/b/a'], notes: 0 });
+  expect(await jobsOf('cd /b; cd "$OTHER"; pg_dump shop >a')).toEqual({ targets: ['${OTHER}/a'], notes: 0 });
+  expect(await jobsOf('D=/b; docker run -e D=/c x; pg_dump shop >$D/a')).toEqual({ targets: ['/b/a'], notes: 0 });
+  const beside = await jobsOf('pg_dump shop >"$(dirname "$0")/a"');
+  expect(beside.targets).toEqual([expect.stringMatching(/^\/.+\/a$/u)]);
+  expect(await jobsOf(`cat <<EOF\n${dump}\nEOF`)).toEqual({ targets: [], notes: 0 });
+  expect(await jobsOf(`if true; then ${dump}`)).toEqual({ targets: [], notes: 1 });
 });
 
 test('manifests give what they refer to, and a file that cannot be read is never a success', async () => {
@@ -212,9 +218,9 @@ test.each([
   'pg_dump -h localhost -p 5544 postgres -f /nas/a.sql',
   `docker exec blog-store-1 sh -c 'pg_dump $POSTGRES_DB' > /nas/a.sql`,
   'docker exec blog-store-1 pg_dump -f /tmp/a.sql postgres && docker cp blog-store-1:/tmp/a.sql /nas/',
-])('helpers and jobs add no database of their own: %s', (job) => {
+])('helpers and jobs add no database of their own: %s', async (job) => {
   const { folder } = deployment({ 'compose.yaml': STACK, crontab: `0 2 * * * cd /srv/blog && ${job}\n` });
-  const { assets, jobs } = readDeployment([folder], { deployedAt: '/srv/blog' });
+  const { assets, jobs } = await readDeployment([folder], { deployedAt: '/srv/blog' });
   expect([...assets.keys()].filter((id) => id.startsWith('database:'))).toEqual(['database:store']);
   expect(jobs).toMatchObject([{ target: '/nas/a.sql', source: { database: 'database:store', isPartial: false } }]);
 });
@@ -279,7 +285,7 @@ spec:
   ]);
   expect(states).toMatchObject({ 'secret:shop-secrets': 'unproven', 'secret:newer': 'missing' });
 
-  const inventory = readDeployment([folder], {}, { env: {}, latestSnapshot: () => snapshot });
+  const inventory = await readDeployment([folder], {}, { env: {}, latestSnapshot: () => snapshot });
   const passed = { system: 'shop', id: 'snapshot-keys', isGood: true };
   const stateOf = (id: string) => bySnapshot(inventory.assets.get(id) ?? expect.fail(id), [snapshot], [passed])?.state;
   expect(stateOf('secret:shop-secrets')).toBe('covered');

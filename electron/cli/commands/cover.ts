@@ -50,7 +50,7 @@ export function coverCommand(): CliCommand {
       const { terminal, path, readText } = session;
       const catalog = new SnapshotCatalog(session.folderOptions.dataDir);
       const laptop = { env: session.io.env, latestSnapshot: (system: string) => catalog.latest(system) };
-      const inventory = readDeployment(paths.map(path), options, laptop);
+      const inventory = await readDeployment(paths.map(path), options, laptop);
       const file = options.coverFile ?? join(inventory.base, COVER_FILE);
       const said =
         options.coverFile !== undefined || existsSync(file) ? parseYamlOrThrow(CoverFile, readText(file), file) : {};

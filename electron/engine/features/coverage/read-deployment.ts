@@ -97,11 +97,11 @@ function renderChart(inventory: Inventory, folder: string, options: ChartOptions
 }
 
 /** @throws EngineError `not-found` if a path does not exist, or `refused` if nothing can be read. */
-export function readDeployment(
+export async function readDeployment(
   paths: readonly string[],
   { deployedAt, namespace }: DeploymentOptions,
   laptop: Laptop = { env: {}, latestSnapshot: () => null },
-): Inventory {
+): Promise<Inventory> {
   const absent = paths.find((path) => !existsSync(path));
   if (absent !== undefined)
     throw new EngineError('not-found', `${absent} does not exist.`, {
@@ -142,7 +142,7 @@ export function readDeployment(
   const byReader = Map.groupBy(sorted.documents, ({ reader }) => reader);
   for (const reader of READERS) reader.listAssets(inventory, byReader.get(reader) ?? [], namespace);
   // Read crontabs last, because their jobs refer to containers defined in the other files.
-  for (const { file, text } of sorted.crontabs) readCrontab(inventory, file, text);
+  for (const { file, text } of sorted.crontabs) await readCrontab(inventory, file, text);
   for (const system of systems) addSystem(inventory, system);
   if (byReader.has(KUBERNETES_FILES) && stored.every(({ objects }) => objects === undefined))
     inventory.notes.add(

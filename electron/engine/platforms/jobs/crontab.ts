@@ -40,22 +40,39 @@ function isOfDistribution(path: string, line: string): boolean {
   return path === '/etc/crontab' && user === 'root' && words.every((word) => RUN_PARTS_WORD.test(word));
 }
 
+/** A `comment` may be empty. The `command` of a job is as written, with its percent signs. */
+type CrontabLine =
+  | { kind: 'comment' | 'invalid' }
+  | { kind: 'variable'; name: string; value: string }
+  | { kind: 'job'; times: string; user: string; command: string };
+
+/** @param owner The account whose crontab it is. Null for a system crontab, in which each job names its account. */
+export function parseCrontabLine(line: string, owner: string | null): CrontabLine {
+  if (/^[ \t]*(?:#|$)/u.test(line)) return { kind: 'comment' };
+  const [, name, value = ''] = VARIABLE.exec(line) ?? [];
+  if (name !== undefined) return { kind: 'variable', name, value: value.trim().replace(/^(["'])(.*)\1$/u, '$2') };
+  const job = parseCronLine(line);
+  if (job === null) return { kind: 'invalid' };
+  const withUser = owner === null ? job.rest : `${owner} ${job.rest}`;
+  const [, user, command = ''] = /^(\w[\w.@$-]{0,63})\s+(\S.*)$/su.exec(withUser) ?? [];
+  return user === undefined ? { kind: 'invalid' } : { kind: 'job', times: job.times, user, command };
+}
+
+/** cron passes whatever follows a bare percent sign as input. */
+export const withoutInput = (command: string): string => command.replace(/(?<!\\)%.*/su, '');
+
 export function parseCrontab(path: string, text: string): CrontabEntry[] {
+  const owner = isUserCrontab(path) ? posix.basename(path) : null;
   const variables = new Map<string, string>();
   return linesOf(text).flatMap((written, line) => {
-    const [, name, value = ''] = VARIABLE.exec(written) ?? [];
-    if (name !== undefined) variables.set(name, value.trim().replace(/^(["'])(.*)\1$/u, '$2'));
-    const job = parseCronLine(written.replace(PAUSED, ''));
-    if (job === null || isOfDistribution(path, written)) return [];
-    const withUser = isUserCrontab(path) ? `${posix.basename(path)} ${job.rest}` : job.rest;
-    const [, user, command = ''] = /^(\w[\w.@$-]{0,63})\s+(\S.*)$/su.exec(withUser) ?? [];
-    if (user === undefined) return [];
+    const parsed = parseCrontabLine(written.replace(PAUSED, ''), owner);
+    if (parsed.kind === 'variable') variables.set(parsed.name, parsed.value);
+    if (parsed.kind !== 'job' || isOfDistribution(path, written)) return [];
     return {
       line,
-      times: job.times.split(/\s+/u).join(' '),
-      user,
-      // cron passes whatever follows a bare percent sign as input.
-      command: command.replace(/(?<!\\)%.*/su, '').replaceAll('\\%', '%'),
+      times: parsed.times.split(/\s+/u).join(' '),
+      user: parsed.user,
+      command: withoutInput(parsed.command).replaceAll('\\%', '%'),
       variables: Object.fromEntries(variables),
       pausedAs: PAUSED.exec(written)?.[1] ?? null,
     };
@@ -76,7 +93,8 @@ export const withoutPauses = (content: Uint8Array): Buffer => mapLines(content, 
  */
 export function withPauses(path: string, content: Uint8Array, nameAt: (line: number) => string | undefined): Buffer {
   const paused = mapLines(content, (line, index) => {
-    const startsNothing = /^[ \t]*(?:#|$)/u.test(line) || VARIABLE.test(line) || isOfDistribution(path, line);
+    const { kind } = parseCrontabLine(line, null);
+    const startsNothing = kind === 'comment' || kind === 'variable' || isOfDistribution(path, line);
     return startsNothing ? line : `${PAUSED_LINE}${nameAt(index) ?? ''} ${line}`;
   });
   return HAS_HEADER.test(path) ? Buffer.concat([Buffer.from(PAUSED_HEADER), paused]) : paused;

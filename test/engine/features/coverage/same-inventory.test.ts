@@ -19,9 +19,9 @@ import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 const folder = mkdtempSync(join(tmpdir(), 'same-inventory-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function coverOf(name: string, text: string) {
+async function coverOf(name: string, text: string) {
   writeFileSync(join(folder, name), text);
-  const assets = [...readDeployment([join(folder, name)], {}).assets.values()];
+  const assets = [...(await readDeployment([join(folder, name)], {})).assets.values()];
   const volumes = assets.filter(({ kind }) => kind === 'volume');
   return {
     databases: assets.flatMap((asset) => (asset.kind === 'database' ? asset.name : [])).sort(),
@@ -78,13 +78,13 @@ it('finds the same databases, data and caches in a Compose file', async () => {
       'web/app/exports': 'data',
     },
   };
-  expect(coverOf('compose.yaml', COMPOSE)).toEqual(expected);
+  expect(await coverOf('compose.yaml', COMPOSE)).toEqual(expected);
   const copy = { file: join(folder, 'compose.yaml'), folder: '/srv/tickets' };
   const { deployment } = await readLocalProject(copy, { compose: 'tickets', on: 'server' }, async () => []);
   expect(proposalOf(deployment)).toEqual(expected);
 });
 
-it("assigns the backups of a system file's MongoDB and Redis targets to their services", () => {
+it("assigns the backups of a system file's MongoDB and Redis targets to their services", async () => {
   const project = join(folder, 'tickets');
   const places = {
     project: { compose: project },
@@ -103,7 +103,7 @@ it("assigns the backups of a system file's MongoDB and Redis targets to their se
   }));
   writeSystem(project, { places, backups }, { 'shop-restore': runbookText('shop-restore', steps) });
   writeFileSync(join(project, 'compose.yaml'), COMPOSE);
-  expect(readDeployment([project], {}).statements).toEqual({
+  expect((await readDeployment([project], {})).statements).toEqual({
     'database:events': { backup: 'shop-restore/backup-audit' },
     'database:sessions': { backup: 'shop-restore/backup-logins' },
   });
@@ -131,36 +131,38 @@ it('finds the same in manifests as in the namespace that runs them', async () =>
     databases: ['orders'],
     volumes: { orders: 'database:orders', dumps: 'disposable', cache: 'disposable', scans: 'data' },
   };
-  expect(coverOf('all.json', manifestOf(items))).toEqual(expected);
+  expect(await coverOf('all.json', manifestOf(items))).toEqual(expected);
   const { reading } = await readCaptured({ items });
   expect(proposalOf(reading.deployment)).toEqual(expected);
 });
 
-it('follows a Secret to a database outside the cluster, but not to a placeholder', () => {
+it('follows a Secret to a database outside the cluster, but not to a placeholder', async () => {
   const urls = { ORDERS: 'postgres://app:pw@pg.example.net/orders', DB_HOST: 'CHANGE_ME' };
   const items = [liveSecret('urls', urls), liveDeployment('api', { envFrom: [{ secretRef: { name: 'urls' } }] })];
-  expect(coverOf('outside.json', manifestOf(items)).databases).toEqual(['api/ORDERS']);
+  expect((await coverOf('outside.json', manifestOf(items))).databases).toEqual(['api/ORDERS']);
 });
 
-it('lists the pods that a custom resource has at any depth', () => {
+it('lists the pods that a custom resource has at any depth', async () => {
   const pod = { containers: [{ name: 'search' }], volumes: [{ name: 'index', nfs: { path: '/index' } }] };
   const search = liveObject('Search example.com/v1', 'main', { spec: { nodes: [{ pod }] } });
-  expect(coverOf('custom.json', manifestOf([search])).volumes).toEqual({ 'main/index': 'data' });
+  expect((await coverOf('custom.json', manifestOf([search]))).volumes).toEqual({ 'main/index': 'data' });
 });
 
-it("assigns a dump of MongoDB's initial database to its service", () => {
+it("assigns a dump of MongoDB's initial database to its service", async () => {
   const compose = join(folder, 'mongo.yaml');
   const crontab = join(folder, 'crontab');
   const service = "{ image: 'mongo:8', container_name: events, environment: { MONGO_INITDB_DATABASE: audit } }";
   writeFileSync(compose, `services:\n  events: ${service}\n`);
   writeFileSync(crontab, '0 2 * * * docker exec events mongodump --db audit --archive > /backups/audit.archive\n');
-  expect(readDeployment([compose, crontab], {}).jobs).toMatchObject([{ source: { database: 'database:events' } }]);
+  expect((await readDeployment([compose, crontab], {})).jobs).toMatchObject([
+    { source: { database: 'database:events' } },
+  ]);
 });
 
 it.each(['/run-mariadb-dump.sh', '/mysqldump-all.sh'])(
   'does not take a service that runs %s for a server',
-  (script) => {
+  async (script) => {
     const text = `services:\n  nightly: { image: 'mariadb:11', command: ${script}, volumes: ['db:/var/lib/mysql'] }\n`;
-    expect(coverOf('script.yaml', text).databases).toEqual([]);
+    expect((await coverOf('script.yaml', text)).databases).toEqual([]);
   },
 );

@@ -64,6 +64,15 @@ describe.runIf(process.platform === 'linux')('a job', () => {
     ]);
   });
 
+  it.each([
+    'docker-compose -f shop/compose.yaml exec -T db pg_dump shop > /nas/shop.sql',
+    "sh -c 'pg_dump shop' > /nas/shop.sql",
+  ])('has the destination of its dump found in: %s', async (command) => {
+    expect(await follow(command, (walk) => walk.backups)).toMatchObject([
+      { kind: 'dump', destination: '/nas/shop.sql' },
+    ]);
+  });
+
   it('has a computed image reported, and the fixed host name of its backups read', async () => {
     const walk = await follow('docker run "$(pick)"; NAME=old; restic backup --host "$NAME" data', (done) => done);
     expect([walk.unresolved.size, walk.backups[0]?.hostName]).toEqual([1, 'old']);

@@ -7,6 +7,9 @@ const WRITES_ALL = /^(?:touch|rm|mv|tee|truncate|shred|gzip|pigz|bzip2|xz|zstd)$
 const WRITES_LAST = /^(?:cp|ln|install)$/u;
 const OUTPUT_OPTION = /^(?:-o|-O|--out(?:put|file)?|--log(?:-?file)?|--listed-incremental|--state)$/u;
 
+export const sqliteCopyIn = (args: readonly string[]): string | undefined =>
+  /(?:\.backup|vacuum into)\s+['"]?([^'";\s]+)/iu.exec(args.join(' '))?.[1];
+
 export function writtenBy(started: StartedProgram): string[] {
   const { program, args } = started;
   const operands = args.filter((word) => !word.startsWith('-'));
@@ -17,7 +20,7 @@ export function writtenBy(started: StartedProgram): string[] {
   return [
     ...words.filter((word, index) => OUTPUT_OPTION.test(words[index - 1] ?? '') && !word.includes('=')),
     (readDump(started) ?? readFileCopy(started))?.target,
-    /(?:\.backup|vacuum into)\s+['"]?([^'";\s]+)/iu.exec(args.join(' '))?.[1],
+    sqliteCopyIn(args),
   ].filter((word) => word !== undefined);
 }
 

@@ -5,7 +5,8 @@ import { gap, unreadableGap } from '../../../snapshots/sources/gaps.ts';
 import { isInside, parseEntries } from '../../../snapshots/sources/host-files.ts';
 import { applicationOf } from '../../systemd/read/classify-path.ts';
 import { entryOf, type JobHost } from './job-host.ts';
-import { INTERPRETER, type ScriptWalk } from './script-walk.ts';
+import type { ScriptWalk } from './script-walk.ts';
+import { INTERPRETER } from './shell-walk.ts';
 import { pythonImportsOf } from './global-modules.ts';
 
 const CODE: Readonly<Record<string, readonly string[]>> = {

@@ -1,14 +1,7 @@
 /** Follows a job's command through its scripts without running them, and notes how each path is used. */
 import { posix } from 'node:path';
 import { readShell, type ShellCommand } from '../../../base/shell/read-shell.ts';
-import {
-  ASSIGNMENT,
-  inlineShellScript,
-  isLocalWrapper,
-  isShell,
-  programsStartedBy,
-  type StartedProgram,
-} from '../../../runbooks/format/commands.ts';
+import { isLocalWrapper, isShell, type StartedProgram } from '../../../runbooks/format/commands.ts';
 import { VOLATILE } from '../../systemd/read/operating-system.ts';
 import { pathsIn } from '../../systemd/read/references.ts';
 import { type BackupCommand, borgAccess, readBackupCommand } from './backup-commands.ts';
@@ -22,6 +15,7 @@ import { withoutLocalScheme } from '../../../../contract/repository-address.ts';
 import { readBorgmatic } from './borgmatic.ts';
 import type { JobShell } from './job-shell.ts';
 import { readRepository, type RepositoryAccess } from './read-repository.ts';
+import { INTERPRETER, isFolderChange, operandsOf, type Shell, ShellWalk, subshell } from './shell-walk.ts';
 
 /**
  * - `program` is executed, and `settings` are certainly read.
@@ -30,22 +24,13 @@ import { readRepository, type RepositoryAccess } from './read-repository.ts';
  */
 export type PathUse = 'program' | 'settings' | 'argument' | 'mention' | 'output' | 'source' | 'repository';
 
-interface Shell {
-  file: string;
-  folder: string;
-  variables: Map<string, string>;
-  depth: number;
-}
-
-export const INTERPRETER = /^(?:python|php|perl|ruby|node|java)(?=[\d.]*$)/u;
 export const SEARCH_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/snap/bin'];
-const DECLARES = /^(?:export|local|readonly|declare|typeset)$/u;
 const BUILT_IN = /^(?:[.:[]|source|cd|set|unset|exit|return|echo|printf|test|true|false|read|shift|trap|eval|exec)$/u;
 const OVER_SSH = /^(?:ssh:|sftp:|(?!(?:rest|s3|b2|gs|azure|swift|rclone):)[\w.@-]+:(?!\/\/))/u;
 const CREDENTIALS = '/run/credentials/';
-const LIMITS = { backups: 200, depth: 8, commands: 20_000, paths: 3_000 };
+const LIMITS = { backups: 200, paths: 3_000 };
 
-export class ScriptWalk {
+export class ScriptWalk extends ShellWalk {
   readonly paths = new Map<string, Set<PathUse>>();
   readonly backups: (BackupCommand & { passwordIn: string; access: RepositoryAccess | undefined })[] = [];
   readonly assignments: { name: string; value: string; file: string }[] = [];
@@ -59,15 +44,14 @@ export class ScriptWalk {
   readonly homes = new Set<string>();
   /** The files that load something from a path that is only known at run time. */
   readonly unresolved = new Set<string>();
-  isTruncated = false;
   readonly #on: JobHost;
   readonly #isExcluded: (path: string) => boolean;
   readonly #followed = new Set<string>();
-  #commands = 0;
   #credentials: ListedJob['credentials'];
   #hostName = UNKNOWN;
 
   constructor(on: JobHost, isExcluded: (path: string) => boolean) {
+    super();
     this.#on = on;
     this.#isExcluded = isExcluded;
   }
@@ -76,13 +60,13 @@ export class ScriptWalk {
     const shell: Shell = { file: job.file, folder: '/', variables: new Map(), depth: 0 };
     this.#credentials = job.credentials;
     this.#hostName = hostName;
-    await this.#logIn(shell, job.user);
+    await this.logIn(shell, job.user);
     if (job.unit !== undefined) shell.variables.set('CREDENTIALS_DIRECTORY', CREDENTIALS + job.unit);
-    for (const [name, value] of Object.entries(job.variables)) this.#assign(shell, `${name}=${value}`);
+    for (const [name, value] of Object.entries(job.variables)) this.assign(shell, name, value);
     shell.folder = job.folder ?? shell.variables.get('HOME') ?? '/';
     this.#note(shell, 'argument', [shell.folder]);
     this.#note(shell, 'settings', job.settings);
-    for (const command of job.commands) await this.#readScript(shell, command);
+    for (const command of job.commands) await this.readScript(shell, command);
   }
 
   pathsUsedAs(use: PathUse): string[] {
@@ -103,83 +87,57 @@ export class ScriptWalk {
     }
   }
 
-  async #logIn(shell: Shell, user: string): Promise<void> {
+  protected expand({ variables }: Shell, text: string): string {
+    return expandWord(text, variables);
+  }
+
+  protected readonly pathOf = pathOf;
+
+  protected override async logIn(shell: Shell, user: string): Promise<void> {
     const { stdout } = await this.#on.host.ask('accounts', [user]);
     this.users.add(user);
     shell.variables.set('HOME', stdout.toString().split(':')[3] ?? '/');
     shell.variables.set('USER', user);
   }
 
-  #assign(shell: Shell, word: string): void {
-    const [name = '', value = ''] = word.split(/=(.*)/su);
+  protected assign(shell: Shell, name: string, value: string): void {
     shell.variables.set(name, value);
     if (!value.includes(UNKNOWN)) this.assignments.push({ name, value, file: shell.file });
     if (name !== 'PATH') this.#note(shell, 'mention', [...pathsIn(value), ...(value.match(/~\/\S+/gu) ?? [])]);
   }
 
-  async #readScript(shell: Shell, script: string): Promise<void> {
-    if (shell.depth > LIMITS.depth) return;
+  protected override async beforeScript(shell: Shell, script: string): Promise<void> {
     this.#note(shell, 'mention', pathsIn(script));
     // Looking up all commands at once saves a search of the package database for each.
     const named = [...readShell(script)].flatMap(({ words }) =>
       /^[\w/.-]+$/u.test(words[0] ?? '') ? words.slice(0, 1) : [],
     );
     await this.#on.tracer.trace([...new Set(named)].slice(0, 200).flatMap((word) => locationsOf(shell, word)));
-    for (const command of readShell(script, ({ text }) => expandWord(text, shell.variables))) {
-      this.#commands += 1;
-      this.isTruncated ||= this.#commands > LIMITS.commands;
-      if (this.isTruncated) return;
-      // A `cd` inside `$( )` does not move the script.
-      await this.#readCommand(command.found === 'nested' ? { ...shell } : shell, command);
-    }
   }
 
-  async #readCommand(outer: Shell, { words: written, files = [], output }: ShellCommand): Promise<void> {
-    for (const { path, isWritten } of files) this.#note(outer, isWritten ? 'output' : 'argument', [path]);
-    const given = await this.#loadEnvironment(outer, written);
-    const values = new Set(outer.variables.values());
-    // A variable may hold a command, or a list of options or paths.
-    const words = given.flatMap((word, index) =>
-      values.has(word) && (index === 0 || /^-|\s[-/]/u.test(word)) ? word.trim().split(/\s+/u) : word,
-    );
-    const assignments = words.filter((word) => ASSIGNMENT.test(word));
-    for (const word of assignments) this.#assign(outer, word);
-    if (assignments.length === words.length || DECLARES.test(words[0] ?? '')) return;
-    const all = programsStartedBy(words);
-    let shell = outer;
-    for (const [index, started] of all.entries()) {
-      await this.#readBackup(shell, started, output ?? undefined);
-      if (!started.inside.every(isLocalWrapper)) continue;
-      await this.#readContainerCommand(shell, started);
-      const user = userOf(started);
-      if (user !== undefined) {
-        shell = subshell(shell);
-        await this.#logIn(shell, user);
-      }
-      const inline = inlineScriptOf(started);
-      if (inline !== null) return this.#readScript(subshell(shell), inline);
-      // The arguments of a wrapper end where its command starts.
-      const args = words.slice(started.index + 1, Math.max(started.index + 1, all[index + 1]?.index ?? Infinity));
-      await this.#readProgram(shell, words[started.index] ?? '', { ...started, args });
-    }
+  protected override async readCommand(shell: Shell, command: ShellCommand): Promise<void> {
+    for (const { path, isWritten } of command.files ?? []) this.#note(shell, isWritten ? 'output' : 'argument', [path]);
+    await super.readCommand(shell, { ...command, words: await this.#loadEnvironment(shell, command.words) });
   }
 
   /** Reads the file in `export $(cat FILE)` or `env $(cat FILE) COMMAND`, and returns the other words. */
-  async #loadEnvironment(shell: Shell, words: readonly string[]): Promise<readonly string[]> {
+  async #loadEnvironment(shell: Shell, words: string[]): Promise<string[]> {
     const [program = '', first = ''] = words;
     if (!['export', 'env'].includes(program) || !first.startsWith(CONTENT_OF)) return words;
     await this.#source(shell, first.slice(CONTENT_OF.length));
     return words.toSpliced(1, 1);
   }
 
-  async #readContainerCommand(shell: Shell, started: StartedProgram): Promise<void> {
+  protected async readProgram(shell: Shell, started: StartedProgram): Promise<void> {
+    await this.#readBackup(shell, started);
+    if (!started.inside.every(isLocalWrapper)) return;
     const needs = await findContainerNeeds(this.#on, started, { ...shell, pathOf: (word) => pathOf(shell, word) });
     if (needs === null) this.unresolved.add(shell.file);
     else this.needs.push(...needs);
   }
 
-  async #readBackup(shell: Shell, started: StartedProgram, output: string | undefined): Promise<void> {
-    const backup = readBackupCommand(started, shell.variables, output);
+  async #readBackup(shell: Shell, started: StartedProgram): Promise<void> {
+    const backup = readBackupCommand(started, shell.variables, shell.output);
     if (backup === null) return;
     // In a container or on another host, the addresses and files are not this server's.
     const isHere = started.inside.every(isLocalWrapper) && this.backups.length < LIMITS.backups;
@@ -248,7 +206,7 @@ export class ScriptWalk {
     };
   }
 
-  async #readProgram(shell: Shell, word: string, started: StartedProgram): Promise<void> {
+  protected async readLocalProgram(shell: Shell, word: string, started: StartedProgram): Promise<void> {
     const { program, args } = started;
     if (program === 'echo' || program === 'printf') return;
     const sources = dataOf(started);
@@ -262,10 +220,7 @@ export class ScriptWalk {
     this.#note(shell, 'output', outputs);
     this.#note(shell, 'argument', others.flatMap(pathsInArgument));
     const [first = ''] = operandsOf(args);
-    if (program === 'cd' || program === 'pushd') {
-      this.#note(shell, 'argument', [first]);
-      shell.folder = pathOf(shell, first || '~') ?? shell.folder;
-    }
+    if (isFolderChange(started)) this.#note(shell, 'argument', [first]);
     if (word === '.' || word === 'source') return this.#source(shell, first);
     if (BUILT_IN.test(word)) return;
     this.#note(shell, 'settings', defaultSettingsOf(program));
@@ -299,7 +254,7 @@ export class ScriptWalk {
     if (path.endsWith('/bin/activate')) return void shell.variables.set('PATH', posix.dirname(path));
     if (path === '/etc/profile' || (isPackaged && !path.startsWith('/etc/'))) return;
     this.add(path, 'settings');
-    await this.#readScript({ ...shell, file: path, depth: shell.depth + 1 }, (await this.#text(path)) ?? '');
+    await this.readSourced(shell, path, (await this.#text(path)) ?? '');
   }
 
   /** Returns false for a function, or a program that the host does not have. */
@@ -336,10 +291,7 @@ export class ScriptWalk {
       this.foreignScripts.set(entry.path, { language: posix.basename(runner), folder: shell.folder });
       return this.#note(shell, 'argument', pathsIn(text));
     }
-    for (let index = 1; index <= 9; index += 1) shell.variables.delete(String(index));
-    for (const [index, value] of [entry.path, ...args].entries()) shell.variables.set(String(index), value);
-    shell.variables.set('BASH_SOURCE', entry.path);
-    await this.#readScript(shell, text);
+    await this.readExecuted(outer, entry.path, text, args);
   }
 
   async #text(path: string): Promise<string | null> {
@@ -349,11 +301,6 @@ export class ScriptWalk {
 
 /** A new server brings its own engine, however the old one got it. */
 export const isContainerEngine = (path: string): boolean => /\/(?:docker|podman)$/u.test(path);
-
-const subshell = (shell: Shell): Shell => ({ ...shell, variables: new Map(shell.variables), depth: shell.depth + 1 });
-
-const operandsOf = (args: readonly string[]): string[] =>
-  args.filter((arg) => !arg.startsWith('-') && !arg.includes('='));
 
 function pathOf({ folder, variables }: Shell, word: string): string | null {
   if (!/^[\p{L}\w/.~][^\n\0]{0,1000}$/u.test(word) || /^[^/]*:/u.test(word)) return null;
@@ -375,20 +322,4 @@ function locationsOf(shell: Shell, word: string): string[] {
 function pathsInArgument(argument: string): string[] {
   const value = argument.replace(/^-[\w-]*=|^@/u, '');
   return [...(/[./]/u.test(value) ? [value] : []), ...(value.includes(UNKNOWN) ? [] : pathsIn(value))];
-}
-
-function userOf({ program, args }: StartedProgram): string | undefined {
-  if (!['sudo', 'su', 'runuser'].includes(program)) return undefined;
-  const at = args.slice(0, 3).findIndex((word) => /^(?:-[a-zA-Z]*u|--user)$/u.test(word));
-  if (at >= 0) return args[at + 1];
-  return program === 'sudo'
-    ? 'root'
-    : args.find((word, index) => /^\w[\w.-]*$/u.test(word) && args[index - 1] !== '-c');
-}
-
-function inlineScriptOf({ program, args }: StartedProgram): string | null {
-  if (program === 'eval' || program === 'trap') return program === 'eval' ? args.join(' ') : (args[0] ?? null);
-  const takesScript = program === 'flock' || (program === 'runuser' && !args.includes('-u'));
-  const operands = args.slice(0, args.indexOf('-c')).filter((word) => !/^[-\d]/u.test(word));
-  return inlineShellScript(takesScript && operands.length <= 1 ? 'su' : program, args);
 }
