@@ -1,17 +1,19 @@
-/**
- * Decrypts an age file (https://age-encryption.org/v1). The library opens the header. Node's cipher opens the payload,
- * because the library's is written in JavaScript and is several times slower.
- */
-import { createDecipheriv, hkdfSync } from 'node:crypto';
+/** Decrypts an age file (https://age-encryption.org/v1). The library opens the header. */
 import { type Chunks, decodeChunks, InvalidEncoding, prepend, splitHead } from './chunks.ts';
 import type { DecryptionFault } from './known-answer-protocol.ts';
 import { type AgeAnswer, ARMOR, ARMOR_END, createAgeDecrypter, describeUnsupportedIdentity } from './prove-age.ts';
+import {
+  BLOCK_BYTES,
+  blockNonce,
+  NONCE_BYTES,
+  openBlock,
+  payloadKey,
+  TAG_BYTES,
+} from '../../base/secrets/age-payload.ts';
 
 /** Enough for hundreds of post-quantum recipients. */
 const MAX_HEADER_BYTES = 1024 * 1024;
-const NONCE_BYTES = 16;
-const TAG_BYTES = 16;
-const BLOCK_BYTES = 64 * 1024 + TAG_BYTES;
+const SEALED_BYTES = BLOCK_BYTES + TAG_BYTES;
 const ARMOR_COLUMNS = 64;
 
 export async function decryptAge(answer: AgeAnswer, secret: Buffer, chunks: Chunks): Promise<Chunks | DecryptionFault> {
@@ -24,7 +26,7 @@ export async function decryptAge(answer: AgeAnswer, secret: Buffer, chunks: Chun
   const header = splitHeader(head.toString('latin1') === ARMOR ? decodeChunks(withoutArmor(file), 'base64') : file);
   const fileKey = await decrypter.decryptHeader(header.head);
   const nonce = splitHead(header.rest, NONCE_BYTES);
-  const key = Buffer.from(hkdfSync('sha256', fileKey, nonce.head, 'payload', 32));
+  const key = payloadKey(fileKey, nonce.head);
   fileKey.fill(0);
   return decryptPayload(key, nonce.rest);
 }
@@ -42,26 +44,20 @@ function splitHeader(chunks: Chunks): { head: Buffer; rest: Chunks } {
   throw new InvalidEncoding();
 }
 
-/** Each block is authenticated before it is yielded. Its nonce has its number, and says whether it is the last. */
+/** Each block is authenticated before it is yielded. */
 function* decryptPayload(key: Buffer, chunks: Chunks): Chunks {
   let count = 0;
   const open = (block: Buffer, isLast: boolean): Buffer => {
-    const nonce = Buffer.alloc(12);
-    nonce.writeUIntBE(count, 5, 6);
-    nonce.writeUInt8(Number(isLast), 11);
+    const nonce = blockNonce(count, isLast);
     count += 1;
-    const decipher = createDecipheriv('chacha20-poly1305', key, nonce, { authTagLength: TAG_BYTES });
-    decipher.setAuthTag(block.subarray(-TAG_BYTES));
-    const plain = decipher.update(block.subarray(0, -TAG_BYTES));
-    decipher.final();
-    return plain;
+    return openBlock(key, nonce, block);
   };
   try {
     let left = Buffer.alloc(0);
     for (const chunk of chunks) {
       left = Buffer.concat([left, chunk]);
-      for (; left.length > BLOCK_BYTES; left = left.subarray(BLOCK_BYTES))
-        yield open(left.subarray(0, BLOCK_BYTES), false);
+      for (; left.length > SEALED_BYTES; left = left.subarray(SEALED_BYTES))
+        yield open(left.subarray(0, SEALED_BYTES), false);
     }
     // Only an empty file may end with an empty block.
     if (left.length < TAG_BYTES + Math.min(count, 1)) throw new InvalidEncoding();

@@ -1,38 +1,18 @@
-/**
- * Encrypts and decrypts large age files (https://age-encryption.org/v1). The library handles the header. Its payload
- * cipher is written in JavaScript and is several times slower than Node's, so it only serves Electron, which has none.
- */
-import { createCipheriv, createDecipheriv, getCiphers, hkdfSync } from 'node:crypto';
-import { chacha20poly1305 } from '@noble/ciphers/chacha.js';
+/** Encrypts and decrypts large age files (https://age-encryption.org/v1). The library handles the header. */
 import { Decrypter, Encrypter } from 'age-encryption';
+import {
+  BLOCK_BYTES,
+  blockNonce,
+  NONCE_BYTES,
+  openBlock,
+  payloadKey,
+  sealBlock,
+  TAG_BYTES,
+} from '../../base/secrets/age-payload.ts';
 
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
-const CIPHER = 'chacha20-poly1305';
-const IS_NATIVE = getCiphers().includes(CIPHER);
-const BLOCK_BYTES = 64 * 1024;
-const TAG_BYTES = 16;
-const NONCE_BYTES = 16;
-
-function seal(key: Uint8Array, nonce: Uint8Array, block: Buffer): Uint8Array {
-  if (!IS_NATIVE) return chacha20poly1305(key, nonce).encrypt(block);
-  const cipher = createCipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES });
-  return Buffer.concat([cipher.update(block), cipher.final(), cipher.getAuthTag()]);
-}
-
-function unseal(key: Uint8Array, nonce: Uint8Array, block: Buffer): Uint8Array {
-  if (!IS_NATIVE) return chacha20poly1305(key, nonce).decrypt(block);
-  const decipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES });
-  decipher.setAuthTag(block.subarray(-TAG_BYTES));
-  const plain = decipher.update(block.subarray(0, -TAG_BYTES));
-  decipher.final();
-  return plain;
-}
-
-const payloadKey = (fileKey: Uint8Array, nonce: Uint8Array): Buffer =>
-  Buffer.from(hkdfSync('sha256', fileKey, nonce, 'payload', 32));
-
-/** A block's nonce has its number, and says whether it is the last. The source may reuse its buffer. */
+/** The source may reuse its buffer. */
 async function* mapBlocks(
   chunks: Chunks,
   size: number,
@@ -40,9 +20,7 @@ async function* mapBlocks(
 ): AsyncGenerator<Uint8Array> {
   let count = 0;
   const next = (block: Buffer, isLast: boolean): Uint8Array => {
-    const nonce = Buffer.alloc(12);
-    nonce.writeUIntBE(count, 5, 6);
-    nonce.writeUInt8(Number(isLast), 11);
+    const nonce = blockNonce(count, isLast);
     count += 1;
     return convert(nonce, block);
   };
@@ -70,7 +48,7 @@ export async function* encryptStream(recipient: string, plaintext: Chunks): Asyn
   const head = (await encrypter.encrypt('')).slice(0, -TAG_BYTES);
   const key = payloadKey(fileKey, head.subarray(-NONCE_BYTES));
   yield head;
-  yield* mapBlocks(plaintext, BLOCK_BYTES, (nonce, block) => seal(key, nonce, block));
+  yield* mapBlocks(plaintext, BLOCK_BYTES, (nonce, block) => sealBlock(key, nonce, block));
 }
 
 /**
@@ -94,7 +72,7 @@ export async function* decryptStream(identity: string, ciphertext: Iterable<Uint
       yield first.subarray(end + NONCE_BYTES);
       yield* rest;
     };
-    yield* mapBlocks(payload(), BLOCK_BYTES + TAG_BYTES, (nonce, block) => unseal(key, nonce, block));
+    yield* mapBlocks(payload(), BLOCK_BYTES + TAG_BYTES, (nonce, block) => openBlock(key, nonce, block));
   } finally {
     rest.return(undefined);
   }
