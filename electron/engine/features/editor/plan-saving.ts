@@ -13,7 +13,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
-import { findFreeName, SystemEntries } from '../../runbooks/authoring/draft/definitions.ts';
+import { SystemEntries } from '../../runbooks/authoring/draft/definitions.ts';
 import {
   createSecretRemover,
   listSuspectedSecrets,
@@ -30,6 +30,7 @@ import { findSystem, SYSTEM_FILE } from '../../runbooks/system-file/read-system.
 import type { System } from '../../runbooks/system-file/system.ts';
 import { readSavedFile } from './saved-file.ts';
 import { listTestedBackups } from './tested-backups.ts';
+import { findFreeName } from '../../base/platform/free-name.ts';
 
 export interface SavingSetting {
   author: Author;

@@ -6,6 +6,7 @@ import { RegisteredBackupSet } from './events.ts';
 import type { EscrowRegisterState, RegisteredKey } from './register-state.ts';
 import { type EscrowRegisterHost, requireKey, toEscrowEvent } from './register.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
+import { findFreeName } from '../../base/platform/free-name.ts';
 
 export type NewBackupSet = Omit<Partial<RegisteredBackupSet>, 'id' | 'title' | 'answer'> & {
   id?: string | undefined;
@@ -61,9 +62,7 @@ function idForPlace({ samples, newest, stanza }: NewBackupSet, sets: RegisteredK
   if (same !== undefined) return same.id;
   const names = at.split(/[/\\]/u).map((name) => /^[a-z][a-z-]{0,38}[a-z]/u.exec(name.toLowerCase())?.[0]);
   const stem = names.findLast((name) => name !== undefined) ?? 'backups';
-  let id = stem;
-  for (let count = 2; sets.has(id); count += 1) id = `${stem}-${count}`;
-  return id;
+  return findFreeName(stem, (id) => sets.has(id));
 }
 
 /**

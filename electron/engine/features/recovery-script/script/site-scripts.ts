@@ -7,6 +7,7 @@ import type { CopiedBackup } from '../../../runbooks/kit/kit-contents.ts';
 import { quoteAll, toOneLine } from '../../../script-writer/shell-syntax.ts';
 import type { SystemSteps } from '../system-steps.ts';
 import { formatProcedure, quoteText } from './format-steps.ts';
+import { findFreeName } from '../../../base/platform/free-name.ts';
 
 const DIALOGUE = scriptFile(new URL('./dialogue.sh', import.meta.url));
 const SESSION = scriptFile(new URL('./session.sh', import.meta.url));
@@ -91,9 +92,9 @@ export function siteScripts(all: readonly ScriptedSystem[], keys: ScriptKeys) {
       .replace(/[^\w.]+/gu, '-')
       .toLowerCase()
       .slice(0, 60);
-    let file = `recover-${name}.sh`;
-    for (let number = 2; taken.has(file); number += 1) file = `recover-${name}-${number}.sh`;
-    taken.add(file);
+    const stem = findFreeName(name, (one) => taken.has(one));
+    taken.add(stem);
+    const file = `recover-${stem}.sh`;
     const systems = own.toSorted((a, b) => Number(b.isWholeServer) - Number(a.isWholeServer));
     return { file, systems: systems.map(({ id }) => id), text: formatScript(file, systems, keys) };
   });

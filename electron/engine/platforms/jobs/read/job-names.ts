@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { readShell } from '../../../base/shell/read-shell.ts';
 import { ASSIGNMENT, isLocalWrapper, isShell, programsStartedBy } from '../../../runbooks/format/commands.ts';
+import { findFreeName } from '../../../base/platform/free-name.ts';
 
 const SCRIPT = /^[\w./-]+\.(?:sh|py|[cm]?js|php|rb|pl)$/u;
 const PREPARES = /^(?:cd|test|sleep|source|export|set|umask|su|docker|podman)$|\W$|=/u;
@@ -26,9 +27,7 @@ export function withUniqueNames<Job extends { name: string; isPaused: boolean }>
   return jobs
     .toSorted((a, b) => Number(b.isPaused) - Number(a.isPaused))
     .map((job) => {
-      const wanted = toJobName(job.name);
-      let name = wanted;
-      for (let count = 2; taken.has(name); count += 1) name = `${wanted}-${count}`;
+      const name = findFreeName(toJobName(job.name), (one) => taken.has(one));
       taken.add(name);
       return { ...job, name };
     });

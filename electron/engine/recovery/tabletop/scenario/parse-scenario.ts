@@ -17,6 +17,7 @@ import {
   splitSections,
   takeField,
 } from './markdown-sections.ts';
+import { findFreeName } from '../../../base/platform/free-name.ts';
 
 export const HEADINGS = {
   story: 'Story',
@@ -41,9 +42,7 @@ export function createFreeId(title: string, fallback: string, taken: readonly st
   const words = title.replace(PLACEHOLDER, ' ').normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
   const slug = (words.match(/[a-z0-9]+/gu) ?? []).join('-').replace(/^[\d-]+/u, '');
   const base = Id.safeParse(slug.slice(0, 48).replace(/-$/u, '')).data ?? fallback;
-  let id = base;
-  for (let number = 2; taken.includes(id); number += 1) id = `${base}-${number}`;
-  return id;
+  return findFreeName(base, (id) => taken.includes(id));
 }
 
 function limit(line: Line, what: string, most: number): string {

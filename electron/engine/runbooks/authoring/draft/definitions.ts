@@ -7,6 +7,7 @@ import { BUILT_IN_VARIABLES, escapeTemplate } from '../../format/template.ts';
 import { THIS_LAPTOP } from '../../system-file/resolved-targets.ts';
 import { toId } from '../runbook-text.ts';
 import { asFields, type Surroundings } from './surroundings.ts';
+import { findFreeName } from '../../../base/platform/free-name.ts';
 
 const WITHOUT_SHELL_CHARACTERS = String.raw`^[\w@%+=:,./ -]+$`;
 
@@ -16,12 +17,6 @@ export interface TestedBackup {
   entry: Backup;
   /** The first field of a target that it can be restored to. */
   targetKind: 'folder' | 'postgres' | 'mysql' | 'sqlite';
-}
-
-export function findFreeName(wanted: string, isTaken: (name: string) => boolean, gap = '-'): string {
-  let name = wanted;
-  for (let number = 2; isTaken(name); number += 1) name = `${wanted}${gap}${number}`;
-  return name;
 }
 
 /** The runbooks of one import share these. */

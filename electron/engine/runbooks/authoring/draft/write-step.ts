@@ -8,10 +8,11 @@ import { THIS_LAPTOP } from '../../system-file/resolved-targets.ts';
 import { REMOVED_SECRET } from '../find-secrets.ts';
 import { asTitle, toId } from '../runbook-text.ts';
 import { type CommandNames, compileCommand, isValidShell } from './command-text.ts';
-import { findFreeName, type RunbookEntries, type SystemEntries, type TestedBackup } from './definitions.ts';
+import type { RunbookEntries, SystemEntries, TestedBackup } from './definitions.ts';
 import { readStepForm, readStoredFields } from './read-step.ts';
 import { asFields, type Fields, labelOfBlank, type Surroundings } from './surroundings.ts';
 import { PLAIN_STATEMENTS } from '../../../../contract/run/confirm-statement.ts';
+import { findFreeName } from '../../../base/platform/free-name.ts';
 
 const ASSIGNED_SECRET = new RegExp(String.raw`(?<![\w-])([A-Z_][A-Z\d_]*)=(["']?)${REMOVED_SECRET}\2(?!\S)`, 'gu');
 /** These judge or replace the work of a step, so they do not survive a change of its kind. */

@@ -3,11 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import type { StepItem } from '../../../../contract/editor/draft.ts';
 import { withCommentsOf } from '../extend-text.ts';
 import { formatYaml, toId } from '../runbook-text.ts';
-import { findFreeName } from './definitions.ts';
 import { readStoredFields } from './read-step.ts';
 import { keepStepOrder } from './step-order.ts';
 import { asFields, asText, type Fields, readYamlValue } from './surroundings.ts';
 import { type StepContext, writeStepFields } from './write-step.ts';
+import { findFreeName } from '../../../base/platform/free-name.ts';
 
 const fieldsOf = ({ stored }: StepItem): Fields => (stored === null ? {} : readStoredFields(stored));
 

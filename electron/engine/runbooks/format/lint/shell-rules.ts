@@ -8,19 +8,11 @@ import { ENTER_ROOTLESS } from '../../../base/shell/enter-rootless.ts';
 
 /** Programs that expand globs themselves, or whose arguments are in another language. */
 const OWN_PATTERNS: ReadonlySet<string> = new Set([
+  ...TEXT_TOOLS,
   'find',
   'fd',
   'locate',
-  'grep',
-  'egrep',
-  'rg',
-  'sed',
-  'awk',
-  'gawk',
-  'jq',
   'yq',
-  'expr',
-  'perl',
   'git',
   'rsync',
   'unzip',
