@@ -1,4 +1,4 @@
-/** Public metadata of the share sheets that Blackstart prints. The format is specified in docs/dev/spec/escrow.md. */
+/** Public metadata of the share sheets that Blackstart prints. The format is specified in docs/dev/spec/keys.md. */
 import { z } from 'zod';
 
 export const MAX_SHEETS = 16;

@@ -1,6 +1,6 @@
 /**
  * Schemas for escrowed keys: sharing schemes, key formats, public hashes and verification results. None of them can
- * contain a key or a share. The byte encoding of the public hashes is specified in docs/dev/spec/escrow.md.
+ * contain a key or a share. The byte encoding of the public hashes is specified in docs/dev/spec/keys.md.
  */
 import { z } from 'zod';
 import { KeyProof } from './known-answer.ts';

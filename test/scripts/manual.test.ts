@@ -134,7 +134,7 @@ it('the page about writing runbooks names every kind of step and of check', () =
 
 it('the answers shown in the manual are valid', () => {
   const tabletops = blocks(page('exercises.md'), 'yaml').filter((text) => text.startsWith('exercise:'));
-  const shown = ['command-line.md', 'dev/behaviour/tabletop.md']
+  const shown = ['command-line.md', 'dev/spec/tabletop.md']
     .flatMap((name) => blocks(page(name), 'yaml'))
     .concat(tabletops);
   expect(shown.length).toBeGreaterThan(1);
@@ -142,7 +142,7 @@ it('the answers shown in the manual are valid', () => {
 });
 
 it('the escrow specification lists every escrow event', () => {
-  const text = page('dev/spec/escrow.md');
+  const text = page('dev/spec/keys.md');
   expect(Object.keys(ESCROW_EVENTS).filter((type) => !text.includes(`\`${type}\``))).toEqual([]);
 });
 

@@ -1,4 +1,4 @@
-/** Parses a scenario's Markdown. The format is described in docs/dev/behaviour/tabletop.md. */
+/** Parses a scenario's Markdown. The format is described in docs/dev/spec/tabletop.md. */
 import type { InjectExpectation } from '../../../../contract/runbook.ts';
 import { Id } from '../../../../contract/scalars.ts';
 import { fillText, PLACEHOLDER, listPlaceholders } from '../../../../contract/scenario/fill-text.ts';
