@@ -3,7 +3,7 @@ import type { Terminal } from './terminal.ts';
 
 export function printDependency(terminal: Terminal, { on, because, dependents }: UnavailableDependency): void {
   terminal.line(
-    `  ${terminal.paint('red', '✕')} ${on} ${because === 'marked' ? 'is marked as down' : 'is down in this scenario'}`,
+    `  ${terminal.paint('red', '✕')} ${on} ${because === 'marked' ? 'is marked as down' : 'is assumed to be down'}`,
   );
   for (const dependent of dependents) printDependent(terminal, dependent);
 }

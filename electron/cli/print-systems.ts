@@ -44,6 +44,7 @@ import {
   describeRehearsals,
   isShownAsPlan,
 } from '../contract/plan-only.ts';
+import { printUses } from './print-uses.ts';
 
 const COLOURS: Readonly<Record<SystemVerdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
@@ -125,7 +126,7 @@ function describeBudget(seconds: number | null, limit: number | null, format = r
 
 function toCells(row: SystemRow): string[] {
   const { recovery_time: time, prerequisites } = row;
-  const scope = time === null || isComplete(time) ? '' : time.scope === 'attended' ? ' (by people)' : ' (partial)';
+  const scope = time === null || isComplete(time) ? '' : time.scope === 'attended' ? ' (by people)' : ' (at least)';
   const hasNoData = row.lost_s === null && prerequisites.backups.state === 'not-needed';
   return [
     systemName(row.system),
@@ -275,10 +276,12 @@ function printInvalidRunbooks({ terminal, command }: Output, count = 0): void {
   terminal.line('', terminal.paint('amber', describeInvalidRunbooks(count)), 'To see the errors, run:', list);
 }
 
-function printFirstSteps({ terminal, command }: Output, { missing_paths = [], invalid_runbooks = 0 }: HomeView): void {
+function printFirstSteps({ terminal, command }: Output, home: HomeView): void {
+  const { missing_paths = [], invalid_runbooks = 0, unstarted_uses: uses } = home;
   if (missing_paths.length + invalid_runbooks > 0) return;
-  terminal.line('\nTo add a server, run:', `  ${command(['system', 'add', '--all', '--from', 'ssh://USER@HOST'])}`);
-  terminal.line('To test a backup, run:', `  ${command(['prove', 'PATH'])}`);
+  printUses({ terminal, command }, uses);
+  terminal.line('', 'To test a single backup, run:', `  ${command(['prove', 'PATH'])}`);
+  if (uses.includes('key')) terminal.line('To see it work first, run:', `  ${command(['demo'])}`);
 }
 
 export function printSystems({ terminal, command }: Output, home: JudgedHome, folder: SystemsReader): ExitStatus {

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EngineError } from '../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
-import { judgeRun } from '../contract/run/outcome.ts';
+import { judgeResult, judgeRun } from '../contract/run/outcome.ts';
 import type { Runbook } from '../contract/runbook.ts';
 import type { SystemRehearsal } from '../contract/system-rehearsal.ts';
 import { formatRecoveryTime, recoveryTimeOf } from '../contract/recovery-time.ts';
@@ -194,5 +194,7 @@ function formatResult(
   const uncompared = gaps.size === 0 ? '' : ` Not compared: ${toOneLine(listSome([...gaps]))}.`;
   const line = `${name}: ${formatRecoveryTime(recoveryTimeOf(view))}.${compared}${uncompared}`;
   const outcome = judgeRun(view);
-  return outcome === null || outcome.ok ? line : terminal.paint('amber', `${line} ${outcome.title}.`);
+  return outcome === null || judgeResult(view) === 'passed'
+    ? line
+    : terminal.paint('amber', `${line} ${outcome.title}.`);
 }

@@ -50,6 +50,12 @@ export const ContactBook = z.object({
 });
 export type ContactBook = z.infer<typeof ContactBook>;
 
+/** Returns each person once. */
+export function listContacts(books: readonly ContactBook[]): ContactCard[] {
+  const cards = books.flatMap(({ groups }) => groups.flatMap(({ people }) => people));
+  return [...new Map(cards.map((card) => [card.name, card])).values()];
+}
+
 /** A message to export for sending with another program. */
 export const OutgoingMessage = z.strictObject({
   run: z.string(),

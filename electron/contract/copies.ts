@@ -7,6 +7,7 @@ import { describeSuspicion, findSuspicion, Suspicion } from './suspicion.ts';
 import { FetchAccess } from './target-fetch.ts';
 import { RestoreSize } from './restore-size.ts';
 import { Finding, findingsFor, describeFinding } from './findings.ts';
+import { RESULT_WORDS } from './results.ts';
 
 /** `outdated`: verified, but longer ago than its check allows. `none`: this restore point has never been tested. */
 export const RestorePointTestStatus = z.enum(['proven', 'outdated', 'failed', 'none']);
@@ -231,10 +232,10 @@ export const whyLossUnknown = (
     : { short: 'data loss unknown', warning: 'The data loss is unknown because the WAL archive has not been tested.' };
 
 const RESTORE_POINT_STATUS_LABELS: Readonly<Record<RestorePointTestStatus, string>> = {
-  proven: 'Verified',
-  outdated: 'Verified (outdated)',
-  failed: 'Failed',
-  none: 'Not verified',
+  proven: RESULT_WORDS.verified,
+  outdated: `${RESULT_WORDS.verified} (outdated)`,
+  failed: RESULT_WORDS.failed,
+  none: RESULT_WORDS.inconclusive,
 };
 
 /** Older versions of restic record no size. */
@@ -242,8 +243,6 @@ export const describeBackupSize = ({ size }: OfferedRestorePoint): string =>
   size === 0 ? 'size unknown' : formatBytes(size);
 
 export const TAMPERING_LABELS = { tampered: 'Signs of tampering', suspect: 'Suspect' } as const;
-
-export const INCOMPLETE = 'Incomplete';
 
 type WithFindings = Pick<OfferedRestorePoint, 'findings'>;
 
@@ -255,7 +254,7 @@ export const lacksData = (point: WithFindings): boolean =>
 export function describeRestorePointStatus(copy: OfferedRestorePoint): string {
   const { standing, suspect, is_tampered } = copy;
   if (is_tampered === true) return TAMPERING_LABELS.tampered;
-  if (suspect === undefined && standing !== 'failed' && lacksData(copy)) return INCOMPLETE;
+  if (suspect === undefined && standing !== 'failed' && lacksData(copy)) return RESULT_WORDS.incomplete;
   return suspect === undefined || standing === 'failed'
     ? RESTORE_POINT_STATUS_LABELS[standing]
     : TAMPERING_LABELS.suspect;

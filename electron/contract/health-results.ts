@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { ListedCheck } from './health-checks.ts';
 import { joinWithAnd, pluralize } from './wording.ts';
+import { RESULT_WORDS } from './results.ts';
 
 /**
  * - `unknown`: it should have run, but gave no answer about the system. That never counts as a pass.
@@ -59,9 +60,9 @@ export const HealthSummary = z.object({
 export type HealthSummary = z.infer<typeof HealthSummary>;
 
 export const RESULT_LABELS: Readonly<Record<HealthResult, string>> = {
-  passed: 'Passed',
-  failed: 'Failed',
-  unknown: 'Not verified',
+  passed: RESULT_WORDS.passed,
+  failed: RESULT_WORDS.failed,
+  unknown: RESULT_WORDS.inconclusive,
   skipped: 'Not run',
 };
 

@@ -17,6 +17,7 @@ import { NightlyServerStatus } from './nightly-server.ts';
 import { RecoveryMap } from './recovery-map.ts';
 import { Finding } from './findings.ts';
 import { PlanOnly } from './plan-only.ts';
+import { Use } from './uses.ts';
 
 const DrillResult = z.object({
   run: z.string().nullable(),
@@ -122,6 +123,8 @@ export const HomeView = z.object({
   /** Whether the printed recovery plan is current. */
   plan: PlanStatus.optional(),
   ...UnloadedRunbooks.partial().shape,
+  /** The uses that have not been started on this laptop, in the order in which they are proposed. */
+  unstarted_uses: z.array(Use),
   /** The demo is not a system. `run` is its last completed one. Windows has no shell for its restore. */
   demo: z.object({ run: z.string().nullable(), is_supported: z.boolean() }),
   examples: z.object({

@@ -9,9 +9,11 @@ import {
   describeOpenFindings,
   describeOverrides,
   isRecoveryConfirmed,
+  judgeResult,
   judgeRun,
   type RunOutcome,
 } from './run/outcome.ts';
+import { formatResultTitle, type Grade, type RunResult } from './results.ts';
 
 function resultOf({ state, said }: IncidentSystem, run: RunView | undefined): Assessment['result'] {
   if (state === 'down') return 'down';
@@ -39,8 +41,10 @@ export function assessSystem(system: IncidentSystem, run: RunView | undefined): 
   const result = resultOf(system, run);
   const health = run === undefined ? ({ check: '', state: 'not-run' } as const) : judgeHealth(run);
   const isDisputed = system.said === 'no' || system.said === 'partly';
+  const runResult = run === undefined ? null : judgeResult(run);
   return {
     result,
+    ...(runResult !== null && { run_result: runResult }),
     is_timed: result === 'recovered' && (run?.coverage === undefined || isComplete(run.coverage)),
     ...(isLateWithUpload(run) && { is_late_with_upload: true }),
     health: isDisputed ? { ...health, state: 'disputed' } : health,
@@ -81,27 +85,34 @@ export function listIncidentWarnings(summary: IncidentSummary): string[] {
 
 export type IncidentOutcome = Omit<RunOutcome, 'grade'>;
 
+/** A rehearsal of several systems is no better than the worst of their runs. */
+function gradeRehearsal({ systems }: IncidentSummary, asRecovery: RunResult): Grade {
+  const results = [asRecovery, ...systems.map(({ assessment }) => assessment?.run_result)];
+  const isLate = systems.some((system) => metRto(system) === false || metRpo(system) === false);
+  if (isLate || results.includes('failed') || results.includes('incomplete')) return 'failed';
+  return results.includes('inconclusive') ? 'inconclusive' : 'passed';
+}
+
 export function judgeIncident(summary: IncidentSummary): IncidentOutcome {
   const { systems, incident } = summary;
   const warnings = listIncidentWarnings(summary);
-  const outcome = (result: RunOutcome['result'], state: string, text: string, ok = false): IncidentOutcome => ({
-    result,
-    title: `${incident?.is_rehearsal === true ? 'Rehearsal' : 'Recovery'} ${state}`,
-    summary: text,
-    warnings,
-    ok,
-  });
+  const outcome = (result: RunOutcome['result'], state: RunResult, text: string): IncidentOutcome => {
+    const judged = { ok: state === 'complete', warnings };
+    const title =
+      incident?.is_rehearsal === true
+        ? formatResultTitle('Rehearsal', gradeRehearsal(summary, state), judged)
+        : formatResultTitle('Recovery', state, judged);
+    return { result, title, summary: text, ...judged };
+  };
   const { down, failed, unverified } = Object.groupBy(systems, ({ assessment }) => assessment?.result ?? 'unverified');
   if (systems.length === 0) return outcome('failure', 'incomplete', 'The incident has no systems.');
   if (down !== undefined) return outcome('failure', 'incomplete', `${are(down)} not recovered.`);
   const partial = systems.filter(({ not_restored }) => not_restored !== undefined);
   if (partial.length > 0) return outcome('failure', 'incomplete', `${are(partial)} not fully restored.`);
   if (failed !== undefined) return outcome('failure', 'failed', `${namesOf(failed)} did not pass.`);
-  const unverifiedState = incident?.is_rehearsal === true ? 'incomplete' : 'not verified';
   if (unverified !== undefined)
-    return outcome('warning', unverifiedState, `${are(unverified)} not verified as fully working.`);
-  if (warnings.length > 0) return outcome('warning', 'complete with warnings', describeRecovered(summary), true);
-  return outcome('success', 'complete', describeRecovered(summary), true);
+    return outcome('warning', 'inconclusive', `${are(unverified)} not verified as fully working.`);
+  return outcome(warnings.length > 0 ? 'warning' : 'success', 'complete', describeRecovered(summary));
 }
 
 /** A system that is neither verified nor down gets no proposal, so the operator must answer. */

@@ -18,12 +18,15 @@ import { RunStatus } from './vocabulary.ts';
 import { FailedTests } from './failed-backup.ts';
 import { Finding } from './findings.ts';
 import { Provisioning } from './team-scripts.ts';
+import { RunResult } from './results.ts';
 
 const Seconds = z.number().nullable();
 
 const Assessment = z.object({
   /** `failed` is a run that reached its end, but which lacks data or left its sandbox behind. */
   result: z.enum(['recovered', 'unverified', 'failed', 'down']),
+  /** The result of the system's last run, if that has finished. */
+  run_result: RunResult.optional(),
   /** The downtime covers a complete and verified recovery. Otherwise it can miss the RTO, but not meet it. */
   is_timed: z.boolean(),
   /** A rehearsal would have missed the RTO with the upload of a live recovery. */

@@ -137,7 +137,7 @@ function headlineOfOne(one: IncidentSystem): string {
     case 'back':
       return said === 'yes' ? `${down} Service is restored.` : down;
     case 'partly':
-      return `${down} Service is partially restored.`;
+      return `${down} It is partly recovered.`;
     case 'restored':
       return `the recovery of ${name} has finished, but the service is not confirmed to be working.`;
     case 'down':
@@ -145,7 +145,7 @@ function headlineOfOne(one: IncidentSystem): string {
   }
 }
 
-const STATUS = { back: 'recovered', partly: 'partially working', restored: 'not confirmed', down: 'still down' };
+const STATUS = { back: 'recovered', partly: 'partly recovered', restored: 'not confirmed', down: 'still down' };
 
 const longestDowntime = (systems: readonly IncidentSystem[]): number =>
   Math.max(...systems.map((one) => one.down_s ?? 0));
@@ -375,7 +375,7 @@ function describeChecks({ attempts }: IncidentSummary): string[] {
 
 const ANSWERS = [
   ['yes', 'working'],
-  ['partly', 'partially working'],
+  ['partly', 'partly recovered'],
   ['no', 'not working'],
 ] as const;
 
@@ -539,7 +539,7 @@ function whatIsOpen(outage: IncidentSummary): IncidentPage['sections'][number] {
   const title = 'Open items';
   const items = withRest(listOpenItems(outage), MAX_COUNT.open, 'open item', 'open items');
   if (closing === null && incident?.closed == null)
-    items.push('The incident is not closed yet, so this list may be incomplete.');
+    items.push('The incident is not closed yet, so this list may grow.');
   if (closing?.unattended === true) items.push('The incident was closed unattended, so open items were not reviewed.');
   return items.length === 0 ? { title, paragraphs: ['Nothing is open.'] } : { title, paragraphs: items, isList: true };
 }

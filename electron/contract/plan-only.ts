@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { prerequisiteOf, type SystemVerdict } from './prerequisites.ts';
 import type { Runbook } from './runbook.ts';
 import { formatMeasured } from './wording.ts';
+import { Grade, nameResult } from './results.ts';
 
 export const PLAN_ONLY = 'Plan only';
 
@@ -11,6 +12,8 @@ const LastRehearsal = z.object({
   at: z.string(),
   /** `confirmed` means that the result rests on the answers of people. `late` means that it missed the RTO or the RPO. */
   result: z.enum(['completed', 'confirmed', 'late', 'incomplete', 'failed']),
+  /** The same as in its report. A rehearsal whose data loss is unknown counts as held, but has not passed. */
+  grade: Grade,
   seconds: z.number().nullable(),
 });
 export type LastRehearsal = z.infer<typeof LastRehearsal>;
@@ -37,13 +40,13 @@ export function isOnlyPlan(
   return !isDeclared && checks.every((check) => prerequisiteOf(check) === undefined);
 }
 
-const RESULTS: Readonly<Record<LastRehearsal['result'], string>> = {
-  completed: 'completed',
-  confirmed: 'confirmed by people',
-  late: 'missed an objective',
-  incomplete: 'incomplete',
-  failed: 'failed',
-};
+function describeResult({ result, grade, seconds }: LastRehearsal): string {
+  const word = nameResult(grade);
+  if (result === 'late') return `${word} to meet an objective`;
+  if (grade !== 'passed') return word;
+  if (result === 'confirmed') return `${word}, confirmed by people`;
+  return seconds === null ? word : `${word} in ${formatMeasured(seconds, null)}`;
+}
 
 type FormatDay = (instant: string) => string;
 
@@ -51,9 +54,7 @@ const formatIsoDay: FormatDay = (instant) => instant.slice(0, 10);
 
 export function describeLastRehearsal({ last_rehearsal: last }: PlanOnly, formatDay = formatIsoDay): string {
   if (last === null) return 'Never rehearsed on this laptop.';
-  const isTimed = last.result === 'completed' && last.seconds !== null;
-  const time = isTimed ? ` in ${formatMeasured(last.seconds ?? 0, null)}` : '';
-  return `Last rehearsal on ${formatDay(last.at)}: ${RESULTS[last.result]}${time}.`;
+  return `Last rehearsal on ${formatDay(last.at)}: ${describeResult(last)}.`;
 }
 
 export function describeNextRehearsal({ next_rehearsal: next }: PlanOnly, formatDay = formatIsoDay): string {

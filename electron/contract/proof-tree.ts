@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { BackupEngine } from './check.ts';
 import { KnownAnswer } from './known-answer.ts';
+import { RESULT_WORDS } from './results.ts';
 
 export const ProofOutcome = z.enum(['pass', 'warn', 'fail', 'unknown']);
 export type ProofOutcome = z.infer<typeof ProofOutcome>;
@@ -51,8 +52,8 @@ export function flattenTree(node: RestoreTestNode, depth = 0): (RestoreTestNode 
 
 export function describeNodeOutcome({ outcome, parts }: RestoreTestNode): string {
   if (outcome === 'fail') return parts.some((part) => part.outcome === 'fail') ? 'Part failed' : 'Failed';
-  if (outcome === 'unknown') return parts.length === 0 ? 'Not opened' : 'Not verified';
-  return outcome === 'pass' ? 'Verified' : 'Warning';
+  if (outcome === 'unknown') return parts.length === 0 ? 'Not opened' : RESULT_WORDS.inconclusive;
+  return outcome === 'pass' ? RESULT_WORDS.verified : 'Warning';
 }
 
 /** Returns the display name of a part or folder. */

@@ -1,16 +1,17 @@
 /** What a recovery needs if everything is lost, and the evidence for each link. */
 import { z } from 'zod';
 import { joinWithAnd, pluralize } from './wording.ts';
+import { RESULT_WORDS } from './results.ts';
 
 /** Worst first. Without evidence, the state is `unknown`. */
 export const MapState = z.enum(['failed', 'at-risk', 'unknown', 'ok']);
 export type MapState = z.infer<typeof MapState>;
 
 export const MAP_STATE_LABELS: Readonly<Record<MapState, string>> = {
-  failed: 'Failed',
+  failed: RESULT_WORDS.failed,
   'at-risk': 'At risk',
   unknown: 'No evidence',
-  ok: 'Verified',
+  ok: RESULT_WORDS.verified,
 };
 
 export const MapItem = z.object({

@@ -163,7 +163,7 @@ export function describeLinkCondition(time: RecoveryTime | null): string {
   return isAssumed ? ` with a link of at least ${formatLinkSpeed(required)}` : '';
 }
 
-/** An incomplete rehearsal or a failed comparison gives only a lower bound, so it can miss the RTO but never meet it. */
+/** A rehearsal with steps left out or a failed comparison gives only a lower bound, so it can miss the RTO but never meet it. */
 export function isWithinRto(time: RecoveryTime): boolean | null {
   if (time.rto_s === null) return null;
   if (expectedSeconds(time) > time.rto_s) return false;
@@ -173,7 +173,7 @@ export function isWithinRto(time: RecoveryTime): boolean | null {
 }
 
 function describeAttended({ walk }: RunCoverage): string {
-  if (walk?.has_failed === true) return 'attended rehearsal, not passed';
+  if (walk?.has_failed === true) return 'failed attended rehearsal';
   const planned = walk?.planned_s ?? 0;
   return `confirmed by people${planned === 0 ? '' : `; includes ${formatDuration(planned)} of planned time`}`;
 }
@@ -190,7 +190,7 @@ export function describeCoverage(coverage: RunCoverage): string {
   const lacking = unrehearsed === undefined ? '' : `; ${joinWithAnd(unrehearsed)} not rehearsed`;
   if (scope === 'full' && is_remote === true) return `full rehearsal in a sandbox${lacking}`;
   if (scope === 'full') return is_rebuild ? `full rehearsal on this laptop${lacking}` : 'full rehearsal';
-  const what = scope === 'data' ? 'data restore only' : 'partial rehearsal';
+  const what = scope === 'data' ? 'data restore only' : 'rehearsal with steps left out';
   return untested === 0 ? what : `${what}; ${pluralize(untested, 'step', 'steps')} not tested`;
 }
 

@@ -59,7 +59,7 @@ export const SHOP_STORY: Readonly<Record<ShopStage, { title: string; text: strin
   rebuilt: {
     title: 'The shop is back, with your order',
     text: 'The rebuild was real, but is recorded as a rehearsal. The map shows what it needs, and the report is for your auditor.',
-    action: 'Add your own server',
+    action: 'Close the demo',
   },
 };
 

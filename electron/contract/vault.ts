@@ -31,7 +31,7 @@ export const describeVaultSecret = ({ path, field }: VaultSecretName): string =>
   `Vault secret ${path}${field === undefined ? '' : `, field ${field}`}`;
 
 export const describeOutsideSeal = (type: string): string =>
-  `this Vault is unsealed by its ${type} seal, so its shares are recovery keys, which cannot decrypt a snapshot. A recovery needs that seal's key`;
+  `this Vault is unsealed by its ${type} seal, so its shares are recovery keys, which cannot decrypt a Vault snapshot. A recovery needs that seal's key`;
 
 /** The reason why an intact snapshot is not verified: no escrowed key has opened its seal. */
 export const STILL_SEALED = 'sealed';

@@ -1,6 +1,7 @@
 /** Lists the recovery tests in a period alongside the requirements that call for them. It does not claim compliance. */
 import { z } from 'zod';
 import { Day } from './scalars.ts';
+import { Grade } from './results.ts';
 
 /** `recovery` is a rehearsal or a live run. `key` is a verification of an escrowed key. */
 export const TestKind = z.enum(['restore', 'recovery', 'exercise', 'key']);
@@ -19,7 +20,7 @@ export const RecordedTest = z.object({
   title: z.string(),
   at: z.string(),
   by: z.string(),
-  result: z.enum(['passed', 'failed', 'inconclusive']),
+  result: Grade,
   detail: z.string(),
   /** Reference to the entry in the audit log. */
   reference: z.string(),

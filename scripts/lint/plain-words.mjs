@@ -5,6 +5,7 @@ import { findRetiredTerms } from './retired-terms.mjs';
 /** These values read like text, but released files and stored data contain them. */
 const STORED_VALUES = new Set([
   'not proven',
+  'partly done',
   'By hand',
   'the last entry of the record',
   'the record since it was written',

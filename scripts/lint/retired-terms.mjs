@@ -31,6 +31,14 @@ export const JARGON = [
   { pattern: /\b(?:is|are|was|has) halted\b/iu, use: 'failed' },
   { pattern: /\bcan(?:not)? be had\b|\b(?:is|are|not) at hand\b/iu, use: 'available' },
   { pattern: /\blifelines?\b|\bleans? on\b/iu, use: 'dependency, depends on' },
+  {
+    pattern: /\bpartly done\b|\bpartial rehearsals?\b|\brehearsal (?:incomplete|not passed)\b/iu,
+    use: 'not verified, failed; deviations, for a stage',
+  },
+  { pattern: /\brehearsal complete\b/iu, use: 'rehearsal passed' },
+  { pattern: /^\W*Inconclusive\b|(?:…|\d|\bwas|\bis) inconclusive\b/u, use: 'not verified' },
+  { pattern: /\b(?:RTO|RPO)\b[^.]{0,20}\(target\b|\b(?:RTO|RPO) targets?\b/u, use: 'objective' },
+  { pattern: /\b(?:down|unavailable) in this scenario\b/iu, use: 'assumed to be down' },
 ];
 
 /**

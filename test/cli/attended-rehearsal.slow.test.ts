@@ -29,7 +29,7 @@ it('walks through a manual plan in a terminal, and reports what people have stat
   await answer('d');
   await kim.at('Data restored as of', '2 h ago');
   const { shown, status } = await kim.end();
-  expect(shown).toContain('Rehearsal complete, confirmed by people');
+  expect(shown).toContain('Rehearsal passed, confirmed by people');
   expect(status).toBe(0);
   const { stdout } = await cli.run('report', 'last', '--format', 'md');
   expect(stdout).toContain('stated by Kim, not measured');

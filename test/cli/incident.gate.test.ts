@@ -106,7 +106,7 @@ describe('blackstart incident', () => {
     const shown = await run('incident', 'show');
     expect(shown.stdout).toMatch(/! recovered with warnings wiki: wiki-restore after \d+ d.*, RTO 1 h missed/u);
     expect(shown.stdout).toMatch(/● recovered lamps: lamps-relight.*, RTO [^,]+ met/u);
-    expect(shown.stdout).toMatch(/Rehearsal complete with warnings.*UTC: \d+ d.*missed by/su);
+    expect(shown.stdout).toMatch(/Rehearsal failed to meet an objective.*UTC: \d+ d.*missed by/su);
     expect(viewOf(await run('incident', 'show', '--json')).total).toMatchObject({ met: false, recovered: 2, of: 2 });
     expect((await run('incident', 'report', 'last', '-o', 'incident.html')).status).toBe(0);
     expect(readFileSync(join(here.folder, 'incident.html'), 'utf8')).toContain('× 1 h missed');

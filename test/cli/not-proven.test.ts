@@ -41,7 +41,7 @@ afterAll(() => here.remove());
 
 it('does not end as a plain success in the terminal', () => {
   expect(printed.get('wiki-restore')).toMatch(
-    /RTO \(recovery time objective\).*Rehearsal incomplete.*1 step was skipped.*2 steps were simulated.*1 step was run with a substitute.*2 steps were not run/su,
+    /RTO \(recovery time objective\).*Rehearsal not verified.*1 step was skipped.*2 steps were simulated.*1 step was run with a substitute.*2 steps were not run/su,
   );
 });
 
@@ -61,7 +61,7 @@ it('lists each skipped step, including those of called runbooks, and how to veri
 it('shows each stage with its result, target and steps', () => {
   const log = renderReport(report, 'md').split('## 7 Execution')[1];
   expect(log).toMatch(/\| Stage 1 \| Restore \| ✓ done \| 10 min \|.*\n\| 1 \| real \|/u);
-  expect(log).toMatch(/\| Stage 2 \| Switch \| \\! partly done \| none \|.*\n\| 4 \| skipped \|/u);
+  expect(log).toMatch(/\| Stage 2 \| Switch \| \\! deviations \| none \|.*\n\| 4 \| skipped \|/u);
   expect(log).toMatch(/Notifications and cleanup.*\n\| \d+ \| clean \|/u);
 });
 

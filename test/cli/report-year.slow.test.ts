@@ -112,7 +112,7 @@ test('a night that could not be tested is listed once, and is a gap until the ba
     { title: 'Nightly run', result: 'inconclusive', detail: expect.stringContaining('was killed') },
   ]);
   expect(gaps.at(-1)?.text).toContain('“Backup check: The uploads” could not be completed on 1 day');
-  expect(await page()).toMatch(/0 of 3 passed 3 inconclusive.* Wiki Backup check: .*Blackstart \(automated\)/su);
+  expect(await page()).toMatch(/0 of 3 passed 3 not verified.* Wiki Backup check: .*Blackstart \(automated\)/su);
   write('wiki.runbook.md', wikiRunbook(check('')));
   await night();
   expect((await year()).gaps.filter(({ kind }) => kind === 'restore')).toEqual([]);

@@ -88,7 +88,7 @@ trap 'show end' EXIT
 if true; then NAME=four; cd deep; cd ..; fi
 show last`);
   deleteLines('unreviewed');
-  expect(await run(DRAFT)).toMatchObject({ status: 1, stdout: expect.stringContaining('Rehearsal incomplete') });
+  expect(await run(DRAFT)).toMatchObject({ status: 1, stdout: expect.stringContaining('Rehearsal not verified') });
   expect(existsSync(join(here.folder, 'sub'))).toBe(false);
   deleteLines('(?:modes|point_of_no_return|confirm_first)');
   const allowed = read(DRAFT).replaceAll(/^kind: run$/gmu, '$&\nmodes: { rehearsal: run }');

@@ -5,7 +5,6 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { WITHOUT_SANDBOX } from '../../electron/contract/add-system.ts';
 import { FIELDS } from '../../renderer/src/components/texts.ts';
 import { ADD_SYSTEM, ADDED, DATA, NIGHTLY, SETTINGS, SOURCE } from '../../renderer/src/screens/add-system/texts.ts';
-import { GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 import { ACCESS } from '../../renderer/src/screens/prove/texts.ts';
 import { CLUSTER } from '../../renderer/src/screens/start/target/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
@@ -20,6 +19,7 @@ import { installHelmShop, startOutsideDatabase } from '../support/hosts/projects
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { answerStart } from '../support/start-run.ts';
 import { enterToHide } from '../support/press-once.ts';
+import { USES } from '../../electron/contract/uses.ts';
 
 const PASSPHRASE = 'a long passphrase of Kim';
 const SLOW = { timeout: 240_000 };
@@ -96,9 +96,10 @@ it('adds it in the window, and checks a new cluster in the start form', { timeou
     await expectAccessible(page, name);
   };
 
-  await button(GET_STARTED.cluster.title).waitFor(SLOW);
+  await button(USES.system.action).waitFor(SLOW);
   await look('welcome');
-  await button(GET_STARTED.cluster.title).click();
+  await button(USES.system.action).click();
+  await page.getByRole('radio', { name: 'Kubernetes' }).check();
   await expect.poll(() => page.getByLabel(SOURCE.context).inputValue()).toBe('prod');
   await look('source');
   await button(SOURCE.scan).click();

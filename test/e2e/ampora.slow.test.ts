@@ -167,9 +167,9 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () 
     expect(await page.locator('.line-head').count()).toBe(6);
     expect(stops.filter(({ asked }) => asked === 'line' || asked === 'start')).toEqual([]);
     await look('end');
-    expect(await page.getByRole('region', { name: CLOCKS.recoveryTime }).textContent()).toContain('target 4 h');
+    expect(await page.getByRole('region', { name: CLOCKS.recoveryTime }).textContent()).toContain('RTO 4 h');
     expect(await page.getByRole('region', { name: CLOCKS.dataLoss }).textContent()).toMatch(
-      /RPO met\d+ s.*target 15 min/u,
+      /RPO met\d+ s.*RPO 15 min/u,
     );
   }, 240_000);
 
@@ -216,7 +216,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () 
     await frame.getByText(TEXTS.rehearsalBanner).waitFor();
     await look('report');
     const text = await frame.locator('body').innerText();
-    expect(text).toMatch(/partial rehearsal; \d+ steps not tested/u);
+    expect(text).toMatch(/rehearsal with steps left out; \d+ steps not tested/u);
     expect(text).toMatch(/Data loss \(RPO 15 min\)\s+\d+ s\s+✓ Met/u);
     expect(text).toMatch(/Result checks\s+(\d+) of \1 passed/u);
     for (const proof of [

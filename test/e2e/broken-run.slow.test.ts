@@ -101,6 +101,6 @@ describe('an engine that is killed', () => {
     await driveRun(page, DEMO_DRIVE_OPTIONS, 120_000);
     await page.screenshot({ path: join(pictures, 'end.png') });
     expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).toContain(CLOCKS.recoveryTime);
-    expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete with warnings');
+    expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal passed with warnings');
   }, 150_000);
 });

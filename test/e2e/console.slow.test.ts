@@ -15,6 +15,7 @@ import { REPORTS } from '../../renderer/src/screens/reports/texts.ts';
 import { EXAMPLE_DEMO } from '../../renderer/src/screens/demo/texts.ts';
 import { goTo } from '../support/go-to.ts';
 import { primaryLabel } from '../support/drive-console.ts';
+import { EXAMPLES } from '../../renderer/src/screens/home/texts.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-console-'));
 let opened: LaunchedConsole;
@@ -37,6 +38,8 @@ it('opens on an empty data folder, and binds Enter to the demo', async () => {
 it('describes the five examples, opens one on its demo, and lists its runbooks', async () => {
   const { page } = opened;
   const tiles = page.locator('.example-section .tile');
+  await page.getByRole('button', { name: EXAMPLES.show, exact: true }).press('Enter');
+  await tiles.first().waitFor();
   expect(await tiles.locator('h3').allTextContents()).toEqual(['Kravn', 'AKKO', 'Kredete', 'Ampora', 'Veza']);
   for (const text of await tiles.locator('h3 + p').allTextContents()) expect(text).toMatch(/\w\.$/u);
   await page.getByRole('button', { name: 'AKKO', exact: true }).press('Enter');

@@ -40,6 +40,9 @@ describe('an example in the window', { timeout: 240_000 }, () => {
   const rows = (state: string) => opened.page.locator(`.prerequisites > .is-${state}`);
 
   it('checks the five prerequisites after "Try it"', async () => {
+    await button(EXAMPLES.show).waitFor();
+    expect(await button(EXAMPLES.tryNamed('Veza')).count()).toBe(0);
+    await press(opened.page, button(EXAMPLES.show));
     await button(EXAMPLES.tryNamed('Veza')).waitFor();
     await look('start');
     await press(opened.page, button(EXAMPLES.tryNamed('Veza')));

@@ -12,10 +12,11 @@ import { ROOT } from '../../scripts/places.mjs';
 import { TEXTS } from '../support/texts.ts';
 import { driveDemo } from '../support/drive-demo.ts';
 import { SHOP } from '../../renderer/src/screens/demo/texts.ts';
-import { DEMO, GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
+import { DEMO } from '../../renderer/src/screens/home/texts.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures, wantsPictures } from '../support/look.ts';
 import { enterToHide } from '../support/press-once.ts';
+import { USES } from '../../electron/contract/uses.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-demo-'));
 const pictures = join(ROOT, 'screenshots', 'demo');
@@ -38,8 +39,9 @@ afterAll(async () => {
 describe('the demo in the window', () => {
   it('is offered on a fresh laptop', async () => {
     await opened.page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
-    await opened.page.getByRole('button', { name: /^Run the demo/u }).waitFor();
-    await picture('home');
+    expect(await primaryLabel(opened.page)).toBe(DEMO.run);
+    await takePictures(opened, pictures, 'home');
+    await expectAccessible(opened.page, 'home');
   });
 
   it('loses the shop and brings it back with the order, in eight inputs', async () => {
@@ -62,7 +64,8 @@ describe('the demo in the window', () => {
     expect(await order()).toBe(placed);
     await page.getByRole('button', { name: /^Key shares, 2 of 3/u }).waitFor();
     expect(await page.getByRole('button', { name: /^Tea Shop/u }).innerText()).toMatch(/\bReady/u);
-    await page.frameLocator('.shop-report iframe').getByText('Rehearsal complete').first().waitFor();
+    await page.frameLocator('.shop-report iframe').getByText('Rehearsal passed').first().waitFor();
+    expect(await primaryLabel(page)).toBe(USES.system.action);
     await expectAccessible(page, 'rebuilt', { iframes: false });
   });
 
@@ -114,13 +117,12 @@ describe('the demo in the window', () => {
     await picture('record');
   });
 
-  it('leaves its result on the start page, which keeps its layout', async () => {
+  it('leads on to the first use on the start page, and keeps its report there', async () => {
     const { page } = opened;
     await page.keyboard.press('Control+h');
     await page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
-    expect(await primaryLabel(page)).toBe(DEMO.run);
-    await page.getByRole('button', { name: GET_STARTED.server.title }).waitFor();
-    await picture('home-after');
+    expect(await primaryLabel(page)).toBe(USES.system.action);
+    if (wantsPictures) await takePictures(opened, pictures, 'home-after');
     await page.getByRole('button', { name: DEMO.report }).press('Enter');
     await page.locator('iframe.sheet').waitFor();
   });

@@ -13,9 +13,10 @@ import { goAnywhere, tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { SEARCH } from '../../renderer/src/app/texts.ts';
-import { GET_STARTED, HOME } from '../../renderer/src/screens/home/texts.ts';
+import { HOME } from '../../renderer/src/screens/home/texts.ts';
 import { goTo } from '../support/go-to.ts';
 import { enterToHide, pressToShow } from '../support/press-once.ts';
+import { USES } from '../../electron/contract/uses.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-editor-'));
 let opened: LaunchedConsole;
@@ -96,7 +97,7 @@ async function saveAndExpectSigned(): Promise<string> {
 }
 
 it('imports a plan, corrects it by keyboard, and signs it again after an edit', { timeout: 240_000 }, async () => {
-  await button(GET_STARTED.plan.title).click();
+  await button(USES.plan.action).click();
   await page.getByLabel(IMPORT.label).fill(PLAN);
   await look('paste');
   await button(IMPORT.next).click();

@@ -217,7 +217,7 @@ describe('an incident of three systems', () => {
     await expectPrimary(END.close);
     expect(await text(page.locator('.outcome.c-green'))).toMatch(/^Recovery complete Login, .* are recovered/u);
     const figure = (name: string): Promise<string> => text(page.getByRole('region', { name }));
-    expect(await figure(FIGURES.recoveryTime)).toMatch(/RTO met 2\d min.*Shop 2\d min.*target 2 h/u);
+    expect(await figure(FIGURES.recoveryTime)).toMatch(/RTO met 2\d min.*Shop 2\d min.*RTO 2 h/u);
     expect(await figure(FIGURES.dataLoss)).toMatch(/RPO met 4 h \d+ min/u);
     expect(await figure(FIGURES.health)).toMatch(/Passed 3 of 3/u);
     await look('end');
@@ -278,9 +278,7 @@ describe('an incident of 30 systems from the command “incident open”', () =>
     await look('thirty-closing');
     await enterToShow(page, page.locator('.outcome'));
     expect(await command('runs', '--json')).toMatch(new RegExp(`"stated_by": ?"${NINA.name}"`, 'u'));
-    expect(await text(page.locator('.outcome.c-red'))).toMatch(
-      /Rehearsal incomplete.*24 other systems are not recovered/u,
-    );
+    expect(await text(page.locator('.outcome.c-red'))).toMatch(/Rehearsal failed.*24 other systems are not recovered/u);
     await look('thirty-end');
     expect(opened.complaints).toEqual([]);
   });

@@ -391,7 +391,7 @@ describe('the run', () => {
     await expect.poll(() => primaryLabel(page)).toBe('Confirm as done');
     await pressEnter(page);
     await expect.poll(() => primaryLabel(page)).toBe(END.close);
-    expect(await page.getByRole('region', { name: CLOCKS.recoveryTime }).textContent()).toContain('target 1 h');
+    expect(await page.getByRole('region', { name: CLOCKS.recoveryTime }).textContent()).toContain('RTO 1 h');
     expect(await page.getByRole('list', { name: 'Warnings' }).innerText()).toMatch(
       /1 step failed[^]*“Move the second gate” was overridden/u,
     );

@@ -67,10 +67,10 @@ it(
     onTestFinished(() => opened.close());
     const { page } = opened;
 
-    const tile = page.getByRole('button', { name: GET_STARTED.lost.title });
-    await tile.waitFor(SLOW);
+    const recover = page.getByRole('button', { name: GET_STARTED.fromBackup });
+    await recover.waitFor(SLOW);
     await takePictures(opened, PICTURES, 'first-launch');
-    await tile.click();
+    await recover.click();
     await page.getByRole('textbox', { name: DATA.where.label }).fill(mirror);
     await page.getByRole('button', { name: SOURCE.scan }).click();
     const answer = await page.getByRole('alert').filter({ hasText: /\w/u }).innerText(SLOW);

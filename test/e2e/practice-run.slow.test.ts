@@ -19,6 +19,6 @@ it('completes with an approval, and with one step that is fixed by changing a pa
   expect(seen.join('\n')).toContain('Get approval');
   expect(await page.locator('.bar').textContent()).not.toContain('Down:');
   expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).toMatch(/RTO met/u);
-  expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete');
+  expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal passed');
   expect(complaints).toEqual([]);
 });

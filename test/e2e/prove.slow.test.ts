@@ -31,6 +31,7 @@ import { expectAccessible, takePictures } from '../support/look.ts';
 import { goToProve } from '../support/go-to.ts';
 import { ADD_SYSTEM, ADDED, ANSWERS, NIGHTLY as OFFER, SETTINGS } from '../../renderer/src/screens/add-system/texts.ts';
 import { enterToHide } from '../support/press-once.ts';
+import { TEXTS } from '../support/texts.ts';
 
 const PASSPHRASE = 'four words of a kind';
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-prove-'));
@@ -98,7 +99,7 @@ async function open(path: string): Promise<void> {
 // Each test depends on the state left by the previous one.
 describe('testing a backup in the window', { timeout: 180_000 }, () => {
   it('recognises a folder that is dropped on Home, and asks until the passphrase is right', async () => {
-    await heading(CHOOSE.drop).waitFor();
+    await heading(TEXTS.nothingSetUp).waitFor();
     await look('home');
     const devtools = await page.context().newCDPSession(page);
     for (const type of ['dragEnter', 'dragOver', 'drop'] as const)

@@ -15,7 +15,7 @@ import { FIELDS, FINDINGS, PUBLIC_KEY, REBUILT_SITE } from '../../renderer/src/c
 import * as ADD from '../../renderer/src/screens/add-system/texts.ts';
 import { MAKE, PEOPLE } from '../../renderer/src/screens/escrow/make/texts.ts';
 import { SHEET } from '../../renderer/src/screens/escrow/sheet/texts.ts';
-import { CHECKLIST, GET_STARTED, TO_DO } from '../../renderer/src/screens/home/texts.ts';
+import { CHECKLIST, TO_DO } from '../../renderer/src/screens/home/texts.ts';
 import { HEADLINE, KIT, PACK } from '../../renderer/src/screens/kit/texts.ts';
 import { NIGHTLY } from '../../renderer/src/screens/laptop/texts.ts';
 import { FROM_KIT } from '../../renderer/src/screens/recover-from-kit/texts.ts';
@@ -50,6 +50,7 @@ import { TEXTS } from '../support/texts.ts';
 import { openFolder } from '../support/till.ts';
 import { mountUsbDriveStandIn } from '../support/small-disk.ts';
 import { answerPrompt, enterToHide, pressEnter } from '../support/press-once.ts';
+import { USES } from '../../electron/contract/uses.ts';
 
 const PASSPHRASES = { kim: 'a long passphrase of Kim', tomas: 'four unrelated words here' };
 const PICTURES = join(ROOT, 'screenshots', 'rebuild');
@@ -201,7 +202,7 @@ describe('Kim, with no terminal and one passphrase', () => {
   it('gets from the first launch to a Ready server', LONG, async () => {
     await launch();
     await look('welcome');
-    await button(GET_STARTED.server.title).click();
+    await button(USES.system.action).click();
     await page.getByLabel(ADD.SOURCE.address.label).fill(`root@${old.address}`);
     await page.getByLabel(FIELDS.yourName).fill('Kim');
     await look('source');
@@ -346,7 +347,7 @@ describe('later, on the same laptop', () => {
     const stops = await drive(PASSPHRASES.kim, () => page.locator('.outcome').isVisible());
     await look('rehearsal-end');
     expect.soft(stops).toEqual(['check-target secret']);
-    expect.soft(await page.locator('.outcome h1').innerText()).toBe('Rehearsal complete');
+    expect.soft(await page.locator('.outcome h1').innerText()).toBe('Rehearsal passed');
     expect
       .soft(await page.getByRole('region', { name: REHEARSAL.verified }).innerText())
       .toContain(REHEARSAL.health(`https://${SHOP.hostName}/`, true));

@@ -3,12 +3,12 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { ADD_SYSTEM, DATA, DECISIONS, ROWS, SOURCE } from '../../renderer/src/screens/add-system/texts.ts';
-import { GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { launchConsole } from '../support/electron.ts';
 import { FIRST_START_MS, startHostLab } from '../support/hosts/host-lab.ts';
 import { startOffice } from '../support/hosts/projects/office.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
+import { USES } from '../../electron/contract/uses.ts';
 
 const SLOW = { timeout: 240_000 };
 
@@ -30,7 +30,7 @@ it(
     const { page } = opened;
     const button = (name: string) => page.getByRole('button', { name });
 
-    await button(GET_STARTED.server.title).click(SLOW);
+    await button(USES.system.action).click(SLOW);
     await page.getByLabel(SOURCE.address.label).fill(server.url);
     await button(SOURCE.scan).click();
     await page.getByText(`rest:http://${lab.address}:8000/restic/`, { exact: true }).waitFor(SLOW);

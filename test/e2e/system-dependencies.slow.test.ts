@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { DEPENDS_ON } from '../../electron/contract/recovery-order.ts';
 import { SOURCE } from '../../renderer/src/screens/add-system/texts.ts';
-import { HOME } from '../../renderer/src/screens/home/texts.ts';
 import { DEPENDENCIES, EDIT } from '../../renderer/src/screens/system/settings/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder } from '../support/command-folder.ts';
@@ -16,6 +15,7 @@ import { addSmallSystem } from '../support/small-systems.ts';
 import { FINDINGS } from '../../renderer/src/components/texts.ts';
 import { addSampleServer } from '../support/sample-server.ts';
 import { enterToHide } from '../support/press-once.ts';
+import { USES } from '../../electron/contract/uses.ts';
 
 it('edits dependencies, refuses a cycle, and lists each single point of failure once', async () => {
   const cli = commandFolder();
@@ -63,7 +63,7 @@ it('edits dependencies, refuses a cycle, and lists each single point of failure 
   await expectAccessible(page, 'system');
 
   await goTo(page, 'Systems');
-  await button(HOME.addSystem).click();
+  await button(USES.system.action).click();
   await page.getByRole('radio', { name: SOURCE.file }).check();
   const compose = cli.write('compose.yaml', 'name: blog\nservices: { web: { image: blog/web:1 } }\n');
   await write(page, page.getByRole('textbox', { name: SOURCE.file }), compose);

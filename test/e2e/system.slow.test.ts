@@ -110,7 +110,7 @@ it('changes a target and signs again; the start page has it, and leads to the re
   await look('circle');
   await expectAccessible(page, 'system');
   await goTo(page, 'Systems');
-  await page.locator('.sys').getByText(SYSTEMS.unmeasured(14_400)).waitFor();
+  await page.locator('.sys').getByText(SYSTEMS.unmeasured('RTO', 14_400)).waitFor();
   await openWiki();
   await page.getByRole('button', { name: SYSTEM.recover }).click();
   await page.getByRole('heading', { level: 1, name: /^Restore Wiki to /u }).waitFor();

@@ -161,7 +161,7 @@ describe('a tabletop', () => {
 
   it('walks through a step, and masks contact details', async () => {
     await pressToShow(page, 't', page.locator('.prose'));
-    await expect.poll(clock).not.toBe('H+0:00:00');
+    await expect.poll(clock).not.toBe('0:00:00');
     await page.keyboard.press('p');
     await page.getByText(/^paused, started at/u).waitFor();
     const held = await clock();

@@ -9,6 +9,7 @@ const HOME: HomeView = {
   detail: '',
   setup: {},
   all_findings: [],
+  unstarted_uses: [],
   demo: { run: null, is_supported: true },
   examples: { hidden: true, all: [], systems: [] },
   systems: [],

@@ -5,10 +5,10 @@ import { VERIFICATION } from '../../renderer/src/screens/record/texts.ts';
 import { NEW_BAG, SEAL, SIGN } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
 import { START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
 import { ITEM_FORM } from '../../renderer/src/screens/findings/texts.ts';
-import { DEMO } from '../../renderer/src/screens/home/texts.ts';
+import { GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 
 export const TEXTS = {
-  nothingSetUp: DEMO.title,
+  nothingSetUp: GET_STARTED.title,
   newPassphrase: ENROL.passphrase,
   repeatPassphrase: FIELDS.repeatPassphrase,
   passphrase: FORM.passphrase,

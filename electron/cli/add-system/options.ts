@@ -237,7 +237,7 @@ export function refuseSourceOptions(given: readonly string[]): void {
   const flag = given.find((one) => ![...own, ...SOURCE_FLAGS].includes(one.replace('--no-', '--')));
   if (flag !== undefined)
     throw new EngineError('usage', `The option ${flag} requires --from.`, {
-      hint: 'Add --from, or remove the option. Without --yes, the command prompts for the targets and the health check.',
+      hint: 'Add --from, or remove the option. Without --yes, the command prompts for the objectives and the health check.',
     });
 }
 

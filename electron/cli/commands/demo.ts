@@ -29,6 +29,8 @@ import { openExample, setBroken } from '../../engine/features/demo/examples/exam
 import { printPrerequisites } from '../print-systems.ts';
 import { chooseFrom } from '../run-in-terminal/choose-from.ts';
 import { demoPrepareCommand } from './demo-prepare.ts';
+import { Use } from '../../contract/uses.ts';
+import { printUses } from '../print-uses.ts';
 
 interface Options {
   fresh?: boolean;
@@ -180,14 +182,11 @@ async function prepareShop(
 }
 
 function printNextSteps(session: Session): void {
-  printCommand(session, '\nNext, add your own server. That only reads it:', [
-    'system',
-    'add',
-    '--all',
-    '--from',
-    'ssh://USER@HOST',
-  ]);
-  printCommand(session, `Or try an example (${Example.options.join(', ')}):`, ['demo', 'kravn']);
+  const { terminal, command } = session;
+  terminal.progress('', 'Next, start with any of these.');
+  // Standard output is reserved for the result of the run.
+  printUses({ terminal: { ...terminal, line: terminal.progress }, command }, Use.options);
+  printCommand(session, `\nOr try an example (${Example.options.join(', ')}):`, ['demo', 'kravn']);
 }
 
 interface ExampleRequest {
@@ -209,7 +208,7 @@ async function introduceExample(session: Session, folder: DataFolder, request: E
   };
   const opened = await openExample(folder, example, request.fresh);
   terminal.progress('', terminal.paint('bold', `${systemName(example)}: ${opened.title}`));
-  const facts = [{ label: 'Scenario', text: opened.scenario }, ...opened.facts];
+  const facts = [{ label: 'Situation', text: opened.scenario }, ...opened.facts];
   for (const { label, text } of facts) terminal.progress(`  ${terminal.paint('bold', `${label}:`)} ${text}`);
   show('Prerequisites:', opened);
   const askNext = async (): Promise<Prerequisite | undefined> =>

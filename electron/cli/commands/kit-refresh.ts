@@ -194,7 +194,7 @@ export function printLockedKit({ terminal, command, writer }: Session): void {
 export function printImported({ terminal, command }: Session, kit: InstalledKit): void {
   const { sheet, older_because } = kit;
   terminal.line(
-    `${kit.problem === null ? terminal.paint('green', 'Imported') : terminal.paint('red', 'Partly imported')} kit ${sheet.number}: created ${sheet.made_at.slice(0, 10)}, ${pluralize(sheet.files, 'file', 'files')}, ${formatBytes(sheet.bytes)}, signed by ${sheet.signers.join(', ')}.`,
+    `${kit.problem === null ? terminal.paint('green', 'Imported') : terminal.paint('red', 'Imported incomplete')} kit ${sheet.number}: created ${sheet.made_at.slice(0, 10)}, ${pluralize(sheet.files, 'file', 'files')}, ${formatBytes(sheet.bytes)}, signed by ${sheet.signers.join(', ')}.`,
   );
   if (older_because !== null)
     terminal.line(terminal.paint('amber', `This kit is older than the previous one. Reason: ${older_because}`));

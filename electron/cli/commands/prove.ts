@@ -26,7 +26,7 @@ export function proveCommand(): CliCommand {
   const command: CliCommand = withKeepOptions(withSourceOptions(new CliCommand('prove')))
     .description('test a backup by restoring it on this laptop; no runbook required')
     .argument('[path...]', 'backup file, folder of dated backups, URL, or restic or Borg repository address')
-    .option('--restore-point <name>', 'file, snapshot or backup set to test (default: the latest)')
+    .option('--restore-point <name>', 'file or restore point to test (default: the latest)')
     .option(...TIME_OPTION)
     .repeatableOption(...HOST_KEY_OPTION)
     .option('--full-size <size>', 'size of the production backup when testing a sample, such as 300GB', parseSize)

@@ -40,7 +40,7 @@ export function restoreCommand(): CliCommand {
       'restore target: a new or empty folder, postgres://USER@HOST/NAME, mysql://USER@HOST/NAME, or a new NAME.sqlite file',
     )
     .option('--only <table-or-path>', 'restore only this table, or the files matching this path or pattern')
-    .option('--restore-point <name>', 'file, snapshot or backup set to restore (default: the latest)')
+    .option('--restore-point <name>', 'file or restore point to restore (default: the latest)')
     .option(...TIME_OPTION)
     .repeatableOption(...HOST_KEY_OPTION)
     .option('--by <name>', 'your name, recorded in the audit log (default: your username)');
@@ -107,7 +107,7 @@ function printRestore({ terminal }: Session, restore: BackupRestore): void {
     pass: terminal.paint('green', '✓ Restored'),
     warn: terminal.paint('amber', '! Restored with warning'),
     fail: terminal.paint('red', '✕ Corrupt'),
-    unknown: terminal.paint('amber', written === 'nothing' ? '? Not restored' : '? Partially restored'),
+    unknown: terminal.paint('amber', written === 'nothing' ? '? Not restored' : '? Not fully restored'),
   }[outcome];
   terminal.line(`${verdict}: ${summary}`);
   if (written !== 'nothing')

@@ -1,10 +1,11 @@
 import { hasFailedComparison, hasUnrestored } from '../../contract/recovery-time.ts';
 import type { RunSummary } from '../../contract/run/summary.ts';
-import { toRunDocument } from '../../engine/recovery/run/state/run-document.ts';
+import { toRunDocument, toRunSummary } from '../../engine/recovery/run/state/run-document.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
 import { compareCodeUnits } from '../../contract/compare-code-units.ts';
 import { CliCommand } from '../cli-command.ts';
 import { OUTCOME_WORDS } from '../../contract/tabletop/result.ts';
+import { nameResult } from '../../contract/results.ts';
 
 export function runsCommand(): CliCommand {
   return new CliCommand('runs')
@@ -20,7 +21,7 @@ export function runsCommand(): CliCommand {
       // Imported runs are verified on every read and marked as imported. If the bundle no longer verifies, the run is
       // listed without content.
       const marked = others.flatMap(({ imported: { summary: _summary, ...imported }, view }) =>
-        view === null ? [] : [{ ...toRunDocument(view), imported }],
+        view === null ? [] : [{ ...(terminal.json ? toRunDocument(view) : toRunSummary(view)), imported }],
       );
       const broken = others.flatMap(({ imported, view }) => (view === null ? [imported] : []));
       const all = [...runs.map((run) => ({ ...run, imported: null })), ...marked].sort((a, b) =>
@@ -44,10 +45,12 @@ export function runsCommand(): CliCommand {
     });
 }
 
-/** An exercise can fail although its state is "succeeded". */
-function formatResult(run: Pick<RunSummary, 'coverage' | 'tabletop' | 'finished_at'>): string {
-  if (hasUnrestored(run.coverage)) return '  incomplete: data not restored';
-  if (hasFailedComparison(run.coverage)) return '  failed: differs from production';
-  if (run.tabletop === undefined || run.finished_at === null) return '';
-  return `  ${OUTCOME_WORDS[run.tabletop.outcome].toLowerCase()}`;
+/** A run can fail although its state is "succeeded". */
+function formatResult(run: Pick<RunSummary, 'coverage' | 'tabletop' | 'finished_at' | 'result'>): string {
+  const { result } = run;
+  if (run.tabletop !== undefined && run.finished_at !== null)
+    return `  ${OUTCOME_WORDS[run.tabletop.outcome].toLowerCase()}`;
+  if (result === undefined || result === 'aborted') return '';
+  if (hasUnrestored(run.coverage)) return `  ${nameResult(result)}: data not restored`;
+  return `  ${nameResult(result)}${hasFailedComparison(run.coverage) ? ': differs from production' : ''}`;
 }

@@ -7,7 +7,8 @@ import { findStatedTime, withDigits } from './stated-time.ts';
 
 const LONGEST_TITLE = 190;
 const ACTION_COLUMN = /action|task|activit|procedure|instruction|description|what|step/iu;
-const OWNER_COLUMN = /owner|\bwho\b|responsib|implement|perform|actor|party|\brole|assign|\bteam|\bby\b|\blead/iu;
+const OWNER_COLUMN =
+  /\b(?:owners?|who|responsib\w+|implement[eo]rs?|performers?|actors?|part(?:y|ies)|roles?|assign\w*|teams?|by|lead(?:er)?s?(?! time))\b/iu;
 const TIME_COLUMN = /time|duration|\beta\b|\brto\b|estimate|expected|effort|minutes/iu;
 const COMMAND_COLUMN = /command/iu;
 /** The words before a planned time in a sentence. A deadline or a pause has others. */

@@ -55,6 +55,11 @@ export function judgeHealth(view: RunView): Health {
   if (compared !== null) return { check: COMPARISON_TITLE, state: compared };
   const own = steps.filter(({ is_health_check }) => is_health_check === true);
   const open = own.find((step) => judgeStep(step) === 'failed' || judgeStep(step) === 'not-run');
-  const last = open ?? own.at(-1) ?? steps.findLast(({ restores_service }) => restores_service === true);
+  // In an attended rehearsal, a step that stops the clock without verifying anything is only a person's "Done".
+  const isAttended = view.coverage?.walk !== undefined;
+  const restoring = steps.findLast(
+    (step) => step.restores_service === true && !(isAttended && step.assertions.length === 0),
+  );
+  const last = open ?? own.at(-1) ?? restoring;
   return last === undefined ? { check: '', state: 'none' } : healthOf(last);
 }

@@ -7,6 +7,7 @@ import type { Runbook, Step } from '../runbook.ts';
 import { durationSeconds } from '../scalars.ts';
 import { isFinalStepStatus } from './final-status.ts';
 import { NOT_RESTORED } from '../recovery-time.ts';
+import { RESULT_WORDS } from '../results.ts';
 
 interface Line<S> {
   id: string; // id of the runbook section
@@ -23,10 +24,10 @@ export const LINE_STATUS_LABELS = {
   running: 'Running',
   waiting: 'Needs input',
   blocked: 'Waiting', // for a third party or another stage
-  failed: 'Failed',
+  failed: RESULT_WORDS.failed,
   unknown: 'Interrupted',
   done: 'Done',
-  partial: 'Partly done',
+  partial: 'Deviations', // not a result: the run as a whole may still pass
   different: 'Differences',
   simulated: 'Simulated',
   'not-run': 'Not run',

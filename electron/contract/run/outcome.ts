@@ -23,6 +23,7 @@ import { describeComparisons, nameOpenDifferences } from '../comparison-view.ts'
 import { findingsFor } from '../findings.ts';
 import type { ProductionComparison } from '../production-comparison.ts';
 import { describeHealth, hasOpenChecks, type HealthSummary } from '../health-results.ts';
+import { formatResultTitle, Grade, type RunResult } from '../results.ts';
 
 const DEVIATION_LABELS = {
   failed: 'failed',
@@ -47,7 +48,7 @@ export const RunOutcome = z.object({
   /** False if a check failed, or if a restore or the decisive step did not run. A missed objective leaves it true. */
   ok: z.boolean(),
   /** How it counts as a test. A missed objective fails it, and unverified data or an unknown data loss cannot pass. */
-  grade: z.enum(['passed', 'inconclusive', 'failed']),
+  grade: Grade,
 });
 export type RunOutcome = z.infer<typeof RunOutcome>;
 
@@ -166,7 +167,7 @@ export function isRecoveryConfirmed(view: RunView, said: HealthCheckAnswer | nul
 }
 
 export const DATA_NOT_VERIFIED =
-  'The restored data was not verified: the comparison with production is incomplete, and no health check found its content.';
+  'The restored data was not verified: not everything was compared with production, and no health check found its content.';
 
 /** The step that compares always succeeds. In a live recovery without a baseline, the operator checks the data instead. */
 export function isDataUnverified(coverage: RunCoverage | undefined): boolean {
@@ -239,7 +240,7 @@ export function describeOpenFindings(
 }
 
 /** Grades a run that has reached its end. A rehearsal of the data starts no service, and counts as a restore test. */
-function gradeOf(view: RunView, said: HealthCheckAnswer | null): RunOutcome['grade'] {
+function gradeOf(view: RunView, said: HealthCheckAnswer | null): Grade {
   const { rto, rpo, coverage } = view;
   if (hasFailedCheck(view) || rto.met === false || rpo.met === false) return 'failed';
   const isDone = coverage?.scope === 'data' ? describeOmittedStep(view) === null : isRecoveryVerified(view);
@@ -257,11 +258,6 @@ function isWholeDataRehearsal(view: RunView): boolean {
   });
 }
 
-interface RunFailure {
-  state: 'aborted' | 'failed' | 'incomplete' | 'not passed';
-  summary: string;
-}
-
 function describeFailedWalk(view: RunView): string {
   const [first, ...others] = view.steps.filter((step) => deviationOf(step) === 'impossible');
   if (first === undefined) return describeFailedCheck(view) ?? 'A health check did not pass.';
@@ -269,85 +265,97 @@ function describeFailedWalk(view: RunView): string {
   return `“${first.title}”${rest} could not be done.`;
 }
 
-function findFailure(view: RunView, said: HealthCheckAnswer | null): RunFailure | null {
+function describeFailure(view: RunView, said: HealthCheckAnswer | null): string | null {
   const name = systemName(view.system);
   if (view.state !== 'succeeded') {
     const when = isServiceRecovered(view) ? 'after' : 'before';
     const goal = view.mode === 'live' ? 'recovered' : 'restored in the sandbox';
     const reason = view.aborted === undefined ? '' : ` Reason: ${toSentence(view.aborted)}`;
-    return { state: 'aborted', summary: `The run was aborted ${when} ${name} was ${goal}.${reason}` };
+    return `The run was aborted ${when} ${name} was ${goal}.${reason}`;
   }
-  if (view.left_behind !== undefined) return { state: 'failed', summary: 'The sandbox was not fully removed.' };
-  if (view.coverage?.not_restored !== undefined)
-    return { state: 'incomplete', summary: describeUnrestored(view.coverage.not_restored) };
+  if (view.left_behind !== undefined) return 'The sandbox was not fully removed.';
+  if (view.coverage?.not_restored !== undefined) return describeUnrestored(view.coverage.not_restored);
   const corrupt = view.findings?.filter(({ code }) => code === 'corrupt-files') ?? [];
-  if (corrupt.length > 0) return { state: 'incomplete', summary: corrupt.map(({ text }) => text).join(' ') };
-  if (hasFailedComparison(view.coverage)) {
-    const differences = nameOpenDifferences(view.rebuild?.comparison);
-    return { state: 'failed', summary: differences ?? 'The rebuild differs from production.' };
-  }
-  if (view.coverage?.walk?.has_failed === true) return { state: 'not passed', summary: describeFailedWalk(view) };
-  return said === 'no' ? { state: 'incomplete', summary: `${name} is not recovered.` } : null;
+  if (corrupt.length > 0) return corrupt.map(({ text }) => text).join(' ');
+  if (hasFailedComparison(view.coverage))
+    return nameOpenDifferences(view.rebuild?.comparison) ?? 'The rebuild differs from production.';
+  if (view.coverage?.walk?.has_failed === true) return describeFailedWalk(view);
+  return said === 'no' ? `${name} is not recovered.` : null;
 }
 
-function confirmedByPeople(name: string, warnings: string[], grade: RunOutcome['grade']): RunOutcome {
-  const result = warnings.length > 0 ? 'warning' : 'success';
-  const summary = `People walked through the plan for ${name}. Blackstart has not verified what they confirmed.`;
-  return { result, title: 'Rehearsal complete, confirmed by people', summary, warnings, ok: true, grade };
-}
+const isDemo = ({ runbook }: RunView): boolean => exampleOfDemo(runbook.id) !== undefined;
 
-/** Returns null while the run is unfinished. */
-export function judgeRun(view: RunView): RunOutcome | null {
-  if (view.finished_at === null) return null;
+type Judgement = Omit<RunOutcome, 'title'>;
+
+function judgeFinishedRun(view: RunView): Judgement {
   const isLive = view.mode === 'live';
-  const noun = isLive ? 'Recovery' : 'Rehearsal';
   const name = systemName(view.system);
   const time = recoveryTimeOf(view);
   const where = view.rebuild?.server == null ? '' : ` on ${view.rebuild.server.replace(/^.*@/u, '')}`;
   const recovered = isLive ? `${name} is recovered${where}.` : `Recovery time of ${name}: ${formatRecoveryTime(time)}.`;
   const comparison = view.rebuild?.comparison;
   const warnings = [
-    ...(view.left_behind ?? []).map((left) => toSentence(`Cleanup was incomplete for ${left}`)),
+    ...(view.left_behind ?? []).map((left) => toSentence(`Cleanup did not finish for ${left}`)),
     ...objectiveWarnings(view),
     ...stepWarnings(view),
     ...(view.open_warnings ?? []),
   ];
   const said = view.closing?.works[view.system] ?? null;
-  const failure = findFailure(view, said);
-  if (failure !== null) {
-    const title = `${noun} ${failure.state}`;
-    return { result: 'failure', title, summary: failure.summary, warnings, ok: false, grade: 'failed' };
-  }
+  const failure = describeFailure(view, said);
+  if (failure !== null) return { result: 'failure', summary: failure, warnings, ok: false, grade: 'failed' };
   warnings.unshift(...describeOpenFindings({ findings: view.findings, comparison }));
   if (isDataUnverified(view.coverage)) warnings.unshift(DATA_NOT_VERIFIED);
   if (said === 'partly') warnings.unshift('It was closed as partly recovered.');
-  if (exampleOfDemo(view.runbook.id) !== undefined) {
+  if (isDemo(view)) {
     const summary = `This was a demo on sample data. It does not show that ${name} or any of your systems can be recovered.`;
-    return { result: 'warning', title: 'Demo complete', summary, warnings, ok: true, grade: 'inconclusive' };
+    return { result: 'warning', summary, warnings, ok: true, grade: 'inconclusive' };
   }
   const grade = gradeOf(view, said);
   if (!isRecoveryConfirmed(view, said)) {
     if (isWholeDataRehearsal(view)) {
       const summary = `The data of ${name} was restored. This does not show that ${name} works.`;
-      return { result: 'warning', title: 'Data restore rehearsed', summary, warnings, ok: true, grade };
+      return { result: 'warning', summary, warnings, ok: true, grade };
     }
-    const title = isLive ? 'Recovery not verified' : 'Rehearsal incomplete';
     const cause = describeFailedCheck(view) ?? describeOmittedStep(view);
     const unverified = `The run finished without verifying that ${name} ${isLive ? 'is recovered' : 'works'}.`;
     const summary = cause === null ? unverified : `${unverified} ${cause}`;
-    return { result: 'warning', title, summary, warnings, ok: false, grade };
+    return { result: 'warning', summary, warnings, ok: false, grade };
   }
-  if (view.coverage?.scope === 'attended') return confirmedByPeople(name, warnings, grade);
-  if (warnings.length > 0)
-    return {
-      result: 'warning',
-      title: `${noun} complete with warnings`,
-      summary: recovered,
-      warnings,
-      ok: true,
-      grade,
-    };
+  const result = warnings.length > 0 ? 'warning' : 'success';
+  if (view.coverage?.scope === 'attended') {
+    const summary = `People walked through the plan for ${name}. Blackstart has not verified what they confirmed.`;
+    return { result, summary, warnings, ok: true, grade };
+  }
+  if (result === 'warning') return { result, summary: recovered, warnings, ok: true, grade };
   const compared = comparison === undefined ? '' : ` ${describeComparisons([comparison])}`;
-  const summary = `${recovered} All steps succeeded.${compared}`;
-  return { result: 'success', title: `${noun} complete`, summary, warnings, ok: true, grade };
+  return { result, summary: `${recovered} All steps succeeded.${compared}`, warnings, ok: true, grade };
 }
+
+function resultOf(view: RunView, { result, ok, grade }: Judgement): RunResult {
+  if (view.state !== 'succeeded') return 'aborted';
+  if (view.mode !== 'live' && !(isDemo(view) && ok)) return grade === 'passed' && !ok ? 'inconclusive' : grade;
+  if (result === 'failure') return 'incomplete';
+  return ok ? 'complete' : 'inconclusive';
+}
+
+function titleOf(view: RunView, judgement: Judgement): string {
+  const result = resultOf(view, judgement);
+  const plain = { ...judgement, warnings: [] };
+  if (view.mode === 'live') return formatResultTitle('Recovery', result, judgement);
+  if (isDemo(view) && judgement.ok) return formatResultTitle('Demo', result, plain);
+  if (view.coverage?.scope === 'data' && judgement.ok) return formatResultTitle('Data restore', result, plain);
+  if (view.coverage?.scope === 'attended' && result === 'passed')
+    return `${formatResultTitle('Rehearsal', result, plain)}, confirmed by people`;
+  return formatResultTitle('Rehearsal', result, judgement);
+}
+
+/** Returns null while the run is unfinished. */
+export function judgeRun(view: RunView): RunOutcome | null {
+  if (view.finished_at === null) return null;
+  const judgement = judgeFinishedRun(view);
+  return { ...judgement, title: titleOf(view, judgement) };
+}
+
+/** Returns the result that the title of `judgeRun` names, or null while the run is unfinished. */
+export const judgeResult = (view: RunView): RunResult | null =>
+  view.finished_at === null ? null : resultOf(view, judgeFinishedRun(view));

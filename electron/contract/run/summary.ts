@@ -5,6 +5,7 @@ import { Mode, RunStatus } from '../vocabulary.ts';
 import { OutageCorrection } from '../outage-correction.ts';
 import { TabletopSummary } from '../tabletop/result.ts';
 import { RunCoverage } from '../recovery-time.ts';
+import { RunResult } from '../results.ts';
 
 const Seconds = z.number().nullable();
 
@@ -72,7 +73,11 @@ export const RunHead = z.object({
   tabletop: TabletopSummary.optional(),
 });
 
-export const RunSummary = RunHead.extend({ title: z.string(), system: z.string() });
+export const RunSummary = RunHead.extend({
+  title: z.string(),
+  system: z.string(),
+  result: RunResult.optional(), // set once a recovery or a rehearsal has finished
+});
 export type RunSummary = z.infer<typeof RunSummary>;
 
 /** Excludes tabletop exercises, which run nothing, and runs in which all steps were skipped. */

@@ -191,10 +191,20 @@ export function parseTypedExerciseTime(typed: string): number | null {
   return ms === null || ms > MAX_EXERCISE_MS ? null : ms;
 }
 
-/** Formats a time as `H+0:45` or `H+1:10:05`. By default, seconds are only shown if they are not zero. */
-export function formatExerciseTime(ms: number, seconds: 'always' | 'if-any' | 'never' = 'if-any'): string {
+type ShownSeconds = 'always' | 'if-any' | 'never';
+
+/** Formats a time as `0:45` or `1:10:05`, for a clock or a column. By default, seconds are only shown if they are not zero. */
+export function formatExerciseTime(ms: number, seconds: ShownSeconds = 'if-any'): string {
   const total = Math.floor(Math.max(0, ms) / 1000);
   const pad = (n: number): string => String(n).padStart(2, '0');
   const tail = seconds === 'always' || (seconds === 'if-any' && total % 60 > 0) ? `:${pad(total % 60)}` : '';
-  return `H+${Math.floor(total / 3600)}:${pad(Math.floor((total % 3600) / 60))}${tail}`;
+  return `${Math.floor(total / 3600)}:${pad(Math.floor((total % 3600) / 60))}${tail}`;
 }
+
+/** In a sentence, `0:45` alone would read as a time of day. */
+export const formatElapsed = (ms: number, seconds?: ShownSeconds): string =>
+  `${formatExerciseTime(ms, seconds)} elapsed`;
+
+/** Returns the form that files and the audit log use, such as `H+0:45`. */
+export const toStoredExerciseTime = (ms: number, seconds?: ShownSeconds): string =>
+  `H+${formatExerciseTime(ms, seconds)}`;

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import type { Rating } from './plan.ts';
 import type { InjectView } from './view.ts';
+import { RESULT_WORDS } from '../results.ts';
 
 /**
  * `held`: the exercise had no objectives and no points. `not-judged`: they were not evaluated, or no inject was played
@@ -22,9 +23,9 @@ export const ExerciseOutcome = z.enum([
 export type ExerciseOutcome = z.infer<typeof ExerciseOutcome>;
 
 export const OUTCOME_WORDS: Readonly<Record<ExerciseOutcome, string>> = {
-  passed: 'Passed',
+  passed: RESULT_WORDS.passed,
   'passed-with-gaps': 'Passed with gaps',
-  failed: 'Failed',
+  failed: RESULT_WORDS.failed,
   'not-judged': 'Not evaluated',
   held: 'Not evaluated',
   stopped: 'Stopped',

@@ -1,5 +1,5 @@
 /** Converts an inject view back to its source form, for editing or printing. */
-import { type ExerciseInject, formatExerciseTime } from './plan.ts';
+import { type ExerciseInject, toStoredExerciseTime } from './plan.ts';
 import type { InjectView } from './view.ts';
 
 export function toWrittenInject(view: InjectView): ExerciseInject {
@@ -12,7 +12,7 @@ export function toWrittenInject(view: InjectView): ExerciseInject {
   return {
     id,
     title,
-    at: due_ms === null ? 'manual' : formatExerciseTime(due_ms, 'never'),
+    at: due_ms === null ? 'manual' : toStoredExerciseTime(due_ms, 'never'),
     ...(after !== null && { after: after.id }),
     ...(view.for.length > 0 && { for: view.for }),
     ...(see !== null && { see }),

@@ -1,12 +1,13 @@
 /** The data of the restore point timeline, and of a selection from it. */
 import { z } from 'zod';
-import { OfferedRestorePoint, TAMPERING_LABELS, INCOMPLETE } from '../copies.ts';
+import { OfferedRestorePoint, TAMPERING_LABELS } from '../copies.ts';
 import { CoveredRange } from '../point-in-time.ts';
 import { Timestamp } from '../scalars.ts';
 import { DatedSnapshot } from '../snapshot-pairing.ts';
 import { Suspicion } from '../suspicion.ts';
 import { Mode } from '../vocabulary.ts';
 import type { Finding } from '../findings.ts';
+import { RESULT_WORDS } from '../results.ts';
 
 /**
  * Worst first.
@@ -20,10 +21,10 @@ export type PointStatus = z.infer<typeof PointStatus>;
 
 export const POINT_STATUS_LABELS: Readonly<Record<PointStatus, string>> = {
   ...TAMPERING_LABELS,
-  failed: 'Failed',
-  incomplete: INCOMPLETE,
-  untested: 'Not verified',
-  verified: 'Verified',
+  failed: RESULT_WORDS.failed,
+  incomplete: RESULT_WORDS.incomplete,
+  untested: RESULT_WORDS.inconclusive,
+  verified: RESULT_WORDS.verified,
 };
 
 /** One copy of a backup, with the runbook and the check that test it. */

@@ -127,7 +127,7 @@ export function selectPoint(points: readonly RestorePoint[], region: string, tim
   const point = findPoint(points, time, copy);
   if (point !== undefined) return point;
   const before = time === Infinity ? '' : ` before ${formatUtcDateTime(iso(time))}`;
-  const wanted = copy === '' ? `restore point${before}` : `snapshot ${copy}`;
+  const wanted = copy === '' ? `restore point${before}` : `RDS snapshot ${copy}`;
   throw new EngineError('not-found', `RDS in ${region} has no available ${wanted} of this database.`, {
     hint: 'Check the identifier and the region, or choose another time.',
   });

@@ -25,7 +25,6 @@ import { listEscrowedKeys } from '../features/status/read-escrowed-keys.ts';
 import { readLaptopFacts } from '../features/status/read-laptop-facts.ts';
 import { systemRow } from '../features/status/system-row.ts';
 import { readOutageStatus } from '../audit-log/service-status/outage.ts';
-import { hasVerifiedBackup } from '../checks/restore-test/read-restore-tests.ts';
 import { createSecretCache } from '../checks/readiness/secret-cache.ts';
 import { lintPaths } from '../runbooks/format/lint.ts';
 import { type LibraryEntry, listInvalidSystems, listUnloaded } from '../runbooks/format/library.ts';
@@ -381,7 +380,7 @@ export class ConsoleEngine implements PageEngine {
 
   #homeFacts(entries: readonly LibraryEntry[]): Omit<HomeFacts, 'examples'> {
     const folders = this.#folders;
-    const { journal, people, dataDir, escrow } = folders.real;
+    const { journal, dataDir, escrow } = folders.real;
     const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
     const runs = folders.listLatestRunSummaries();
     const readinessOf = (runbook: Runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook);
@@ -396,8 +395,6 @@ export class ConsoleEngine implements PageEngine {
       drills: listDueExercises(runbooks, runs, this.#options.clock.now()),
       findings: createCombinedPlan(folders, runbooks).findings,
       isKeyLocked: journal.device.locked !== null,
-      people: people.list().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
-      hasVerifiedBackup: hasVerifiedBackup(journal),
       hasTimer: readTimer({ dataDir }) !== null,
       marks: readRestoreTestMarks(journal),
       suspicions: folders.real.suspicions(),

@@ -9,13 +9,9 @@ import { FAILED_BACKUP } from '../../../electron/contract/failed-backup.ts';
 import { UNOPENED_SITE_MINUTES } from '../../../electron/contract/rebuilt-site.ts';
 import { formatBytes, formatDuration, systemName } from '../../../electron/contract/wording.ts';
 import type { Fix, SystemVerdict } from '../../../electron/contract/prerequisites.ts';
-import {
-  hasFailedComparison,
-  hasUnrestored,
-  NOT_RESTORED,
-  type RunCoverage,
-} from '../../../electron/contract/recovery-time.ts';
+import { NOT_RESTORED } from '../../../electron/contract/recovery-time.ts';
 import { WALK_LABELS, type WalkAnswer } from '../../../electron/contract/run/walk.ts';
+import { RESULT_WORDS, type RunResult } from '../../../electron/contract/results.ts';
 
 export const FORM = {
   browse: 'Choose…',
@@ -62,6 +58,16 @@ export interface StatusLabel {
   tone: GlyphTone;
 }
 
+export const RESULT_STATUS: Readonly<Record<RunResult | 'verified', StatusLabel>> = {
+  passed: { word: RESULT_WORDS.passed, shape: 'sensed', tone: 'green' },
+  verified: { word: RESULT_WORDS.verified, shape: 'sensed', tone: 'green' },
+  failed: { word: RESULT_WORDS.failed, shape: 'failed', tone: 'red' },
+  inconclusive: { word: RESULT_WORDS.inconclusive, shape: 'unknown', tone: 'amber' },
+  complete: { word: RESULT_WORDS.complete, shape: 'sensed', tone: 'green' },
+  incomplete: { word: RESULT_WORDS.incomplete, shape: 'failed', tone: 'red' },
+  aborted: { word: RESULT_WORDS.aborted, shape: 'skipped', tone: 'grey' },
+};
+
 const CONFIRMED_KINDS: ReadonlySet<string> = new Set(['manual', 'decide', 'approve', 'notify', 'attest']);
 
 type Judged = Pick<StepView, 'kind' | 'simulated' | 'by_hand' | 'assertions' | 'unjudged' | 'differs' | 'walked'>;
@@ -73,8 +79,7 @@ export const WALK_STATUS: Readonly<Record<WalkAnswer, StatusLabel>> = {
 };
 
 function manualVerificationLabel({ assertions, unjudged }: Judged): string {
-  if (assertions.length === 0) return 'not verified';
-  return unjudged === undefined ? 'verified' : 'partly verified';
+  return assertions.length > 0 && unjudged === undefined ? 'verified' : 'not verified';
 }
 
 /** Automated results and manual confirmations always use different icons. */
@@ -107,7 +112,7 @@ export function stepStatusLabel(
     case 'succeeded':
       return doneLabel(step);
     case 'failed':
-      return { word: 'Failed', shape: 'failed', tone: 'red' };
+      return RESULT_STATUS.failed;
     case 'skipped':
       return { word: 'Skipped', shape: 'skipped', tone: 'grey' };
     case 'deferred':
@@ -124,27 +129,20 @@ export function stepStatusLabel(
 export const RUN_LABELS: Readonly<Record<RunStatus, StatusLabel>> = {
   running: { word: 'Running', shape: 'running', tone: 'blue' },
   waiting: { word: 'Action needed', shape: 'needs', tone: 'amber' },
-  succeeded: { word: 'Complete', shape: 'sensed', tone: 'green' },
+  succeeded: RESULT_STATUS.complete,
   failed: { word: 'Step failed', shape: 'failed', tone: 'red' },
-  aborted: { word: 'Aborted', shape: 'skipped', tone: 'grey' },
+  aborted: RESULT_STATUS.aborted,
   interrupted: { word: 'Interrupted', shape: 'unknown', tone: 'amber' },
 };
 
 export const NOT_RESTORED_LABEL: StatusLabel = { word: NOT_RESTORED, shape: 'failed', tone: 'red' };
-
-/** Returns null unless a run that has reached its end has failed. */
-export function failedResultLabel(coverage: RunCoverage | undefined): StatusLabel | null {
-  if (hasUnrestored(coverage)) return NOT_RESTORED_LABEL;
-  if (coverage?.walk?.has_failed === true) return { word: 'Not passed', shape: 'failed', tone: 'red' };
-  return hasFailedComparison(coverage) ? { word: 'Failed', shape: 'failed', tone: 'red' } : null;
-}
 
 export const FAILED_BACKUP_LABEL: StatusLabel = { word: FAILED_BACKUP, shape: 'failed', tone: 'amber' };
 
 export const READINESS_LABELS: Readonly<Record<ReadinessState, StatusLabel>> = {
   READY: { word: 'Checks passed', shape: 'sensed', tone: 'green' },
   READY_WITH_OVERRIDES: { word: 'Checks passed with overrides', shape: 'overridden', tone: 'amber' },
-  NEEDS_VERIFICATION: { word: 'Not verified', shape: 'unknown', tone: 'amber' },
+  NEEDS_VERIFICATION: RESULT_STATUS.inconclusive,
   NOT_READY: { word: 'Not ready', shape: 'failed', tone: 'red' },
 };
 
@@ -156,13 +154,13 @@ export function checkStatusLabel(check: Pick<CheckResult, 'outcome' | 'expired' 
     case 'pass':
       return check.kind === 'attest'
         ? { word: 'Confirmed manually', shape: 'confirmed', tone: 'green' }
-        : { word: 'Passed', shape: 'sensed', tone: 'green' };
+        : RESULT_STATUS.passed;
     case 'warn':
       return { word: 'Warning', shape: 'needs', tone: 'amber' };
     case 'fail':
-      return { word: 'Failed', shape: 'failed', tone: 'red' };
+      return RESULT_STATUS.failed;
     case 'unknown':
-      return { word: 'Unknown', shape: 'unknown', tone: 'amber' };
+      return RESULT_STATUS.inconclusive;
   }
 }
 

@@ -1,6 +1,6 @@
 /** The main slide of the projector view: the opening, the latest inject or the debrief. */
 import type { ReactNode } from 'react';
-import { formatExerciseTime, RATING_WORDS } from '../../../electron/contract/tabletop/plan.ts';
+import { formatElapsed, RATING_WORDS } from '../../../electron/contract/tabletop/plan.ts';
 import type { DebriefView } from '../../../electron/contract/tabletop/view.ts';
 import type { ParticipantsView } from '../../../electron/contract/tabletop/participants.ts';
 import { Glyph } from '../components/Glyph.tsx';
@@ -59,7 +59,7 @@ function Opening({ view }: { view: ParticipantsView }) {
 function Inject({ inject }: { inject: ParticipantsView['injects'][number] }) {
   return (
     <>
-      <SlideLabel>{WALL.newAt(formatExerciseTime(inject.h_ms, 'never'), inject.for)}</SlideLabel>
+      <SlideLabel>{WALL.newAt(formatElapsed(inject.h_ms, 'never'), inject.for)}</SlideLabel>
       <h1>{inject.heading}</h1>
       {inject.text !== null && <p>{inject.text}</p>}
       {inject.questions.length === 0 ? (

@@ -34,7 +34,7 @@ export const FACTS = {
   phases: 'Stages',
   phase: (title: string, done: number, steps: number) => `${title}: ${done} of ${steps}`,
   targetLeft: (isOver: boolean, target: string) =>
-    isOver ? `RTO exceeded (target ${target})` : `RTO remaining (target ${target})`,
+    isOver ? `RTO exceeded (objective ${target})` : `RTO remaining (objective ${target})`,
   timeLeft: (isOver: boolean) => (isOver ? 'Over time by' : 'Time left'),
 };
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { RunView, StepView } from '../../../electron/contract/run.ts';
 import { type HealthCheckAnswer, NOTHING_SAID } from '../../../electron/contract/closing.ts';
 import type { ComparisonRow } from '../../../electron/contract/production-comparison.ts';
-import { exitStatusFor, judgeRun, servicesStillDown } from '../../../electron/contract/run/outcome.ts';
+import { exitStatusFor, judgeResult, judgeRun, servicesStillDown } from '../../../electron/contract/run/outcome.ts';
 import { FULL_REHEARSAL, runView, stepView } from '../../support/run-view.ts';
 import { ROWS, sampleComparison, summaryOf } from '../../support/sample-comparison.ts';
 
@@ -15,7 +15,7 @@ const live = (view: Partial<RunView> = {}): RunView => runView({ mode: 'live', s
 describe('the outcome of a run', () => {
   it('is a success, named after the mode, if every step succeeded within the objectives', () => {
     expect(judgeRun(live())).toMatchObject({ result: 'success', title: 'Recovery complete', warnings: [] });
-    expect(judgeRun(live({ mode: 'rehearsal' }))).toMatchObject({ result: 'success', title: 'Rehearsal complete' });
+    expect(judgeRun(live({ mode: 'rehearsal' }))).toMatchObject({ result: 'success', title: 'Rehearsal passed' });
     expect(judgeRun(live({ finished_at: null }))).toBeNull();
   });
 
@@ -48,6 +48,19 @@ describe('the outcome of a run', () => {
     });
   });
 
+  it.each<[Partial<RunView>, string, string]>([
+    [{ steps: steps({ by_hand: true }) }, 'Rehearsal passed with warnings', 'passed'],
+    [{ rto: { target_s: 60, achieved_s: 61, met: false } }, 'Rehearsal failed to meet an objective', 'failed'],
+    [{ rpo: { target_s: 60, achieved_s: null, met: null, newest_at: null } }, 'Rehearsal not verified', 'inconclusive'],
+    [{ steps: steps({}, { simulated: true }) }, 'Rehearsal not verified', 'inconclusive'],
+    [{ steps: steps({}, { state: 'overridden' }) }, 'Rehearsal failed', 'failed'],
+    [{ coverage: { ...FULL_REHEARSAL, not_restored: ['uploads'] } }, 'Rehearsal failed', 'failed'],
+  ])('names a rehearsal by the grade that the audit pack counts: %#', (changes, title, grade) => {
+    const view = runView({ steps: steps(), ...changes });
+    expect(judgeRun(view)).toMatchObject({ title, grade });
+    expect(judgeResult(view)).toBe(grade);
+  });
+
   it('counts a step of a called runbook once', () => {
     const called = [
       stepView({ id: 'db', number: 3, kind: 'call', state: 'skipped' }),
@@ -58,7 +71,7 @@ describe('the outcome of a run', () => {
 
   it('claims no recovery if the health check did not really pass', () => {
     expect(judgeRun(live({ steps: steps({}, { state: 'overridden' }) }))?.title).toBe('Recovery not verified');
-    expect(judgeRun(runView({ steps: steps({}, { simulated: true }) }))?.title).toBe('Rehearsal incomplete');
+    expect(judgeRun(runView({ steps: steps({}, { simulated: true }) }))?.title).toBe('Rehearsal not verified');
     const withoutCheck = steps({ state: 'skipped' }, { restores_service: false });
     expect(judgeRun(live({ steps: withoutCheck }))?.title).toBe('Recovery not verified');
   });
@@ -71,8 +84,8 @@ describe('the outcome of a run', () => {
           coverage: { ...FULL_REHEARSAL, scope: 'data' },
         }),
       );
-    expect(rehearse({}, 'manual')).toMatchObject({ result: 'warning', title: 'Data restore rehearsed', ok: true });
-    expect(rehearse({}, 'run')).toMatchObject({ title: 'Rehearsal incomplete', ok: false });
+    expect(rehearse({}, 'manual')).toMatchObject({ result: 'warning', title: 'Data restore passed', ok: true });
+    expect(rehearse({}, 'run')).toMatchObject({ title: 'Rehearsal not verified', ok: false });
     expect(rehearse({ simulated: true }, 'manual')?.ok).toBe(false);
     expect(rehearse({ state: 'overridden' }, 'manual')?.ok).toBe(false);
   });

@@ -223,7 +223,7 @@ describe('a restic repository', () => {
     });
     restic(PASSWORD, '-q', '-r', at('bare'), 'backup', at('source', 'hollow'));
     const found = await bench.probe({ ...probe, at: 'bare', level: 'restored' });
-    expect(found.summary).toContain('the snapshot is empty');
+    expect(found.summary).toContain('the restic snapshot is empty');
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault: 'empty' } });
   });
 

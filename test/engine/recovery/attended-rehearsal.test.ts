@@ -12,6 +12,10 @@ import { LEDGER_FRONT, LEDGER_STEPS } from '../../support/ledger-plan.ts';
 import { loadRunbook } from '../../support/load-runbook.ts';
 import { openLab, step } from '../../support/run-lab.ts';
 import { steppedClock } from '../../support/stepped-clock.ts';
+import { judgeHealth } from '../../../electron/contract/run/health.ts';
+import { describeLastRehearsal } from '../../../electron/contract/plan-only.ts';
+import { viewPlan } from '../../../electron/engine/features/status/judge-plan.ts';
+import type { Grade } from '../../../electron/contract/results.ts';
 
 type Answers = Record<string, { answer: WalkAnswer; note?: string; is_action_item?: boolean }>;
 
@@ -52,7 +56,7 @@ it('waits at every step, and counts a step that was talked through with its plan
   expect(lab.events(view.id, 'step.intent')).toEqual([]);
   expect(view.rto).toMatchObject({ achieved_s: (5 * 2 + 45) * 60, met: true });
   expect(view.coverage).toMatchObject({ scope: 'attended', walk: { planned_s: 2700, discussed_s: 120 } });
-  expect(judgeRun(view)).toMatchObject({ ok: true, title: 'Rehearsal complete, confirmed by people' });
+  expect(judgeRun(view)).toMatchObject({ ok: true, title: 'Rehearsal not verified' }); // Nobody stated the data loss.
   expect(lastExercise(view)).toBe(view.finished_at);
 });
 
@@ -71,7 +75,7 @@ it('continues after a step that could not be done, and does not pass', async () 
   const { walk, report, lastExercise } = openPlan();
   const view = await walk({ agree: { answer: 'failed', note: 'Find a deputy for the CTO', is_action_item: true } });
   expect(view.steps.at(-1)?.walked?.answer).toBe('done');
-  expect(judgeRun(view)).toMatchObject({ ok: false, grade: 'failed', title: 'Rehearsal not passed' });
+  expect(judgeRun(view)).toMatchObject({ ok: false, grade: 'failed', title: 'Rehearsal failed' });
   expect(view.rto.met).toBeNull();
   expect(lastExercise(view)).toBeNull();
   expect(report(view).findings).toMatchObject([{ title: 'Find a deputy for the CTO', owner: 'CTO', status: 'open' }]);
@@ -105,6 +109,44 @@ it('compares each step with its planned time and with the last rehearsal', async
   const text = renderReport(second, 'md');
   expect(text).toContain('10 min measured in this rehearsal, plus 10 min planned');
   expect(text).toContain('The number is only in the wiki');
+});
+
+it('has no health check if its last step is only a plain Done', async () => {
+  const last = 'kind: manual\nconfirm: Back\nrestores_service: true';
+  expect(judgeHealth(await openPlan(step('last', last), '').walk()).state).toBe('none');
+  expect(judgeHealth(await openPlan(step('last', last), '').walk({ last: { answer: 'talked' } })).state).toBe('none');
+  expect(judgeHealth(await openPlan(step('last', `${last}\nis_health_check: true`), '').walk()).state).toBe('manual');
+});
+
+it('reports the answers of people, without a severity or a system ID', async () => {
+  const { walk, report } = openPlan();
+  const reported = report(await walk({ restore: { answer: 'talked' } }));
+  const text = renderReport({ ...reported, identity: { ...reported.identity, system: 'tea-shop' } }, 'md');
+  expect(text).not.toMatch(/simulated|severity \| (?:high|low|medium|critical)|System \| tea-shop/iu);
+  expect(text).toMatch(/System\W+Tea Shop/u);
+});
+
+it.each<[Grade, string, WalkAnswer, string]>([
+  ['passed', 'passed', 'done', 'targets: { rto: 1h }'],
+  ['inconclusive', 'not verified', 'done', 'targets: { rto: 1h, rpo: 1h }'],
+  ['failed', 'failed', 'failed', 'targets: { rto: 1h }'],
+])('is %s in its headline, the list of runs and the start page', async (grade, word, answer, front) => {
+  const { lab, walk } = openPlan(step('only', 'kind: manual\nconfirm: Restored'), front);
+  const view = await walk({ only: { answer } });
+  const summaries = lab.runs.summaries();
+  expect(judgeRun(view)?.title).toContain(`Rehearsal ${word}`);
+  expect(summaries.map(({ result }) => result)).toEqual([grade]);
+  expect(describeLastRehearsal(viewPlan(summaries, []))).toContain(`: ${word}`);
+});
+
+it('forecasts nothing for an earlier import whose steps have no planned time', async () => {
+  const untimed = step('call', 'kind: manual\nconfirm: Called\nrestores_service: true');
+  const forecastOf = async (front: string) => {
+    const { lab, start } = openPlan(untimed, front);
+    return lab.runs.view((await start()).id).forecast_finish;
+  };
+  expect(await forecastOf('rehearsal_emulates: the imported steps')).toBeNull();
+  expect(await forecastOf('')).not.toBeNull();
 });
 
 it('refuses an action item without a note, and projects the step that waits', async () => {

@@ -487,6 +487,7 @@ const HOME: HomeView = {
   dead: [],
   setup: {},
   all_findings: [],
+  unstarted_uses: [],
   demo: { run: null, is_supported: true },
   examples: { hidden: true, all: [], systems: [] },
   open_runs: [],

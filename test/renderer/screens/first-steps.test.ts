@@ -4,6 +4,7 @@ import type { KitStatus } from '../../../electron/contract/kit.ts';
 import { findKitGap, findNightlyGap } from '../../../renderer/src/screens/home/open-items.ts';
 import { sampleRow } from '../../support/system-row.ts';
 import { CHECKLIST } from '../../../renderer/src/screens/home/texts.ts';
+import { findLeadingUse, findNextUse } from '../../../renderer/src/screens/home/first-steps.ts';
 
 const KIT = { number: 1, made_at: '2026-03-01T00:00:00.000Z', summary: '', missing: [] };
 const PACKED = {
@@ -52,4 +53,21 @@ it('keeps the nightly item until someone gets the result', () => {
   expect(findNightlyGap(scheduled)).toBe(CHECKLIST.nightly.silent);
   expect(findNightlyGap({ ...scheduled, has_webhook: true })).toBeNull();
   expect(findNightlyGap({ ...scheduled, settings: { ...settings, mail: 'ops@example.com' } })).toBeNull();
+});
+
+it.each<[string | null, HomeView['unstarted_uses'], string | undefined]>([
+  [null, ['system', 'plan', 'key'], undefined],
+  ['demo-run', ['system', 'plan', 'key'], 'system'],
+  [null, ['system', 'plan'], 'system'],
+])('leads with the demo until it has run or a use is started: %#', (run, uses, leading) => {
+  expect(findLeadingUse({ demo: { run, is_supported: true }, unstarted_uses: uses })).toBe(leading);
+});
+
+it('proposes a second use, unless a system needs attention first', () => {
+  const shop = { ...sampleRow('shop'), verdict: 'ready' } as const;
+  const view = { systems: [shop], open_runs: [] };
+  expect(findNextUse({ ...view, unstarted_uses: ['plan', 'key'] })).toBe('plan');
+  expect(findNextUse({ ...view, unstarted_uses: ['plan'] })).toBeUndefined();
+  const failing = [{ ...shop, verdict: 'not-ready' } as const];
+  expect(findNextUse({ ...view, systems: failing, unstarted_uses: ['plan', 'key'] })).toBeUndefined();
 });

@@ -13,7 +13,7 @@ import type { ChainPosition } from './event.ts';
 import type { IndexFileName } from './journal.ts';
 
 /** Increment the number whenever the format or meaning of a file changes between releases. */
-const FORMAT = `blackstart/index/7 ${VERSION}`;
+const FORMAT = `blackstart/index/8 ${VERSION}`;
 /** The first line is the hex SHA-256 of the rest of the file. */
 const CHECKSUM_LINE_BYTES = 65;
 /** A larger file would exceed the maximum string length. */

@@ -31,6 +31,6 @@ export const MONGODB_DIRECTORY: CopiedDirectory = {
 };
 
 export const warnOfLiveCopy = (evidence: string, dumpCommand: string): string =>
-  `This data directory was probably copied while the server was running: ${evidence}. That is only safe with an atomic snapshot, so rows may be missing even if the server starts. Stop the server for the copy, or back up a dump: ${dumpCommand}`;
+  `This data directory was probably copied while the server was running: ${evidence}. That is only safe with an atomic file system snapshot, so rows may be missing even if the server starts. Stop the server for the copy, or back up a dump: ${dumpCommand}`;
 
 export const LIVE_POSTGRES_COPY = warnOfLiveCopy('pg_control records no shutdown', 'pg_dump --format=custom DATABASE');

@@ -38,7 +38,7 @@ function describeSealed({ core }: State): { reason: string; message: string } {
   const type = readSeal(core)?.type ?? SHAMIR_SEAL;
   const why =
     type === SHAMIR_SEAL ? 'that takes the unseal keys. A key ceremony opens it with them' : describeOutsideSeal(type);
-  const message = `The snapshot is complete and matches its checksums. Its values were not decrypted: ${why}.`;
+  const message = `The Vault snapshot is complete and matches its checksums. Its values were not decrypted: ${why}.`;
   return { reason: STILL_SEALED, message };
 }
 
@@ -70,7 +70,7 @@ export const vault: FileFormat = {
         ...levelVerified('reading to the end', countOf(entries, 'sealed value', 'sealed values')),
         loss: state.hasSecrets ? undefined : NO_SECRETS,
       },
-      intact: levelVerified('SHA256SUMS', "the snapshot's checksums match"),
+      intact: levelVerified('SHA256SUMS', "the Vault snapshot's checksums match"),
     };
   },
 
@@ -80,7 +80,10 @@ export const vault: FileFormat = {
     const counted = { query: queryKeyCounts(state.counts), stop: async () => {} };
     const seal = readSeal(state.core);
     return seal !== null && context.isSealOpened?.(seal.id) === true
-      ? { ...counted, detail: 'entries counted; the escrowed unseal keys have opened a snapshot with the same seal' }
+      ? {
+          ...counted,
+          detail: 'entries counted; the escrowed unseal keys have opened a Vault snapshot with the same seal',
+        }
       : { ...counted, detail: 'entries counted, not restored into Vault', unproven: describeSealed(state) };
   },
 };
@@ -108,15 +111,15 @@ async function readSnapshot(path: string, context: BackupContext): Promise<State
   const sums = textOf('SHA256SUMS').split('\n');
   const changed = SUMMED.find((name) => !sums.includes(`${read.get(name)?.hash.digest('hex') ?? ''}  ${name}`));
   if (changed !== undefined)
-    return faultCorrupt(`the snapshot is corrupt: ${changed} does not match its checksum in SHA256SUMS`);
+    return faultCorrupt(`the Vault snapshot is corrupt: ${changed} does not match its checksum in SHA256SUMS`);
   if (
     Meta.safeParse(parseJson(textOf('meta.json'))).data?.Size !== reading.files.get('state.bin') ||
     !state.splitter.isWhole
   )
-    return faultCorrupt('the snapshot is corrupt: state.bin is incomplete or does not match meta.json');
+    return faultCorrupt('the Vault snapshot is corrupt: state.bin is incomplete or does not match meta.json');
   return state.core.has(KEYRING)
     ? state
-    : faultCorrupt('the snapshot has no keyring (core/keyring), so it cannot be decrypted');
+    : faultCorrupt('the Vault snapshot has no keyring (core/keyring), so it cannot be decrypted');
 }
 
 /** Counts the entries of state.bin as it is streamed. */

@@ -81,10 +81,10 @@ async function tryManifests(
   const sets = findManifests((await place.list(at)).filter((file) => posix.dirname(file.at) === at));
   const verdicts: CopyVerdict[] = [];
   for (const which of positions) {
-    const { name, manifest, size, madeMs } = sets.at(which === 'newest' ? 0 : -1) ?? { name: 'no backup set' };
+    const { name, manifest, size, madeMs } = sets.at(which === 'newest' ? 0 : -1) ?? { name: 'no backup' };
     const verdict =
       manifest === undefined
-        ? sampleUndecided('the backup set has no manifest: it is still being written or was interrupted')
+        ? sampleUndecided('the backup has no manifest: it is still being written or was interrupted')
         : await tryKeyOnFile(manifest, place, secrets, context);
     verdicts.push({ ...verdict, which, name: `${name} in ${posix.basename(at)}`, size, madeMs });
   }

@@ -7,7 +7,7 @@ const VAULT: SealedKind = {
   name: VAULT_SNAPSHOT,
   bytes: Infinity,
   async tryKey({ path }, secret, context) {
-    const unsealKey = requireSecret(context, secret, 'the snapshot cannot be opened').bytes();
+    const unsealKey = requireSecret(context, secret, 'the Vault snapshot cannot be opened').bytes();
     const { nodePath, signal } = context;
     return judgeOpening(await openSnapshot(path, { unsealKey }, { nodePath, signal }));
   },

@@ -81,7 +81,7 @@ export async function* decryptStream(
   if (fault !== null && typeof fault !== 'string')
     throw new InconclusiveError(
       'not-decrypted',
-      `Decryption was inconclusive: ${fault.undecided}. The key and the backup may both be valid.`,
+      `Decryption could not be verified: ${fault.undecided}. The key and the backup may both be valid.`,
     );
   const missing = fault === null ? undefined : findMissingKeyPart(context, name);
   if (missing !== undefined) requireSecret(context, missing, 'the backup cannot be decrypted');

@@ -9,7 +9,6 @@ import { BackupProof } from '../../../contract/prove.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
 
 export const RESTORE_TEST_STARTED = 'proof.started';
 export const RESTORE_TEST_ENDED = 'proof.ended';
@@ -41,16 +40,4 @@ export function findRestoreTest(proofs: readonly BackupProof[], wanted: string):
       hint: 'To list restore tests, run: blackstart prove --list',
     },
   );
-}
-
-const Restored = z.object({ outcome: z.enum(['pass', 'warn']), level: z.string().refine(isRestoredLevel) });
-
-/**
- * Returns whether any backup has ever been restored on this laptop. Reads no blobs, because the home view calls it
- * often.
- */
-export function hasVerifiedBackup(journal: Pick<JournalReader, 'events'>): boolean {
-  for (const { data } of journal.events({ types: [RESTORE_TEST_ENDED] }))
-    if (Restored.safeParse(data).success) return true;
-  return false;
 }

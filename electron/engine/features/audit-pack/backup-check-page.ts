@@ -20,6 +20,7 @@ import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { section, SIGN_MANUALLY } from '../../reports/signed-pages/paper.ts';
 import { readFullEvidence } from '../../checks/readiness/full-evidence.ts';
+import { RESULT_WORDS } from '../../../contract/results.ts';
 
 /** Returns null if the stored result is missing or corrupt. */
 export function backupCheckPaper(journal: JournalReader, test: RecordedTest, entry: number): Paper | null {
@@ -62,8 +63,8 @@ function nameLevel({ level }: LevelRecord, facts: BackupFacts): string {
 }
 
 function markOf({ ok }: LevelRecord): StatusMark {
-  if (ok === null) return statusMark('care', 'Not verified');
-  return ok ? statusMark('good', 'Passed') : statusMark('bad', 'Failed');
+  if (ok === null) return statusMark('care', RESULT_WORDS.inconclusive);
+  return ok ? statusMark('good', RESULT_WORDS.passed) : statusMark('bad', RESULT_WORDS.failed);
 }
 
 function describeBackup(facts: BackupFacts): (readonly [string, string])[] {

@@ -33,6 +33,7 @@ import { listEvidence } from './list-evidence.ts';
 import { PackFiles } from './pack-files.ts';
 import { comparisonsPage, findingsPage } from './status-pages.ts';
 import { backupCheckPaper } from './backup-check-page.ts';
+import { nameResult } from '../../../contract/results.ts';
 
 const VERIFIER = new URL('../../../../build/engine/verifier.html', import.meta.url);
 const VERIFIER_NAME = 'blackstart-verifier.html';
@@ -98,7 +99,7 @@ function createReportAdder(
     try {
       const html = render(report);
       if (typeof html !== 'string') return html;
-      return files.add(files.pathFor(section, `${at.slice(0, 10)} ${result} ${system}`), html);
+      return files.add(files.pathFor(section, `${at.slice(0, 10)} ${nameResult(result)} ${system}`), html);
     } catch (thrown) {
       // One corrupt record must not prevent the pack, but a locked key or a failing disk affects every page.
       if (!(thrown instanceof EngineError) || thrown.code === 'waiting' || thrown.code === 'disk') throw thrown;

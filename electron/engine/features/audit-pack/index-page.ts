@@ -11,6 +11,7 @@ import { section } from '../../reports/signed-pages/paper.ts';
 import { NO_CLAIM } from '../year/requirements.ts';
 import { resultMark } from '../year/year-page.ts';
 import { SECTION_OF_TEST, SECTIONS, type Grouping, type Section, type SelectedEvidence } from './evidence.ts';
+import { Grade, nameResult } from '../../../contract/results.ts';
 
 /** A file in the pack, or the reason why there is none. */
 export type Included = { path: string } | { reason: string };
@@ -126,10 +127,12 @@ function contentsOfSection({ tests }: YearReport, name: Section, rows: readonly 
  * each share sheet, and a run has its signed revision and a later draft.
  */
 function countResults(own: readonly RecordedTest[], entries: number): Element {
-  const marks = (['passed', 'failed', 'inconclusive', null] as const).flatMap((result) => {
+  const marks = [...Grade.options, null].flatMap((result) => {
     const count = own.filter((test) => (test.not_counted === null ? test.result : null) === result).length;
     if (count === 0) return [];
-    return result === null ? statusMark('quiet', `${count} not counted`) : resultMark(result, `${count} ${result}`);
+    return result === null
+      ? statusMark('quiet', `${count} not counted`)
+      : resultMark(result, `${count} ${nameResult(result)}`);
   });
   const listed = statusMark('quiet', `(${pluralize(entries, 'entry', 'entries')} below)`);
   return h('div', [...marks, ...(entries === own.length ? [] : [listed])].map(renderStatus));
@@ -151,7 +154,7 @@ function evidenceRow(row: IndexedEvidence): TableCell[] {
     ...(notes.length === 0 ? [] : [h('p', notes.join(' '))]),
     ...('reason' in file ? [h('p.care', `No report. ${file.reason}`)] : []),
   ];
-  const mark = resultMark(result, result);
+  const mark = resultMark(result);
   return [
     at.slice(0, 10),
     system,

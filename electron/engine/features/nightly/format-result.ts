@@ -60,7 +60,7 @@ const REHEARSALS: Readonly<Record<NightlyResult['outcome'], string>> = {
   pass: 'passed',
   warn: 'passed with a warning',
   fail: 'FAILED',
-  unknown: 'could not run on this laptop',
+  unknown: 'was not verified, because it could not run on this laptop',
 };
 
 /** The other cells of a row can quote a log or a page, so only the name of the item leaves the laptop. */

@@ -130,12 +130,12 @@ function describeBoundary(
   const named = ({ name, made_at }: DatedRestorePoint): string => `${name} (${formatUtcDateTime(made_at)})`;
   if (good === undefined)
     return bad === undefined
-      ? 'No backup produced a conclusive result.'
+      ? 'No backup could be verified.'
       : `No good backup was found. The oldest failed backup is ${named(bad)}.`;
   if (bad === undefined)
     return open === 0
       ? `Not currently failing: the latest backup, ${named(good)}, is good.`
-      : `Inconclusive: ${named(good)} is good, but ${pluralize(open, 'newer backup has', 'newer backups have')} no result.`;
+      : `Not verified: ${named(good)} is good, but ${pluralize(open, 'newer backup has', 'newer backups have')} no result.`;
   return open === 0
     ? `Failing since ${named(bad)}. The last good backup is ${named(good)}.`
     : `Failing since ${named(bad)} or earlier. The last known good backup is ${named(good)}; ${pluralize(open, 'backup in between has', 'backups in between have')} no result.`;

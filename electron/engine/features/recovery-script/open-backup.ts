@@ -57,8 +57,8 @@ const CREDENTIALS = new Map([
 const RESTORE_POINTS: Partial<Record<BackupEngine, string>> = {
   restic: 'the ID of the snapshot',
   borg: 'the name of the archive',
-  duplicity: 'the time of the backup set as listed, in the form 2030-01-31T02:00:00, or now',
-  pgbackrest: 'the label of the backup set',
+  duplicity: 'the time of the backup as listed, in the form 2030-01-31T02:00:00, or now',
+  pgbackrest: 'the label of the backup',
   barman: 'the ID of the backup',
 };
 

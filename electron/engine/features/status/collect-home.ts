@@ -1,7 +1,6 @@
 /** Collects the facts for the home view. `status` loads this, so it must not import escrow code statically. */
 import type { RecoveryMap } from '../../../contract/recovery-map.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { hasVerifiedBackup } from '../../checks/restore-test/read-restore-tests.ts';
 import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { listInvalidSystems, listUnloaded } from '../../runbooks/format/library.ts';
@@ -40,8 +39,6 @@ export async function loadHome(folder: SystemsReader, now: number, chosen?: read
     examples: { hidden: true, runbooks: [] },
     readiness: new Map(runbooks.map((runbook) => [runbook.front.id, readinessOf(runbook)])),
     drills: listDueExercises(runbooks, runs, now),
-    people: folder.people().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
-    hasVerifiedBackup: hasVerifiedBackup(folder.journal),
     hasTimer: readTimer(folder) !== null,
     dead: folder.outage().dead,
     incidents: folder.incidents.listCurrent(),

@@ -5,7 +5,7 @@
 import { isKnownGap, type ActionItem } from '../../../contract/after-action.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { describeLastClean, RANSOMWARE } from '../../../contract/comparison.ts';
-import { DEMO_ID, isDemoId, SHOP_DEMO_ID } from '../../../contract/demo.ts';
+import { DEMO_ID, SHOP_DEMO_ID } from '../../../contract/demo.ts';
 import { mostUrgentWork, type HomeView, type SystemRow, type UnloadedRunbooks } from '../../../contract/home.ts';
 import { type IncidentView, isOutage } from '../../../contract/incident-view.ts';
 import { SystemVerdict } from '../../../contract/prerequisites.ts';
@@ -27,14 +27,13 @@ import {
 } from './system-row.ts';
 import { findingsFor } from '../../../contract/findings.ts';
 import { isShownAsPlan } from '../../../contract/plan-only.ts';
+import { Use } from '../../../contract/uses.ts';
+import { isImported } from '../../runbooks/format/drafts/imported-steps.ts';
 
 export interface HomeFacts extends SystemFacts {
   examples: { hidden: boolean; runbooks: readonly Runbook[] };
   unloaded?: UnloadedRunbooks;
   isKeyLocked?: boolean;
-  /** Names of the currently enrolled people. */
-  people: readonly string[];
-  hasVerifiedBackup: boolean;
   hasTimer?: boolean;
   dead: readonly string[];
   /** Most urgent first. */
@@ -60,8 +59,6 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
   const tested = findLastTest(facts, own);
   const samples = examples.runbooks.filter(({ front }) => front.id !== DEMO_ID);
   const exampleRows = examples.hidden ? [] : systemRows({ ...facts, runbooks: samples });
-  const hasOwnRun = facts.runs.some(({ runbook }) => !isDemoId(runbook.id));
-  const isFresh = !hasOwnRun && facts.people.length === 0 && !facts.hasVerifiedBackup;
   const open = liveFirst(facts.runs.filter(({ state }) => state !== 'succeeded' && state !== 'aborted'));
   const incidents = liveFirst((facts.incidents ?? []).filter(({ state }) => state === 'open'));
   const urgent = mostUrgentWork(incidents.find(isOutage), open[0]);
@@ -73,7 +70,7 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
   return {
     ...(urgent !== null && 'incident' in urgent
       ? incidentHeadline(urgent.incident, [...systems, ...exampleRows])
-      : headline(systems, open, isFresh, unloaded)),
+      : headline(systems, open, unloaded)),
     ...(tested && { last_tested: tested }),
     ...(facts.nightlyServer && { nightly_server: facts.nightlyServer.status }),
     ...(report?.wrong_clock === undefined ? {} : { wrong_clock: report.wrong_clock }),
@@ -94,6 +91,7 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
     all_findings: findingsFor('status', [...ofSystems, ...ofServers, ...ofKeys]),
     ...(servers && { servers }),
     ...unloaded,
+    unstarted_uses: listUnstartedUses(facts, own, systems),
     demo: viewDemo(facts),
     examples: {
       hidden: examples.hidden,
@@ -136,6 +134,19 @@ function findLastTest(
 
 function systemsOf(runbooks: readonly Runbook[]): string[] {
   return [...new Set(runbooks.map(({ front }) => front.system))];
+}
+
+function listUnstartedUses(
+  { escrowed = [] }: HomeFacts,
+  own: readonly Runbook[],
+  systems: readonly SystemRow[],
+): Use[] {
+  const isStarted = {
+    system: systems.some(({ plan_only }) => plan_only === undefined),
+    plan: systems.some(({ plan_only }) => plan_only !== undefined) || own.some(isImported),
+    key: escrowed.length > 0,
+  };
+  return Use.options.filter((use) => !isStarted[use]);
 }
 
 function viewDemo({ runs }: HomeFacts): HomeView['demo'] {
@@ -205,34 +216,19 @@ function unloadedHeadline(systems: readonly SystemRow[], unloaded: UnloadedRunbo
     : { headline: 'Some runbooks cannot be loaded', detail: 'The systems that were loaded are ready.' };
 }
 
-function headline(
-  systems: readonly SystemRow[],
-  open: readonly RunSummary[],
-  isFresh: boolean,
-  unloaded: UnloadedRunbooks,
-): Headline {
+function headline(systems: readonly SystemRow[], open: readonly RunSummary[], unloaded: UnloadedRunbooks): Headline {
   const live = open.find(({ mode }) => mode === 'live');
   if (live !== undefined)
     return {
       headline: `Live recovery in progress: ${live.title}`,
       detail: 'Open the run to continue. All recorded progress is saved.',
     };
-  return unloadedHeadline(systems, unloaded) ?? systemsHeadline(systems, isFresh);
+  return unloadedHeadline(systems, unloaded) ?? systemsHeadline(systems);
 }
 
-function systemsHeadline(systems: readonly SystemRow[], isFresh: boolean): Headline {
+function systemsHeadline(systems: readonly SystemRow[]): Headline {
   const [worst] = systems;
-  if (worst === undefined)
-    return isFresh
-      ? {
-          headline: 'No backups verified yet',
-          detail:
-            'Blackstart restores a backup on this laptop and counts the restored data. The backup is not modified.',
-        }
-      : {
-          headline: 'No systems added yet',
-          detail: 'Test a backup and save it as a system, or add a runbook.',
-        };
+  if (worst === undefined) return { headline: 'No systems added yet', detail: '' };
   const name = systemName(worst.system);
   if (worst.ransomware !== undefined) {
     const names = systems.flatMap(({ system, ransomware }) => (ransomware === undefined ? [] : [systemName(system)]));

@@ -10,6 +10,7 @@ import {
 import { hasFailedResult, isComplete } from '../../../contract/recovery-time.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import { actionFor, type FindingDraft } from '../../findings/create-finding.ts';
+import { Grade } from '../../../contract/results.ts';
 
 /** Returns null for a run that is still open, or that was aborted before anything had failed. */
 function resultOf({ state, coverage, rto, rpo, finished_at }: RunSummary): LastRehearsal['result'] | null {
@@ -26,7 +27,10 @@ function resultOf({ state, coverage, rto, rpo, finished_at }: RunSummary): LastR
 export function viewPlan(runs: readonly RunSummary[], schedule: readonly ScheduledExercise[]): PlanOnly {
   const rehearsals = runs.flatMap((run) => {
     const result = run.mode === 'rehearsal' ? resultOf(run) : null;
-    return result === null ? [] : { run: run.id, at: run.finished_at ?? '', result, seconds: run.rto.achieved_s };
+    if (result === null) return [];
+    // A rehearsal that was aborted only has a result here if a step had failed.
+    const grade = Grade.safeParse(run.result).data ?? 'failed';
+    return { run: run.id, at: run.finished_at ?? '', result, grade, seconds: run.rto.achieved_s };
   });
   const [next] = schedule
     .filter(({ kind }) => kind === 'rehearsal' || kind === 'restore-test')

@@ -95,5 +95,5 @@ export function distinctChecks(reports: readonly ReadinessReport[]): CheckResult
 
 function describeBlockingDependency({ on, because, dependents }: UnavailableDependency): string {
   const stuck = dependents.filter(({ vital, otherwise }) => vital && otherwise === null);
-  return `${on} ${because === 'marked' ? 'is marked as down' : 'is down in this scenario'}, and “${stuck[0]?.title ?? ''}”${stuck.length > 1 ? ` and ${pluralize(stuck.length - 1, 'other', 'others')} depend` : ' depends'} on it.`;
+  return `${on} ${because === 'marked' ? 'is marked as down' : 'is assumed to be down'}, and “${stuck[0]?.title ?? ''}”${stuck.length > 1 ? ` and ${pluralize(stuck.length - 1, 'other', 'others')} depend` : ' depends'} on it.`;
 }

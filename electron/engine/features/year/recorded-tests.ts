@@ -44,11 +44,12 @@ function ofRun(view: RunView, { folder, clock, exampleIds, nameOf }: YearSources
   const systems = tabletop?.systems;
   // A rehearsal that only restored the data has tested the backups, but not the recovery plan.
   const kind = view.coverage?.scope === 'data' ? 'restore' : 'recovery';
+  const what = kind === 'restore' ? 'Data restore of a rehearsal' : RUN_TITLES[view.mode];
   return {
     kind: tabletop === undefined ? kind : 'exercise',
     ...(systems === undefined ? { system: front.system } : { system: systems.join(', ') || NO_SYSTEM, systems }),
     subject: front.id,
-    title: `${RUN_TITLES[view.mode]}: ${systems === undefined ? front.title : tabletop?.title}`,
+    title: `${what}: ${systems === undefined ? front.title : tabletop?.title}`,
     at: view.finished_at ?? events[0]?.wall ?? '',
     by: operators.map((one) => describeOperator({ ...one, name: nameOf(one.name) })).join(', ') || NOBODY,
     ...(tabletop === undefined ? { result: gradeRun(view), detail: report.results.verdict } : judgeTabletop(tabletop)),

@@ -14,6 +14,7 @@ import { section, SIGN_MANUALLY } from '../../reports/signed-pages/paper.ts';
 import { dayOf, isCounted, isRead, REQUIRED_KINDS } from './build-year.ts';
 import { EDITIONS, NO_CLAIM, TEST_NAMES } from './requirements.ts';
 import { NOBODY } from './testers.ts';
+import { Grade, nameResult } from '../../../contract/results.ts';
 
 const CSS = `
 .clauses td:first-child{font-weight:600;width:5.5rem} .clauses td:last-child{width:12rem} .clauses p{margin:0} .clauses b{font-weight:600}
@@ -39,8 +40,8 @@ export function nameSystems({ systems }: YearReport, ids: string): string {
 
 export function summariseYear({ tests, systems, gaps, overdue }: YearReport): string {
   const counted = tests.filter(isCounted);
-  const results = Object.keys(TONES).map(
-    (result) => `${counted.filter((test) => test.result === result).length} ${result}`,
+  const results = Grade.options.map(
+    (result) => `${counted.filter((test) => test.result === result).length} ${nameResult(result)}`,
   );
   const left = [...Map.groupBy(tests, ({ not_counted }) => not_counted)].flatMap(([why, { length }]) =>
     why === null ? [] : `${length} (${why})`,
@@ -69,7 +70,7 @@ export function yearPaper(year: YearReport): Paper {
       ),
       h('p.quiet.editions', EDITIONS),
     ]),
-    section('Passed (✓), failed (×) and inconclusive (?) tests over time', [monthTable(year)]),
+    section('Tests over time: passed (✓), failed (×), not verified (?)', [monthTable(year)]),
     section('Gaps', [
       gaps.length === 0
         ? h('p', 'No gaps were found for the systems on this laptop.')
@@ -112,16 +113,16 @@ function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKin
         ? 'No tests'
         : `${held.filter(({ result }) => result === 'passed').length} of ${held.length} passed`,
     ),
-    ...(inconclusive === 0 ? [] : [h('p.care', `${inconclusive} inconclusive`)]),
+    ...(inconclusive === 0 ? [] : [h('p.care', `${inconclusive} ${nameResult('inconclusive')}`)]),
     ...(read === 0 ? [] : [h('p.quiet', `${read} more read, not restored`)]),
     ...(last === undefined
       ? []
-      : [h('p.quiet', `Latest: ${dayOf(last)}, ${last.result}`), h('p.quiet', `By: ${last.by}`)]),
+      : [h('p.quiet', `Latest: ${dayOf(last)}, ${nameResult(last.result)}`), h('p.quiet', `By: ${last.by}`)]),
   ];
   return [capitalize(TEST_NAMES[kind]), h('div', clauses), h('div', found)];
 }
 
-export function resultMark(result: RecordedTest['result'], text: string): StatusMark {
+export function resultMark(result: Grade, text = nameResult(result)): StatusMark {
   return result === 'inconclusive' ? statusMark(TONES[result], text, '?') : statusMark(TONES[result], text);
 }
 
@@ -132,7 +133,7 @@ function monthTable({ from, to, tests }: YearReport): Element {
   const isByYear = months.length > MAX_MONTHS;
   const columns = isByYear ? [...new Set(months.map((month) => month.slice(0, 4)))] : months;
   const cell = (kind: TestKind, column: string): Element => {
-    const marks = (['passed', 'failed', 'inconclusive'] as const).flatMap((result) => {
+    const marks = Grade.options.flatMap((result) => {
       const { length } = tests.filter(
         (test) => isCounted(test) && test.kind === kind && test.result === result && test.at.startsWith(column),
       );
@@ -185,7 +186,7 @@ function testList(year: YearReport, title: string, tests: readonly RecordedTest[
         test.kind === 'key' ? '–' : nameSystems(year, test.system),
         h('div', what),
         test.by,
-        test.not_counted ?? resultMark(test.result, test.result),
+        test.not_counted ?? resultMark(test.result),
       ],
     ];
   });

@@ -100,7 +100,7 @@ function listFindings(sites: readonly NewSite[], all: readonly Finding[]): Norma
     if (own.length > 0) return open(`${countFindings(own)}.`);
     // Without a baseline, the health check or the operator has checked the data during the run.
     if (comparison === null) return done('Not compared.');
-    if (!comparison.is_complete) return open('The comparison is incomplete. Log in and check the data.');
+    if (!comparison.is_complete) return open('Not everything was compared. Log in and check the data.');
     return done('No open findings.');
   });
 }

@@ -12,7 +12,7 @@ import {
   type Assignment,
   type FacilitatorAction,
   type ExerciseInject,
-  formatExerciseTime,
+  formatElapsed,
   MAX_PLAN_BYTES,
   type ExercisePlan,
 } from '../../../contract/tabletop/plan.ts';
@@ -67,7 +67,7 @@ export function applyExerciseAct(
   const { exercise } = runState;
   if (exercise === null) return reject('Injects and the exercise clock are only available in a tabletop exercise.');
   if (exercise.ended !== null)
-    return reject(`The exercise ended at ${formatExerciseTime(exercise.ended.h_ms)} and cannot be changed.`);
+    return reject(`The exercise ended at ${formatElapsed(exercise.ended.h_ms)} and cannot be changed.`);
   if (runState.aborted !== null) return reject('The exercise is being aborted.');
   if (exercise.started === null && !BEFORE_THE_START.has(act.act))
     return reject('The exercise has not started.', 'Start the exercise first.');
@@ -251,7 +251,7 @@ function clock(
     case 'jump':
       if (act.to_ms <= h_ms)
         return reject(
-          `The exercise clock is at ${formatExerciseTime(h_ms)} and can only move forward.`,
+          `The exercise clock shows ${formatElapsed(h_ms)} and can only move forward.`,
           'Choose a later time.',
         );
       return accept(...createJumpEvents(context.runState, exercise, act.to_ms, by));
@@ -275,8 +275,7 @@ export function createJumpEvents(runState: RunState, exercise: ExerciseState, to
 function fire({ runState, exercise, h_ms, by }: ActContext, id: string): CommandDecision {
   const one = findInject(exercise, id);
   if (one === undefined) return reject(`Inject "${id}" not found in this exercise.`);
-  if (one.fired !== null)
-    return reject(`Inject "${id}" was already announced at ${formatExerciseTime(one.fired.h_ms)}.`);
+  if (one.fired !== null) return reject(`Inject "${id}" was already announced at ${formatElapsed(one.fired.h_ms)}.`);
   if (one.withdrawn !== null)
     return reject(
       `Inject "${id}" was withdrawn: ${toSentence(one.withdrawn.reason)}`,
@@ -298,7 +297,7 @@ function edit({ exercise, h_ms, by, runState }: ActContext, inject: ExerciseInje
   if (one === undefined) return reject(`Inject "${inject.id}" not found in this exercise.`);
   if (one.fired !== null)
     return reject(
-      `Inject "${inject.id}" was already announced at ${formatExerciseTime(one.fired.h_ms)}.`,
+      `Inject "${inject.id}" was already announced at ${formatElapsed(one.fired.h_ms)}.`,
       'Withdraw it and add a new inject.',
     );
   return refuseInject(runState, inject) ?? accept({ type: 'inject.edited', data: { h_ms, by, inject } });
@@ -332,11 +331,10 @@ function move(
 ): CommandDecision {
   const one = findInject(exercise, id);
   if (one === undefined) return reject(`Inject "${id}" not found in this exercise.`);
-  if (one.fired !== null)
-    return reject(`Inject "${id}" was already announced at ${formatExerciseTime(one.fired.h_ms)}.`);
+  if (one.fired !== null) return reject(`Inject "${id}" was already announced at ${formatElapsed(one.fired.h_ms)}.`);
   if (to_ms !== null && to_ms < h_ms)
     return reject(
-      `${formatExerciseTime(to_ms)} is in the past: the exercise clock is at ${formatExerciseTime(h_ms)}.`,
+      `${formatElapsed(to_ms)} is in the past: the exercise clock shows ${formatElapsed(h_ms)}.`,
       'Announce the inject now, or schedule it for a later time.',
     );
   return accept({ type: 'inject.moved', data: { h_ms, by, inject: id, due_ms: to_ms, reason } });
@@ -360,9 +358,7 @@ function score({ exercise, h_ms, by }: ActContext, act: Extract<ResolvedAct, { a
     return reject(`Inject "${act.inject}" has no expected action ${act.expectation + 1}.`);
   const seen_ms = act.seen_ms ?? h_ms;
   if (seen_ms > h_ms)
-    return reject(
-      `${formatExerciseTime(seen_ms)} is in the future: the exercise clock is at ${formatExerciseTime(h_ms)}.`,
-    );
+    return reject(`${formatElapsed(seen_ms)} is in the future: the exercise clock shows ${formatElapsed(h_ms)}.`);
   return accept({
     type: 'exercise.scored',
     data: {

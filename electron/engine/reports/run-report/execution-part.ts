@@ -11,6 +11,8 @@ import {
   pairs,
 } from '../../base/document/block.ts';
 import { shownSteps } from './shown-steps.ts';
+import { nameResult } from '../../../contract/results.ts';
+import { WALK_MARKS } from './walk-parts.ts';
 
 const SIGNATURE_LABELS = {
   valid: 'signature verified',
@@ -19,8 +21,8 @@ const SIGNATURE_LABELS = {
 };
 
 const VERDICT: Readonly<Record<ReportStep['verdict'], StatusMark>> = {
-  pass: statusMark('good', 'pass'),
-  fail: statusMark('bad', 'fail'),
+  pass: statusMark('good', nameResult('passed')),
+  fail: statusMark('bad', nameResult('failed')),
   'not executed': statusMark('care', 'not executed', '–'),
   simulated: statusMark('sim', 'simulated'),
   open: statusMark('quiet', '○ open'),
@@ -28,9 +30,9 @@ const VERDICT: Readonly<Record<ReportStep['verdict'], StatusMark>> = {
 
 const LINE_STATE: Readonly<Record<ReportLine['state'], StatusMark>> = {
   done: statusMark('good', 'done'),
-  'partly done': statusMark('care', 'partly done'),
+  'partly done': statusMark('care', 'deviations'),
   simulated: VERDICT.simulated,
-  failed: statusMark('bad', 'failed'),
+  failed: VERDICT.fail,
   'not run': statusMark('care', 'not run', '–'),
   'not restored': statusMark('bad', 'not restored'),
   'not needed': statusMark('quiet', '– not needed'),
@@ -78,8 +80,8 @@ export function executionPart(report: Report): ReportBlock[] {
 function logTable({ execution, lines = [], walk }: Report): ReportBlock {
   const head = ['', 'Step', 'Result', 'Budget', 'Measured', 'Planned', 'Actual', 'Wait time', 'By', 'Deviation'];
   const shown = shownSteps(execution);
-  const confirmed = new Set(walk?.steps.filter(({ result }) => result === 'done').map(({ number }) => number));
-  const cellsOf = (step: ReportStep) => stepCells(step, confirmed.has(step.number));
+  const answers = new Map(walk?.steps.map(({ number, result }) => [number, WALK_MARKS[result]]));
+  const cellsOf = (step: ReportStep) => stepCells(step, answers.get(step.number) ?? VERDICT[step.verdict]);
   const rows: ReportCell[][] = [];
   const groups: number[] = [];
   const beginGroup = (cells: readonly ReportCell[]): void => {
@@ -87,7 +89,7 @@ function logTable({ execution, lines = [], walk }: Report): ReportBlock {
     rows.push(head.map((_, column) => cells[column] ?? ''));
   };
   for (const line of lines) {
-    beginGroup(lineCells(line));
+    beginGroup(lineCells(line, walk !== undefined));
     rows.push(...shown.filter(({ id }) => line.steps.includes(id)).map(cellsOf));
   }
   const others = shown.filter(({ id }) => !lines.some(({ steps }) => steps.includes(id)));
@@ -95,21 +97,21 @@ function logTable({ execution, lines = [], walk }: Report): ReportBlock {
   return { kind: 'table', steps: true, head, none: 'No steps.', rows: [...rows, ...others.map(cellsOf)], groups };
 }
 
-export function lineCells(line: ReportLine): ReportCell[] {
+export function lineCells(line: ReportLine, isAttended = false): ReportCell[] {
   return [
     `Stage ${line.number}`,
     line.title,
-    LINE_STATE[line.state],
+    isAttended && line.state === 'simulated' ? WALK_MARKS.talked : LINE_STATE[line.state],
     formatSpan(line.target_s) ?? 'none',
     measuredCell(line),
   ];
 }
 
-function stepCells(step: ReportStep, isOnlyConfirmed: boolean): ReportCell[] {
+function stepCells(step: ReportStep, result: StatusMark): ReportCell[] {
   return [
     step.number,
     step.title,
-    isOnlyConfirmed ? statusMark('good', 'confirmed', '☑') : VERDICT[step.verdict],
+    result,
     formatSpan(step.target_s) ?? 'none',
     measuredCell(step),
     step.planned_start === step.planned_end ? '–' : window(step.planned_start, step.planned_end),
@@ -145,15 +147,15 @@ export function describeNoDeviations({ execution, not_proven = [], walk }: Repor
     : `, but ${pluralize(size, 'step was', 'steps were')} simulated, replaced or not run.`;
 }
 
-function whyNotExecuted({ verdict, deviation }: ReportStep): string | undefined {
-  if (verdict === 'simulated') return 'Simulated only';
+function whyNotExecuted({ verdict, deviation }: ReportStep, isAttended: boolean): string | undefined {
+  if (verdict === 'simulated') return isAttended ? 'Only talked through' : 'Simulated only';
   if (verdict === 'open') return 'Not finished';
   return verdict === 'not executed' ? (deviation ?? 'Not run') : undefined;
 }
 
-function notExecuted(shown: readonly ReportStep[], { not_executed, not_proven = [] }: Report): ReportBlock {
+function notExecuted(shown: readonly ReportStep[], { not_executed, not_proven = [], walk }: Report): ReportBlock {
   const rows = shown.flatMap((step) => {
-    const why = not_executed.find(({ id }) => id === step.id)?.why ?? whyNotExecuted(step);
+    const why = not_executed.find(({ id }) => id === step.id)?.why ?? whyNotExecuted(step, walk !== undefined);
     return why === undefined ? [] : [[step.title, why]];
   });
   const none =

@@ -163,9 +163,9 @@ function countWalked({ steps }: NonNullable<Report['walk']>): [label: string, va
   return ['Steps done', value, statusMark('quiet', `${count('talked')} talked through`)];
 }
 
-function judgedRpo({ rpo, coverage }: Report['results']): StatusMark {
-  if (coverage?.walk === undefined || rpo.stated_by === undefined || rpo.met !== true) return judged(rpo);
-  return statusMark(coverage.walk.has_failed ? 'quiet' : 'good', 'Within the RPO, as stated', '☑');
+function judgedRpo({ rpo }: Report['results']): StatusMark {
+  if (rpo.stated_by === undefined || rpo.met !== true) return judged(rpo);
+  return statusMark('quiet', 'Within the RPO, as stated', '☑');
 }
 
 function judgedRto(results: Report['results']): StatusMark {

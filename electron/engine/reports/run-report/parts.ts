@@ -14,7 +14,7 @@ import {
   type ReportPart,
   pairs,
 } from '../../base/document/block.ts';
-import { formatBytes, pluralize } from '../../../contract/wording.ts';
+import { systemName, formatBytes, pluralize } from '../../../contract/wording.ts';
 import { executionPart } from './execution-part.ts';
 import { summaryParts } from './summary-parts.ts';
 import { takenOverPart } from './taken-over-part.ts';
@@ -27,6 +27,7 @@ import { healthParts } from './health-part.ts';
 import { comparisonParts } from './comparison-part.ts';
 import { siteScreenshotParts } from './site-screenshot.ts';
 import { walkStepParts } from './walk-parts.ts';
+import { nameResult } from '../../../contract/results.ts';
 
 export const REPORT_TYPE_TITLES: Readonly<Record<Report['identity']['type'], string>> = {
   live: 'Live recovery',
@@ -82,13 +83,15 @@ function part(number: number, title: string, blocks: readonly ReportBlock[]): Re
 
 function identity({ identity: i, said, walk }: Report): ReportBlock[] {
   const { runbook, blackstart } = i;
+  // An import invents its runbook's severity, so an attended rehearsal only shows one that a person has entered.
+  const hasSeverity = walk === undefined || said['identity.severity'] !== undefined;
   return [
     pairs([
       ['Run', i.run],
       ['Type', withAttribution(REPORT_TYPE_TITLES[i.type], said['identity.type'])],
       ['Title', i.title],
-      ['Scenario', i.scenario],
-      ['Severity', withAttribution(i.severity, said['identity.severity'])],
+      ['Situation', i.scenario],
+      ...(hasSeverity ? [['Severity', withAttribution(i.severity, said['identity.severity'])] as const] : []),
       ['Trigger', withAttribution(i.trigger, said['identity.trigger'])],
       ['Quarter', withAttribution(i.quarter, said['identity.quarter'])],
       ['State', walk !== undefined && i.state === 'succeeded' ? 'walked to its end' : i.state],
@@ -111,13 +114,13 @@ function identity({ identity: i, said, walk }: Report): ReportBlock[] {
   ];
 }
 
-function scope({ scope: s, identity: { system }, execution, said }: Report): ReportBlock[] {
+function scope({ scope: s, identity: { system }, execution, said, walk }: Report): ReportBlock[] {
   // An empty list only means "none" if a person entered it.
   const classes = s.data_classes.length === 0 && said['scope.data_classes'] === undefined ? null : s.data_classes;
   const hasSimulated = execution.some(({ verdict }) => verdict === 'simulated');
   return [
     pairs([
-      ['System', system],
+      ['System', systemName(system)],
       ['Components', formatList(s.components)],
       ['Data classes', withAttribution(formatList(classes), said['scope.data_classes'])],
       ['Third parties', withAttribution(formatList(s.third_parties), said['scope.third_parties'])],
@@ -130,7 +133,9 @@ function scope({ scope: s, identity: { system }, execution, said }: Report): Rep
       kind: 'table',
       head: ['Item', 'Reason'],
       rows: s.exclusions.map(({ what, reason }) => [what, reason]),
-      none: hasSimulated ? 'Only the simulated steps, which are listed in part 7.' : 'No exclusions.',
+      none: hasSimulated
+        ? `Only the steps that were ${walk === undefined ? 'simulated' : 'not done'}, which are listed in part 7.`
+        : 'No exclusions.',
     },
     { kind: 'title', text: 'Parameters' },
     { kind: 'table', head: ['Name', 'Value'], rows: Object.entries(s.params), none: 'None.' },
@@ -181,10 +186,10 @@ function activation({ activation: a, said, walk }: Report): ReportBlock[] {
 }
 
 const OUTCOME: Readonly<Record<Report['readiness']['checks'][number]['outcome'], StatusMark>> = {
-  pass: statusMark('good', 'passed'),
+  pass: statusMark('good', nameResult('passed')),
   warn: statusMark('care', 'warning'),
-  fail: statusMark('bad', 'failed'),
-  unknown: statusMark('care', 'unknown', '?'),
+  fail: statusMark('bad', nameResult('failed')),
+  unknown: statusMark('care', nameResult('inconclusive'), '?'),
   overridden: statusMark('care', 'overridden', '/'),
 };
 

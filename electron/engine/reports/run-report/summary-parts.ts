@@ -23,7 +23,12 @@ export function summaryParts({ lines, not_proven, not_taken = [], rebuild, walk 
 
 function linesBlocks(lines: NonNullable<Report['lines']>): ReportBlock[] {
   return [
-    { kind: 'table', head: ['', 'Stage', 'Result', 'Budget', 'Measured'], rows: lines.map(lineCells), none: 'None.' },
+    {
+      kind: 'table',
+      head: ['', 'Stage', 'Result', 'Budget', 'Measured'],
+      rows: lines.map((line) => lineCells(line)),
+      none: 'None.',
+    },
     { kind: 'text', quiet: true, text: 'The steps in each stage are listed in part 7.' },
   ];
 }

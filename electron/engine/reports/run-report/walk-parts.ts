@@ -3,7 +3,7 @@ import type { Report, WalkedReportStep } from '../../../contract/report.ts';
 import { describeOperator } from '../../../contract/run/operator.ts';
 import { WALK_LABELS } from '../../../contract/run/walk.ts';
 import { sum } from '../../../contract/sum.ts';
-import { formatDuration, pluralize } from '../../../contract/wording.ts';
+import { systemName, formatDuration, pluralize } from '../../../contract/wording.ts';
 import {
   formatReportDateTime,
   pairs,
@@ -17,7 +17,7 @@ import {
 type Walk = NonNullable<Report['walk']>;
 type Result = WalkedReportStep['result'];
 
-const MARKS: Readonly<Record<Result, StatusMark>> = {
+export const WALK_MARKS: Readonly<Record<Result, StatusMark>> = {
   done: statusMark('good', WALK_LABELS.done, '☑'),
   talked: statusMark('sim', WALK_LABELS.talked),
   failed: statusMark('bad', WALK_LABELS.failed),
@@ -81,7 +81,7 @@ function listFacts(report: Report, walk: Walk): [string, ReportCell][] {
   const names = people.map((person) => describeOperator(person));
   const owners = [...new Set(walk.steps.flatMap(({ owner }) => owner ?? []))];
   const facts: [string, ReportCell][] = [
-    ['System', identity.system],
+    ['System', systemName(identity.system)],
     ['Rehearsed by', names.length === 0 ? null : [...new Set(names)].join(', ')],
   ];
   if (owners.length > 0) facts.push(['Step owners', owners.join(', ')]);
@@ -129,7 +129,7 @@ function timeCell({ result, measured_s: measured, planned_s: planned }: WalkedRe
 
 function lastCell({ last }: WalkedReportStep): ReportCell {
   if (last === null) return '–';
-  return last.result === 'done' || last.result === 'ran' ? formatTime(last.measured_s) : MARKS[last.result];
+  return last.result === 'done' || last.result === 'ran' ? formatTime(last.measured_s) : WALK_MARKS[last.result];
 }
 
 export function walkStepParts({ walk }: Report): ReportPart[] {
@@ -138,7 +138,7 @@ export function walkStepParts({ walk }: Report): ReportPart[] {
     step.number,
     step.option === null ? step.title : `${step.title} (${step.option})`,
     step.owner ?? '–',
-    MARKS[step.result],
+    WALK_MARKS[step.result],
     timeCell(step),
     formatTime(step.planned_s),
     lastCell(step),

@@ -25,6 +25,7 @@ import { describeRead, factsOf, findOldestPart } from '../../../contract/backup-
 import { describeLeftOut } from '../../../contract/comparison.ts';
 import { describeRecovery } from '../../backups/contents/postgres-files/recovery-target.ts';
 import { formatCount } from '../../backups/comparison/change.ts';
+import { RESULT_WORDS } from '../../../contract/results.ts';
 
 /** Maximum rows for checks and tables combined, so that the report fits on one page. */
 const MAX_ROWS = 10;
@@ -145,7 +146,7 @@ function checksSection(proof: BackupProof): Element[] {
     .map(({ title, found, ok }) => [
       shorten(title, 64),
       /^\d{1,15}$/u.test(found) ? formatCount(Number(found)) : shorten(found, 36),
-      ok ? statusMark('good', 'Passed') : statusMark('bad', 'Failed'),
+      ok ? statusMark('good', RESULT_WORDS.passed) : statusMark('bad', RESULT_WORDS.failed),
     ]);
   return [
     section('Check results', [

@@ -23,7 +23,15 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { type StatusLabel, NOT_RESTORED_LABEL } from '../../components/texts.ts';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime, systemName } from '../../wording.ts';
-import { END, FIGURES, HEALTH_LABELS, noObjectiveLabel, objectiveLabel, WITHIN_RTO_BY_PEOPLE } from './texts.ts';
+import {
+  END,
+  FIGURES,
+  HEALTH_LABELS,
+  noObjectiveLabel,
+  objectiveLabel,
+  WITHIN_RPO_AS_STATED,
+  WITHIN_RTO_BY_PEOPLE,
+} from './texts.ts';
 
 /** `view` is the system's last run. */
 type SystemResult = IncidentSystem & { view: RunView | undefined };
@@ -68,6 +76,8 @@ interface Measured {
   seconds: number | null;
   target: number | null;
   isMet: boolean | null;
+  /** A person gave the time, and nothing has measured it. */
+  isStated?: boolean;
 }
 
 interface ObjectiveProps extends Pick<FigureProps, 'title' | 'note'> {
@@ -83,8 +93,9 @@ function Objective({ name, rows, value, ...figure }: ObjectiveProps) {
   const judged = rows.filter(({ target }) => target !== null).map(({ isMet }) => isMet);
   const isMet = judged.includes(false) ? false : judged.includes(null) ? null : true;
   const hasAll = rows.every(({ result }) => result.view !== undefined);
-  const status =
-    judged.length === 0 && hasAll ? noObjectiveLabel(name) : objectiveLabel(name, isMet && (hasAll || null));
+  const isStated = isMet === true && hasAll && rows.some((row) => row.isStated === true);
+  const label = isStated ? WITHIN_RPO_AS_STATED : objectiveLabel(name, isMet && (hasAll || null));
+  const status = judged.length === 0 && hasAll ? noObjectiveLabel(name) : label;
   const [longest] = rows.toSorted((a, b) => (b.seconds ?? -1) - (a.seconds ?? -1));
   const formatSeconds = name === 'RPO' ? formatDataLoss : formatMeasured;
   const format = (row: Measured | undefined): string | undefined =>
@@ -99,10 +110,14 @@ function Objective({ name, rows, value, ...figure }: ObjectiveProps) {
       {rows.map((row) => (
         <li key={row.result.system} title={FIGURES.objective(name)}>
           <SystemLink result={row.result} />
-          <Meter value={row.seconds} target={row.target} tone={row.isMet === true ? 'green' : 'grey'} />
+          <Meter
+            value={row.seconds}
+            target={row.target}
+            tone={row.isMet === true && row.isStated !== true ? 'green' : 'grey'}
+          />
           <b className={row.isMet === false ? 'semi tx c-red' : 'semi'}>{format(row) ?? '–'}</b>
           <span className="t3">
-            {row.result.view === undefined && row.target === null ? '' : FIGURES.target(row.target)}
+            {row.result.view === undefined && row.target === null ? '' : FIGURES.limit(name, row.target)}
           </span>
         </li>
       ))}
@@ -141,12 +156,14 @@ function Health({ systems }: { systems: readonly SystemResult[] }) {
   const good = manual > 0 ? HEALTH_LABELS.manual : HEALTH_LABELS.passed;
   const list = toHealthList(systems.flatMap(({ view }) => view ?? []));
   const bad = rows.some(({ status }) => status.tone === 'red') ? HEALTH_LABELS.failed : HEALTH_LABELS.incomplete;
+  const checked = rows.filter(({ status }) => status !== HEALTH_LABELS.none).length;
+  const count = list === null ? FIGURES.count(passed, checked) : FIGURES.count(list.summary.passed, list.rows.length);
   return (
     <Figure
       className="checks"
       title={FIGURES.health}
       status={passed === rows.length ? good : bad}
-      value={list === null ? FIGURES.count(passed, rows.length) : FIGURES.count(list.summary.passed, list.rows.length)}
+      value={checked === 0 && list === null ? FIGURES.noHealthCheck : count}
       note={passed === 0 ? '' : describeHealth(systems, manual)}
     >
       {rows.map(({ result, check, status }) => (
@@ -209,6 +226,7 @@ export function Figures({ summary, runs }: { summary: IncidentSummary; runs: rea
           seconds: result.lost_s,
           target: result.rpo_s,
           isMet: metRpo(result),
+          isStated: result.loss_stated_by !== undefined,
         }))}
       />
       <Health systems={systems} />

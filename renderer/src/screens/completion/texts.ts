@@ -2,7 +2,7 @@
 import type { NormalItem, NormalState } from '../../../../electron/contract/return-to-normal.ts';
 import type { Health } from '../../../../electron/contract/run/health.ts';
 import { formatDuration, pluralize, SPELLED_OUT } from '../../../../electron/contract/wording.ts';
-import type { StatusLabel } from '../../components/texts.ts';
+import { RESULT_STATUS, type StatusLabel } from '../../components/texts.ts';
 import { systemName } from '../../wording.ts';
 
 type Objective = 'RTO' | 'RPO';
@@ -31,6 +31,7 @@ export const FIGURES = {
   notRecovered: 'Not recovered',
   noData: 'No data',
   statusOnly: 'No content was checked',
+  noHealthCheck: 'None',
   notMeasured: 'Not measured',
   period: (from: string, to: string | null) =>
     to === null ? `The incident started at ${from} UTC` : `From the incident start at ${from} to ${to} UTC`,
@@ -38,9 +39,10 @@ export const FIGURES = {
     if (time === null) return '';
     return `Restored to ${time} UTC${statedBy === undefined ? '' : `, stated by ${statedBy}, not measured`}`;
   },
-  objective: (name: Objective) => `Targets are each system’s ${SPELLED_OUT[name]}`,
-  objectives: `Targets: ${SPELLED_OUT.RTO} and ${SPELLED_OUT.RPO}.`,
-  target: (seconds: number | null) => (seconds === null ? 'no target' : `target ${formatDuration(seconds)}`),
+  objective: (name: Objective) => `Measured against each system’s ${SPELLED_OUT[name]}`,
+  objectives: `Objectives: ${SPELLED_OUT.RTO} and ${SPELLED_OUT.RPO}.`,
+  limit: (name: Objective, seconds: number | null) =>
+    seconds === null ? `no ${name}` : `${name} ${formatDuration(seconds)}`,
   count: (some: number, all: number) => `${some} of ${all}`,
   healthNote: (manual: number, sandbox: boolean) =>
     manual > 0
@@ -57,6 +59,8 @@ export function objectiveLabel(name: Objective, isMet: boolean | null): StatusLa
 
 export const WITHIN_RTO_BY_PEOPLE: StatusLabel = { word: 'Within RTO', shape: 'confirmed', tone: 'green' };
 
+export const WITHIN_RPO_AS_STATED: StatusLabel = { word: 'Within RPO, as stated', shape: 'confirmed', tone: 'grey' };
+
 export const noObjectiveLabel = (name: Objective): StatusLabel => ({
   word: `No ${name}`,
   shape: 'skipped',
@@ -64,15 +68,15 @@ export const noObjectiveLabel = (name: Objective): StatusLabel => ({
 });
 
 export const HEALTH_LABELS = {
-  passed: { word: 'Passed', shape: 'sensed', tone: 'green' },
+  passed: RESULT_STATUS.passed,
   expired: { word: 'Certificate expired', shape: 'unknown', tone: 'amber' },
   manual: { word: 'Confirmed', shape: 'confirmed', tone: 'green' },
-  failed: { word: 'Failed', shape: 'failed', tone: 'red' },
+  failed: RESULT_STATUS.failed,
   different: { word: 'Different', shape: 'needs', tone: 'amber' },
   disputed: { word: 'Not working', shape: 'failed', tone: 'red' },
   'not-run': { word: 'Not run', shape: 'unknown', tone: 'amber' },
   none: { word: 'No check', shape: 'unknown', tone: 'amber' },
-  incomplete: { word: 'Incomplete', shape: 'unknown', tone: 'amber' },
+  incomplete: RESULT_STATUS.inconclusive,
 } as const satisfies Record<Health['state'], StatusLabel>;
 
 const ITEM_BUTTONS: Readonly<Record<NormalItem['kind'], string>> = {
@@ -93,7 +97,7 @@ const ITEM_BUTTONS: Readonly<Record<NormalItem['kind'], string>> = {
 
 export const ITEM_LABELS: Readonly<Record<NormalState | 'manual', StatusLabel>> = {
   open: { word: 'Open', shape: 'pending', tone: 'grey' },
-  failed: { word: 'Failed', shape: 'failed', tone: 'red' },
+  failed: RESULT_STATUS.failed,
   done: { word: 'Done', shape: 'sensed', tone: 'green' },
   manual: { word: 'Marked as done', shape: 'confirmed', tone: 'grey' },
 };

@@ -2,7 +2,7 @@
 import type { ShopStage } from '../../../../electron/contract/shop-demo.ts';
 import { DEMO } from '../home/texts.ts';
 
-export function DemoSteps({ stage }: { stage?: ShopStage }) {
+export function DemoSteps({ stage }: { stage: ShopStage }) {
   return (
     <ol className="demo-stages" aria-label={DEMO.stages}>
       {Object.entries(DEMO.steps).map(([from, title], index) => (

@@ -13,9 +13,10 @@ import { Differences, EverythingElse } from '../comparison/ComparisonTables.tsx'
 import { RecoveryMapCard } from '../home/RecoveryMapCard.tsx';
 import { DemoSteps } from './DemoSteps.tsx';
 import { SHOP } from './texts.ts';
+import { UseButton } from '../home/Uses.tsx';
 import './demo.css';
 
-export function ShopDemoScreen({ route }: ScreenProps<'shop-demo'>) {
+export function ShopDemoScreen({ route, home }: ScreenProps<'shop-demo'>) {
   const { client } = useEngine();
   const { go } = useNavigation();
   const opened = useQuery('shop.open', { again: route.again === true });
@@ -29,13 +30,13 @@ export function ShopDemoScreen({ route }: ScreenProps<'shop-demo'>) {
   if (demo === null) return <LoadingPage texts={SHOP} error={opened.error} />;
   const { stage, run } = demo;
   const { title, text, action } = SHOP_STORY[stage];
+  const nextUse = home?.unstarted_uses[0];
   return (
     <Page className="shop-demo">
       <PageHead title={title} detail={text}>
         {run !== null && stage === 'rebuilt' && <Button to={{ screen: 'report', run }}>{SHOP.openReport}</Button>}
-        {stage === 'rebuilt' && (
-          <PrimaryButton id="add server" label={action} to={{ screen: 'add-system', source: 'ssh' }} />
-        )}
+        {stage === 'rebuilt' && <Button to={{ screen: 'home' }}>{action}</Button>}
+        {stage === 'rebuilt' && nextUse !== undefined && <UseButton use={nextUse} isPrimary />}
         {run !== null && stage === 'rebuilding' && (
           <PrimaryButton id="show run" label={action} to={{ screen: 'run', run }} />
         )}

@@ -1,12 +1,12 @@
 /** UI strings for the results of health checks. */
 import { type HealthResult, RESULT_LABELS } from '../../../../electron/contract/health-results.ts';
 import { joinWithAnd, systemName } from '../../../../electron/contract/wording.ts';
-import type { StatusLabel } from '../../components/texts.ts';
+import { RESULT_STATUS, type StatusLabel } from '../../components/texts.ts';
 
 export const RESULT_LOOKS: Readonly<Record<HealthResult, StatusLabel>> = {
-  passed: { word: RESULT_LABELS.passed, shape: 'sensed', tone: 'green' },
-  failed: { word: RESULT_LABELS.failed, shape: 'failed', tone: 'red' },
-  unknown: { word: RESULT_LABELS.unknown, shape: 'unknown', tone: 'amber' },
+  passed: RESULT_STATUS.passed,
+  failed: RESULT_STATUS.failed,
+  unknown: RESULT_STATUS.inconclusive,
   skipped: { word: RESULT_LABELS.skipped, shape: 'skipped', tone: 'grey' },
 };
 

@@ -1,63 +1,60 @@
-/** The ways from the first-launch page to a first system. */
-import { ArchiveRestore, Box, FileText, ListChecks, Server } from 'lucide-react';
-import { ScreenLink } from '../../components/Buttons.tsx';
-import { DropZone } from '../prove/DropZone.tsx';
-import { GET_STARTED } from './texts.ts';
+/** The first-launch page: the three uses, the ways into a recovery, and the demo. */
 import type { ReactNode } from 'react';
-import type { Route } from '../../app/route.ts';
+import type { HomeView } from '../../../../electron/contract/home.ts';
+import { useNavigation } from '../../app/navigation.ts';
+import { PageHead } from '../../app/Page.tsx';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { RecoverFromKitButton } from '../recover-from-kit/RecoverFromKitButton.tsx';
+import { findLeadingUse, startDemo } from './first-steps.ts';
+import { DEMO, EXAMPLES, GET_STARTED, HOME } from './texts.ts';
+import { UseCards } from './Uses.tsx';
 
-const ICON = { size: 20, strokeWidth: 1.5, 'aria-hidden': true };
-
-export function GetStarted() {
-  const { title, detail, plan, server, cluster, file, lost, add, drop } = GET_STARTED;
+/** @param children What needs attention before anything is started. */
+export function GetStarted({ view, children }: { view: HomeView; children: ReactNode }) {
+  const navigation = useNavigation();
+  const { demo } = view;
+  const [openRun] = view.open_runs;
+  const leading = findLeadingUse(view);
+  const runDemo = (): void => startDemo(navigation, demo);
   return (
-    <div className="get-started">
-      <section>
-        <div className="section-head">
-          <h2>{title}</h2>
-          <p className="grow">{detail}</p>
-          <ScreenLink className="link" to={{ screen: 'add-system', runbooks: [] }} title={add.detail}>
-            {add.title}
-          </ScreenLink>
-        </div>
-        <ul className="tiles">
-          <Tile to={{ screen: 'editor' }} icon={<ListChecks {...ICON} />} {...plan} />
-          <Tile to={{ screen: 'add-system', source: 'ssh' }} icon={<Server {...ICON} />} {...server} />
-          <Tile to={{ screen: 'add-system', source: 'kubernetes' }} icon={<Box {...ICON} />} {...cluster} />
-          <Tile to={{ screen: 'add-system', source: 'file' }} icon={<FileText {...ICON} />} {...file} />
-          <Tile to={{ screen: 'add-system', source: 'backup' }} icon={<ArchiveRestore {...ICON} />} {...lost} />
-        </ul>
-      </section>
-      <div>
-        <div className="section-head">
-          <h2>{drop.title}</h2>
-          <p className="grow">{drop.detail}</p>
-          <ScreenLink className="link" to={{ screen: 'prove' }}>
-            {drop.typed}
-          </ScreenLink>
-        </div>
-        <DropZone />
-      </div>
-    </div>
+    <>
+      <PageHead title={GET_STARTED.title} detail={GET_STARTED.detail(leading)}>
+        {openRun !== undefined && (
+          <PrimaryButton id={`open ${openRun.id}`} label={HOME.backToRun} to={{ screen: 'run', run: openRun.id }} />
+        )}
+      </PageHead>
+      {children}
+      <UseCards leading={openRun === undefined ? leading : undefined} />
+      <Offer {...GET_STARTED.down}>
+        <RecoverFromKitButton />
+        <Button to={{ screen: 'add-system', source: 'backup' }}>{GET_STARTED.fromBackup}</Button>
+      </Offer>
+      <Offer title={DEMO.title(demo.run !== null)} detail={DEMO.detail}>
+        <Button look="quiet" to={{ screen: 'home', show: 'examples' }}>
+          {EXAMPLES.show}
+        </Button>
+        <Button look="quiet" to={{ screen: 'prove' }}>
+          {HOME.prove}
+        </Button>
+        {demo.run !== null && <Button to={{ screen: 'report', run: demo.run }}>{DEMO.report}</Button>}
+        {openRun === undefined && leading === undefined ? (
+          <PrimaryButton id="demo" label={DEMO.run} onPress={runDemo} />
+        ) : (
+          <Button onPress={runDemo}>{DEMO.run}</Button>
+        )}
+      </Offer>
+    </>
   );
 }
 
-interface TileProps {
-  to: Route;
-  title: string;
-  detail: string;
-  icon?: ReactNode;
-}
-
-/** A card that opens a screen. The title is the only control, and the style sheet stretches it over the card. */
-function Tile({ to, title, detail, icon }: TileProps) {
+function Offer({ title, detail, children }: { title: string; detail: string; children: ReactNode }) {
   return (
-    <li className="card tile">
-      {icon}
-      <h3>
-        <ScreenLink to={to}>{title}</ScreenLink>
-      </h3>
-      <p className="s13 t2">{detail}</p>
-    </li>
+    <section className="card row wrap start-offer">
+      <div className="grow">
+        <h2>{title}</h2>
+        <p className="t3">{detail}</p>
+      </div>
+      {children}
+    </section>
   );
 }

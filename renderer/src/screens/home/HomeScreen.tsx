@@ -1,6 +1,5 @@
 /** The home screen, which shows what there is to do, and the verdict for each system. */
 import { Suspense } from 'react';
-import { HardDriveDownload } from 'lucide-react';
 import type { ScreenProps } from '../../app/route.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
@@ -19,15 +18,14 @@ import { MODE_LABELS, parseMillis } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 import { WrongClock } from '../../components/WrongClock.tsx';
 import { type IncidentView, isOutage, isAskedNow } from '../../../../electron/contract/incident-view.ts';
-import { RecoverFromKitButton } from '../recover-from-kit/RecoverFromKitButton.tsx';
 import { formatClock } from '../../../../electron/contract/wording.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Systems } from './Systems.tsx';
-import { DemoCard } from './DemoCard.tsx';
+import { NextUse, UseButton } from './Uses.tsx';
 import { ExampleSection } from './Examples.tsx';
 import { GetStarted } from './GetStarted.tsx';
-import { isFirstLaunch } from './first-steps.ts';
-import { EXAMPLES, GET_STARTED, HOME, SYSTEMS, OPEN_WORK } from './texts.ts';
+import { findNextUse, isFirstLaunch } from './first-steps.ts';
+import { EXAMPLES, HOME, SYSTEMS, OPEN_WORK } from './texts.ts';
 import './home.css';
 
 // Their forms would delay the first screen.
@@ -45,20 +43,24 @@ function Head({ view, run }: { view: HomeView; run: RunSummary | undefined }) {
   const label = HOME.recover(
     view.systems.filter(({ suspicion, verdict }) => suspicion !== undefined && verdict !== 'down'),
   );
+  const next = findNextUse(view);
   return (
-    <PageHead title={view.headline} detail={view.detail || tested}>
-      <Button to={{ screen: 'add-system', source: 'ssh' }}>{HOME.addSystem}</Button>
-      <Button to={{ screen: 'editor' }}>{HOME.importPlan}</Button>
-      <Button to={{ screen: 'prove' }}>{HOME.prove}</Button>
-      {run === undefined ? (
-        <PrimaryButton id="start" label={label} onPress={recover} />
-      ) : (
-        <Button onPress={recover}>{label}</Button>
-      )}
-      {run !== undefined && (
-        <PrimaryButton id={`open ${run.id}`} label={HOME.backToRun} to={{ screen: 'run', run: run.id }} />
-      )}
-    </PageHead>
+    <>
+      <PageHead title={view.headline} detail={view.detail || tested}>
+        {next !== 'system' && <UseButton use="system" />}
+        {next !== 'plan' && <UseButton use="plan" />}
+        <Button to={{ screen: 'prove' }}>{HOME.prove}</Button>
+        {run === undefined ? (
+          <PrimaryButton id="start" label={label} onPress={recover} />
+        ) : (
+          <Button onPress={recover}>{label}</Button>
+        )}
+        {run !== undefined && (
+          <PrimaryButton id={`open ${run.id}`} label={HOME.backToRun} to={{ screen: 'run', run: run.id }} />
+        )}
+      </PageHead>
+      {next !== undefined && <NextUse use={next} />}
+    </>
   );
 }
 
@@ -86,18 +88,17 @@ export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
   if (isFirstLaunch(view))
     return (
       <Page className="homepage welcome">
-        {view.all_findings.length > 0 && (
-          <Suspense>
-            <ToDo view={view} showsSetup={false} />
-          </Suspense>
-        )}
-        <DemoCard demo={view.demo} openRun={runs[0]} />
-        <ErrorMessage error={openDropped.error} />
-        <InvalidRunbooks count={view.invalid_runbooks} />
-        {runs.length > 0 && <OpenRuns runs={runs} />}
-        <ImportKitOffer />
-        <GetStarted />
-        <ExampleSection all={view.examples.all} />
+        <GetStarted view={view}>
+          {view.all_findings.length > 0 && (
+            <Suspense>
+              <ToDo view={view} showsSetup={false} />
+            </Suspense>
+          )}
+          <ErrorMessage error={openDropped.error} />
+          <InvalidRunbooks count={view.invalid_runbooks} />
+          {runs.length > 0 && <OpenRuns runs={runs} />}
+          {route.show === 'examples' && <ExampleSection all={view.examples.all} />}
+        </GetStarted>
         {foot}
       </Page>
     );
@@ -227,17 +228,6 @@ function NormalNotice({ lists = [] }: { lists: HomeView['normal'] }) {
       </ScreenLink>
     </Notice>
   ));
-}
-
-/** A fresh laptop may be the replacement for a lost one. */
-function ImportKitOffer() {
-  return (
-    <div className="card row kit-offer">
-      <HardDriveDownload size={20} strokeWidth={1.5} aria-hidden="true" />
-      <p className="grow s13 t2">{GET_STARTED.kit.detail}</p>
-      <RecoverFromKitButton />
-    </div>
-  );
 }
 
 /** The banner for an open incident. It shows what is down and the remaining RTO, and links to the recovery. */

@@ -108,7 +108,7 @@ function RehearsalCell({ row, plan, span }: { row: SystemRow; plan: PlanOnly; sp
 }
 
 function RecoveryTimeCell({ row: { recovery_time: time, rto_s } }: { row: SystemRow }) {
-  if (time === null) return <td className="t3">{SYSTEMS.unmeasured(rto_s)}</td>;
+  if (time === null) return <td className="t3">{SYSTEMS.unmeasured('RTO', rto_s)}</td>;
   const seconds = expectedSeconds(time);
   const text = formatMeasured(seconds, rto_s);
   const isLowerBound = !isComplete(time) || (time.rto_s !== null && isWithinRto(time) === null);
@@ -123,7 +123,7 @@ function DataLossCell({ row: { lost_s, rpo_s, prerequisites } }: { row: SystemRo
   if (lost_s === null)
     return (
       <td className="num t3">
-        {prerequisites.backups.state === 'not-needed' ? SYSTEMS.none : SYSTEMS.unmeasured(rpo_s)}
+        {prerequisites.backups.state === 'not-needed' ? SYSTEMS.none : SYSTEMS.unmeasured('RPO', rpo_s)}
       </td>
     );
   return (

@@ -12,10 +12,9 @@ import type { StatusLabel } from '../../components/texts.ts';
 import { formatMinutes, nameSystems, systemName } from '../../wording.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { parseClusterAddress } from '../../../../electron/contract/cluster-address.ts';
+import { type Use, USES } from '../../../../electron/contract/uses.ts';
 
 export const HOME = {
-  addSystem: 'Add system…',
-  importPlan: 'Import your plan…',
   loading: { title: 'Systems', detail: 'Loading systems…' },
   /** @param alarmed The systems on hosts with signs of ransomware, which the start screen preselects. */
   recover: ([first, ...others]: readonly Pick<SystemRow, 'system'>[]) =>
@@ -61,9 +60,8 @@ export const CHECKLIST = {
 };
 
 export const DEMO = {
-  title: 'Lose a server, and get it back',
-  detail:
-    'Order from a sample shop, find what its backup lacks, destroy its server and rebuild it. Every step is real. The demo runs offline on this laptop and never touches your systems.',
+  title: (hasRun: boolean): string => (hasRun ? 'You have run the demo' : 'See it work first'),
+  detail: 'Destroy a sample shop, and get it back. Nothing touches your systems.',
   run: 'Run the demo (2 min)',
   stages: 'Steps of the demo',
   /** By the stage from which the step is taken. */
@@ -79,16 +77,14 @@ export const DEMO = {
 };
 
 export const GET_STARTED = {
-  title: 'Add your system',
-  detail: 'Discovery is read-only',
-  server: { title: 'From a server', detail: 'Find Compose or systemd services over SSH.' },
-  cluster: { title: 'From Kubernetes', detail: 'Read Helm releases and manifests from a cluster.' },
-  file: { title: 'From a Compose file', detail: 'Use a local file. No access to production needed.' },
-  lost: { title: 'From a backup', detail: 'Rebuild a server that is already lost.' },
-  plan: { title: 'Import your plan', detail: 'Turn a document into a checklist to rehearse.' },
-  add: { title: 'Add a runbook', detail: 'Add a runbook file, or start from a template.' },
-  kit: { detail: 'With the USB drive and share sheets of another laptop, you can recover its systems here.' },
-  drop: { title: 'Test a backup', detail: 'Run a one-off restore test', typed: 'Enter a path or URL' },
+  title: 'Get ready for the day when everything is down',
+  detail: (leading: Use | undefined) =>
+    leading === undefined
+      ? 'Blackstart works offline, on this laptop. Start with any of these.'
+      : `Next, ${USES[leading].title.toLowerCase()}, or start with any of the others.`,
+  next: (title: string) => `Next: ${title.toLowerCase()}`,
+  down: { title: 'Is something down now?', detail: 'Recover with a kit and its share sheets, or from a backup alone.' },
+  fromBackup: 'Recover from a backup…',
 };
 
 const ABOUT_EXAMPLES: ReadonlyMap<string, string> = new Map([
@@ -124,7 +120,8 @@ export const SYSTEMS = {
     return times.length < total ? `${times.length} of ${total} rehearsed` : `rehearsed ${formatAgo(oldest, now)}`;
   },
   objectives: 'RTO: recovery time objective. RPO: recovery point objective.',
-  unmeasured: (target: number | null) => (target === null ? 'Unknown' : `Unknown, target ${formatDuration(target)}`),
+  unmeasured: (name: 'RTO' | 'RPO', objective: number | null) =>
+    objective === null ? 'Unknown' : `Unknown, ${name} ${formatDuration(objective)}`,
   none: '–',
   atLeast: (time: string) => `At least ${time}`,
   within: (target: number) => `of ${formatDuration(target)}`,
@@ -165,7 +162,7 @@ export const OPEN_WORK = {
   waiting: (systems: readonly string[]) => `Action needed: ${systems.map(systemName).join(', ')}.`,
   clock: (since: number, target: number | null) => {
     if (target === null) return 'Downtime';
-    return `${since > target ? 'RTO exceeded' : 'RTO remaining'} (target ${formatDuration(target)})`;
+    return `${since > target ? 'RTO exceeded' : 'RTO remaining'} (objective ${formatDuration(target)})`;
   },
 };
 

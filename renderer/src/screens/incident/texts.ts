@@ -1,14 +1,15 @@
 /** UI strings for a running incident. */
 import type { IncidentMember, IncidentView, OperatorNeed } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import { isRecoveryVerified, judgeRun } from '../../../../electron/contract/run/outcome.ts';
+import { isRecoveryVerified, judgeResult, judgeRun } from '../../../../electron/contract/run/outcome.ts';
 import { formatDuration, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
-import { failedResultLabel, RUN_LABELS, type StatusLabel, NOT_RESTORED_LABEL } from '../../components/texts.ts';
+import { RESULT_STATUS, NOT_RESTORED_LABEL, RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
 import { formatHourMinute, formatMinutes, nameSystems, systemName } from '../../wording.ts';
 import { describeDoneSteps, describeRunningSteps } from '../run/comms/texts.ts';
 import { isDeferredStepDue } from '../run/waiting-label.ts';
 import type { IncidentRuns } from './use-incident.ts';
 import { CUTOVER_TEXTS } from '../../../../electron/contract/cutover.ts';
+import { hasUnrestored } from '../../../../electron/contract/recovery-time.ts';
 
 export const LOADING = { title: 'Incident', loading: 'Loading incident…' };
 
@@ -107,9 +108,10 @@ export const ROWS = {
 
 function recoveredLabel({ run }: IncidentMember, view: RunView | undefined): StatusLabel {
   if (run !== null && run.finished_at === null && run.state !== 'running') return RUN_LABELS[run.state];
-  const failed = failedResultLabel(view?.coverage);
-  if (failed !== null) return failed;
-  if (view === undefined || !isRecoveryVerified(view)) return { word: 'Not verified', shape: 'unknown', tone: 'amber' };
+  if (hasUnrestored(view?.coverage)) return NOT_RESTORED_LABEL;
+  const result = view === undefined ? null : judgeResult(view);
+  if (result !== null && result !== 'passed' && result !== 'complete') return RESULT_STATUS[result];
+  if (view === undefined || !isRecoveryVerified(view)) return RESULT_STATUS.inconclusive;
   const outcome = judgeRun(view);
   if (outcome === null) return RUN_LABELS.running;
   return outcome.result === 'success'

@@ -16,7 +16,7 @@ import {
   toSentence,
 } from '../../../../electron/contract/wording.ts';
 import { countsAsBackup } from '../../components/Measures.tsx';
-import type { StatusLabel } from '../../components/texts.ts';
+import { RESULT_STATUS, type StatusLabel } from '../../components/texts.ts';
 import { formatHourMinute, formatShortDay } from '../../wording.ts';
 import { describeNodeOutcome, type RestoreTestNode } from '../../../../electron/contract/proof-tree.ts';
 import {
@@ -35,12 +35,9 @@ const sentence = (text: string): string => toSentence(text);
 const holdsFiles = (backup: Pick<RecognisedBackup, 'engine' | 'units'>): boolean => unitsOf(backup).item === 'file';
 
 export function proofStatus({ outcome, level }: Pick<BackupProof, 'outcome' | 'level'>): StatusLabel {
-  if (outcome === 'fail') return { shape: 'failed', tone: 'red', word: 'Failed' };
-  if (outcome === 'unknown' || level === null || !countsAsBackup(level))
-    return { shape: 'unknown', tone: 'amber', word: 'Not verified' };
-  return outcome === 'warn'
-    ? { shape: 'needs', tone: 'amber', word: 'Verified with warning' }
-    : { shape: 'sensed', tone: 'green', word: 'Verified' };
+  if (outcome === 'fail') return RESULT_STATUS.failed;
+  if (outcome === 'unknown' || level === null || !countsAsBackup(level)) return RESULT_STATUS.inconclusive;
+  return outcome === 'warn' ? { shape: 'needs', tone: 'amber', word: 'Verified with warning' } : RESULT_STATUS.verified;
 }
 
 export const CHOOSE = {
@@ -213,8 +210,8 @@ export const RESULT = {
   projected: (time: string) => `${time}. Estimates from a small sample tend to be too high.`,
   pickedRows: 'Show sampled rows (real data, not recorded)',
   checks: 'Checks',
-  passed: { shape: 'sensed', tone: 'green', word: 'Passed' } as const,
-  notPassed: { shape: 'failed', tone: 'red', word: 'Failed' } as const,
+  passed: RESULT_STATUS.passed,
+  notPassed: RESULT_STATUS.failed,
   system: 'Open system',
   runbook: 'Open runbook',
   again: 'Test again…',

@@ -42,7 +42,7 @@ export const READINESS = {
 export const DOWN = { word: 'Down', shape: 'dead', tone: 'red' } as const;
 export const WHY_DOWN = {
   marked: 'is marked as down',
-  scenario: 'is unavailable in this scenario, so the recovery cannot use it',
+  scenario: 'is assumed to be down, so the recovery cannot use it',
 } as const;
 
 /** The check table and the detail panel. */

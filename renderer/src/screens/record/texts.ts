@@ -4,7 +4,7 @@ import type { CredentialStore, CredentialsView, DeviceKeyView } from '../../../.
 import type { Replication } from '../../../../electron/contract/replication.ts';
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
 import { formatUtcDateTime, pluralize } from '../../../../electron/contract/wording.ts';
-import type { StatusLabel } from '../../components/texts.ts';
+import { RESULT_STATUS, type StatusLabel } from '../../components/texts.ts';
 import { rich } from '../../rich.ts';
 
 /** The audit log section in Settings. */
@@ -63,7 +63,7 @@ export const IMPORTED = {
 };
 
 export const BROKEN = { word: 'Invalid', shape: 'failed', tone: 'red' } as const;
-export const VERIFIED = { word: 'Verified', shape: 'sensed', tone: 'green' } as const;
+export const VERIFIED = RESULT_STATUS.verified;
 export const UNKNOWN_LAPTOP = { word: 'Valid, unknown device', shape: 'unknown', tone: 'amber' } as const;
 
 export const TAKE_OVER = {

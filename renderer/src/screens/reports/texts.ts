@@ -5,7 +5,7 @@ import type { IncidentView } from '../../../../electron/contract/incident-view.t
 import { formatBytes, pluralize } from '../../../../electron/contract/wording.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { OUTCOME_WORDS, type ExerciseOutcome } from '../../../../electron/contract/tabletop/result.ts';
-import { failedResultLabel, RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
+import { RESULT_STATUS, RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
 import { rich } from '../../rich.ts';
 
 export const REPORTS = {
@@ -103,16 +103,14 @@ export const OUTCOME_LABELS: Readonly<Record<ExerciseOutcome, StatusLabel>> = {
   unfinished: { word: OUTCOME_WORDS.unfinished, shape: 'pending', tone: 'grey' },
 };
 
-const CONFIRMED: StatusLabel = { word: 'Confirmed by people', shape: 'confirmed', tone: 'green' };
-const INCOMPLETE: StatusLabel = { word: 'Incomplete', shape: 'unknown', tone: 'amber' };
-
-/** A finished exercise shows its result, because "succeeded" would suggest that it passed. */
-export function runLabel({ state, finished_at, tabletop, coverage }: RunSummary): StatusLabel {
-  const failed = state === 'succeeded' ? failedResultLabel(coverage) : null;
-  if (failed !== null) return failed;
-  if (state === 'succeeded' && coverage?.scope === 'attended') return CONFIRMED;
-  if (state === 'succeeded' && coverage?.scope === 'partial' && coverage.is_demo !== true) return INCOMPLETE;
-  return tabletop === undefined || finished_at === null ? RUN_LABELS[state] : OUTCOME_LABELS[tabletop.outcome];
+/** A finished run shows its result, because "succeeded" would suggest that it passed. */
+export function runLabel({ state, finished_at, tabletop, coverage, result }: RunSummary): StatusLabel {
+  if (tabletop !== undefined && finished_at !== null) return OUTCOME_LABELS[tabletop.outcome];
+  if (result === undefined) return RUN_LABELS[state];
+  const label = RESULT_STATUS[result];
+  if (result !== 'passed') return label;
+  if (coverage?.scope === 'attended') return { ...label, word: `${label.word}, by people`, shape: 'confirmed' };
+  return coverage?.scope === 'data' ? { ...label, word: `${label.word}, data only` } : label;
 }
 
 export const runTitle = ({ title, tabletop }: RunSummary): string => tabletop?.title ?? title;

@@ -132,7 +132,7 @@ export function reasonLine(step: StepView, reason: string): string {
 export const ROWS = {
   place: (title: string) => `On ${title}`,
   eachRow: 'Status (command runs once per row)',
-  state: (isDone: boolean) => (isDone ? 'done' : 'incomplete'),
+  state: (isDone: boolean) => (isDone ? 'done' : 'not done'),
 };
 
 export const OUTPUT = {

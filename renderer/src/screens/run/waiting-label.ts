@@ -1,6 +1,7 @@
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { missingApprovals } from '../../../../electron/contract/run/approvals.ts';
 import { pluralize } from '../../../../electron/contract/wording.ts';
+import { CUTOVER_STEP } from '../../../../electron/contract/cutover.ts';
 
 /** Returns true for a deferred step that is due again at the end of the run. Such a step has not failed. */
 export function isDeferredStepDue(step: Pick<StepView, 'state' | 'waiting_for'>): boolean {
@@ -9,7 +10,10 @@ export function isDeferredStepDue(step: Pick<StepView, 'state' | 'waiting_for'>)
 
 /** Describes what a step is waiting for, or returns null if it is not waiting. */
 export function waitingLabel(
-  step: Pick<StepView, 'state' | 'simulated' | 'waiting_for' | 'approvals' | 'approvals_needed'>,
+  step: Pick<
+    StepView,
+    'id' | 'restores_service' | 'state' | 'simulated' | 'waiting_for' | 'approvals' | 'approvals_needed'
+  >,
 ): string | null {
   switch (step.waiting_for) {
     case null:
@@ -29,7 +33,10 @@ export function waitingLabel(
     case 'decision':
       return 'needs a decision';
     case 'confirmation':
-      return 'perform manually, then confirm';
+      // A cutover that does not stop the clock only gives the go-ahead for the DNS script.
+      return step.id === CUTOVER_STEP && step.restores_service !== true
+        ? 'needs your confirmation'
+        : 'perform manually, then confirm';
     case 'secret':
       return 'needs a secret';
     case 'answer':

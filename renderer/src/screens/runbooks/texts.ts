@@ -112,7 +112,7 @@ export const SUMMARY = {
       rto && `RTO (recovery time objective): ${durationText(rto)}.`,
       rpo && `RPO (recovery point objective): ${durationText(rpo)}.`,
     ].join(' '),
-  needs: 'Prerequisites',
+  needs: 'Requirements',
   nothingNeeded: 'None listed.',
   people: 'People',
   programs: 'Tools',

@@ -3,7 +3,7 @@ import { expectationsOf, InjectBlock, type InjectExpectation } from '../../../..
 import { durationSeconds } from '../../../../electron/contract/scalars.ts';
 import {
   type ExerciseInject,
-  formatExerciseTime,
+  toStoredExerciseTime,
   parseExerciseTime,
   parseTypedExerciseTime,
 } from '../../../../electron/contract/tabletop/plan.ts';
@@ -60,7 +60,7 @@ export function applyInjectDraft(inject: ExerciseInject, draft: InjectDraft): Ex
   return {
     ...kept,
     title: draft.title.trim(),
-    at: at === null ? draft.at.trim() || 'manual' : formatExerciseTime(at, 'never'),
+    at: at === null ? draft.at.trim() || 'manual' : toStoredExerciseTime(at, 'never'),
     ...(asked.length > 0 && { for: asked }),
     ...(draft.see.trim() !== '' && { see: draft.see.trim() }),
     ...(draft.text.trim() !== '' && { text: draft.text.trim() }),

@@ -1,6 +1,6 @@
 /** UI strings for the facilitator's screen. */
 import type { StepView } from '../../../../electron/contract/run.ts';
-import { formatExerciseTime, type NoteKind, type Presence } from '../../../../electron/contract/tabletop/plan.ts';
+import { formatElapsed, type NoteKind, type Presence } from '../../../../electron/contract/tabletop/plan.ts';
 import type {
   ExerciseNoteView,
   ExpectationView,
@@ -47,7 +47,7 @@ export const CLOCKS = {
   target: (target: number | null, slack: number | null) =>
     target === null
       ? 'no RTO set'
-      : `RTO ${formatExerciseTime(target, 'never')}${slack === null ? '' : slack < 0 ? `, exceeded by ${formatDuration(-slack)}` : `, ${formatDuration(slack)} to spare`}`,
+      : `RTO ${formatDuration(target / 1000)}${slack === null ? '' : slack < 0 ? `, exceeded by ${formatDuration(-slack)}` : `, ${formatDuration(slack)} to spare`}`,
 };
 
 export function speedWords({ exercise: { clock, ended } }: TabletopSession): string {
@@ -194,7 +194,7 @@ function firedWords({ fired, due_ms, after, state }: InjectView): string {
   if (fired === null && state === 'withdrawn') return 'Withdrawn before it was announced';
   if (fired === null) {
     const moments = [
-      ...(due_ms === null ? [] : [`at ${formatExerciseTime(due_ms)}`]),
+      ...(due_ms === null ? [] : [`at ${formatElapsed(due_ms)}`]),
       ...(after === null ? [] : [`after step “${after.title}”`]),
     ];
     return moments.length === 0 ? 'Triggered manually' : `Scheduled ${moments.join(', or earlier ')}`;
@@ -206,7 +206,7 @@ function firedWords({ fired, due_ms, after, state }: InjectView): string {
       : early > 0
         ? `, ${formatDuration(early / 1000)} early`
         : `, ${formatDuration(-early / 1000)} late`;
-  return `Announced at ${formatExerciseTime(fired.h_ms, 'always')} by ${fired.timed ? 'the timer' : fired.by}${off}`;
+  return `Announced at ${formatElapsed(fired.h_ms, 'always')} by ${fired.timed ? 'the timer' : fired.by}${off}`;
 }
 
 export function describeInjectState(inject: InjectView): string {
@@ -221,8 +221,8 @@ export function describeInjectState(inject: InjectView): string {
 }
 
 export function dueWords({ due_ms, within_s, verdict, seen_ms, late }: ExpectationView): string {
-  if (verdict !== null) return `${late ? 'late' : 'scored'} at ${formatExerciseTime(seen_ms ?? 0)}`;
-  if (due_ms !== null) return `by ${formatExerciseTime(due_ms)}`;
+  if (verdict !== null) return `${late ? 'late' : 'scored'} at ${formatElapsed(seen_ms ?? 0)}`;
+  if (due_ms !== null) return `by ${formatElapsed(due_ms)}`;
   return within_s === null ? '' : `within ${formatDuration(within_s)}`;
 }
 
@@ -312,7 +312,7 @@ export const SHORTCUTS = {
 export const EMERGENCY = {
   title: 'Real emergency. This is not an exercise.',
   stopped: ({ h_ms, at, by, reason }: NonNullable<ExerciseView['ended']>) =>
-    `Stopped at ${formatExerciseTime(h_ms, 'always')} (${formatUtcTime(at)} UTC) by ${by}: ${reason}. The audit log records the exercise as stopped, not completed.`,
+    `Stopped at ${formatElapsed(h_ms, 'always')} (${formatUtcTime(at)} UTC) by ${by}: ${reason}. The audit log records the exercise as stopped, not completed.`,
   startRecovery: 'Start recovery…',
   openReport: 'Open report',
 };

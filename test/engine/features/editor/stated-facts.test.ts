@@ -45,6 +45,21 @@ describe('what a passage states', () => {
   });
 });
 
+it.each([
+  ['Actor', 'Kim'],
+  ['Performed by', 'Kim'],
+  ['Responsible party', 'Kim'],
+  ['Factor', ''],
+  ['Performance', ''],
+  ['Implementation', ''],
+  ['Lead time', ''],
+])('reads the owner from the column %s: %j', async (column, owner) => {
+  const { items } = await draftOf(
+    `## Recovery\n\n| Action | ${column} |\n|---|---|\n| Restart the database | Kim |\n| Check the site | Kim |`,
+  );
+  expect(items.filter(isStep).map((step) => step.owner)).toEqual([owner, owner]);
+});
+
 it('proposes the audience of a notification from its title', () => {
   const [step] = changeKind([stepOf('Notify the landlord about the damage.')], 'one', 'notification');
   expect(step).toMatchObject({ audience: 'landlord' });

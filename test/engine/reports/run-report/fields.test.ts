@@ -22,7 +22,7 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['1 Identity', 'signature state', 'identity.runbook.signature.state', 'signed by release/2026'],
   ['1 Identity', 'Blackstart version', 'identity.blackstart.version', '0.1.0'],
   ['1 Identity', 'bundle digest', 'identity.blackstart.bundle_sha256', '9'.repeat(64)],
-  ['2 Scope', 'system', 'identity.system', 'ampora'],
+  ['2 Scope', 'system', 'identity.system', 'Ampora'],
   ['2 Scope', 'components', 'scope.components.0', 'Tenant database'],
   ['2 Scope', 'data classes', 'scope.data_classes.0', 'Tenant ledgers'],
   ['2 Scope', 'third parties', 'scope.third_parties.0', 'Colocation Frankfurt'],
@@ -64,7 +64,7 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ],
   ['7 Execution', 'target time', 'execution.0.target_s', '5 min'],
   ['7 Execution', 'measured time', 'execution.0.measured_s', '40 s'],
-  ['7 Execution', 'pass or fail', 'execution.0.verdict', '✓ pass'],
+  ['7 Execution', 'pass or fail', 'execution.0.verdict', '✓ passed'],
   ['7 Execution', 'planned start', 'execution.0.planned_start', '01:19:00'],
   ['7 Execution', 'planned end', 'execution.0.planned_end', '01:24:00'],
   ['7 Execution', 'actual start', 'execution.0.started_at', '01:13:00'],
@@ -97,7 +97,7 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['8 Data', 'newest recovered record', 'data.newest_row', '2026-09-15 01:00:00 UTC'],
   ['9 Results', 'achieved RTO', 'results.rto.achieved_s', '31 min'],
   ['9 Results', 'achieved RPO', 'results.rpo.achieved_s', '11 min 30 s'],
-  ['9 Results', 'verdict', 'results.verdict', 'Rehearsal incomplete'],
+  ['9 Results', 'verdict', 'results.verdict', 'Rehearsal not verified'],
   ['9 Results', 'who gave the verdict', 'results.verdict_by', 'Crisis board (reported by Ruth Adeyemi)'],
   ['10 Communications', 'audience', 'communications.messages.0.audience', 'The board'],
   ['10 Communications', 'channel', 'communications.messages.0.channel', 'phone'],
@@ -366,7 +366,7 @@ describe('a run without data shows its fields as unknown, and invents nothing', 
   });
 
   it('claims no recovery, because no time was measured', () => {
-    expect(seen).toMatch(/Rehearsal incomplete\n+The run finished without verifying/u);
+    expect(seen).toMatch(/Rehearsal not verified\n+The run finished without verifying/u);
   });
 });
 

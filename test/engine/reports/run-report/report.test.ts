@@ -45,7 +45,7 @@ it.each(['rehearsal', 'live'] as const)('counts the health checks first, and lis
 describe('the report says first whether the target was met', () => {
   it('has the headline of the terminal, and the time to spare', () => {
     const sound = report({ steps: [stepView({ id: 'restore', number: 1 })] });
-    expect(sound.results).toMatchObject({ met: true, verdict: expect.stringMatching(/^Rehearsal complete\. /u) });
+    expect(sound.results).toMatchObject({ met: true, verdict: expect.stringMatching(/^Rehearsal passed\. /u) });
     expect(renderReport(sound, 'html')).toContain('Met, 3 h 29 min under the objective');
   });
 
@@ -66,7 +66,7 @@ describe('the report says first whether the target was met', () => {
     expect(results).toMatchObject({
       met: false,
       verdict: 'Rehearsal failed. The sandbox was not fully removed.',
-      judgement: { warnings: ['Cleanup was incomplete for dir: the folder /scratch/dir is still there.'] },
+      judgement: { warnings: ['Cleanup did not finish for dir: the folder /scratch/dir is still there.'] },
     });
   });
 

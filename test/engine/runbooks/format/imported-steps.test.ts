@@ -7,6 +7,8 @@ import { isExampleValue } from '../../../../electron/engine/runbooks/format/draf
 import { isReadOnly } from '../../../../electron/engine/runbooks/format/drafts/read-only-commands.ts';
 import { runbookForMode } from '../../../../electron/engine/recovery/prepare/for-mode.ts';
 import { parseRunbook } from '../../../support/load-runbook.ts';
+import { lintRunbook } from '../../../../electron/engine/runbooks/format/lint.ts';
+import { PLATFORM_STEPS } from '../../../../electron/engine/platforms/steps.ts';
 
 const TENANT = { type: 'string', prompt: 'tenant', default: 'live', rehearsal: 'live-copy' };
 /** As earlier releases wrote it, without `imported`. */
@@ -218,4 +220,17 @@ it.each([
 ])('rehearses %j', (run) => {
   const host = { type: 'string', default: 'db7', rehearsal: 'spare-db' };
   expect(rehearsalOf({ run }, { host })?.modes).toBeUndefined();
+});
+
+it.each([
+  ['Imported from mill.md.', false],
+  ['The mill is down.', true],
+])('only asks for a budget if the runbook is no import: %s', (scenario, isAsked) => {
+  const step = formatBlock('step', { id: 'work', kind: 'manual', confirm: 'Done' });
+  const text = `---\n${formatYaml({ ...FRONT, scenario })}\n---\n### Work\n\n${step}\n`;
+  const { findings } = lintRunbook(Buffer.from(text), '/mill/mill.runbook.md', {
+    platforms: PLATFORM_STEPS,
+    at: new Date('2026-01-02'),
+  });
+  expect(findings.some(({ rule }) => rule === 'no-budget')).toBe(isAsked);
 });

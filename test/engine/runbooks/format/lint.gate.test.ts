@@ -1078,7 +1078,7 @@ describe('linting files', () => {
     expect(found).toEqual({
       asks: [],
       between: [],
-      lost: ['Step asks/ask depends on cluster, which is down in this scenario, so it would wait forever.'],
+      lost: ['Step asks/ask depends on cluster, which is assumed to be down, so it would wait forever.'],
       other: [],
       spare: [],
       well: [],

@@ -3,7 +3,11 @@ import type { ClosingAnswers } from '../../../../electron/contract/closing.ts';
 import { formatDataLoss } from '../../../../electron/contract/wording.ts';
 import { StatusFields } from '../../../../renderer/src/screens/completion/close/StatusFields.tsx';
 import { OUTAGES } from '../../../../renderer/src/screens/reports/texts.ts';
-import { markupOf } from '../../../support/static-screen.tsx';
+import { markupOf, textOf } from '../../../support/static-screen.tsx';
+import { Figures } from '../../../../renderer/src/screens/completion/Figures.tsx';
+import { summariseAttempt } from '../../../../electron/contract/summarise-incident.ts';
+import type { RunView } from '../../../../electron/contract/run.ts';
+import { runView } from '../../../support/run-view.ts';
 
 const members = ['blog', 'gitea', 'proxy'].map((system) => ({ system, site: 'office' }));
 
@@ -31,4 +35,18 @@ it.each([
   [86_412, '1 d and 12 s'],
 ])('shows a data loss of %i s as %s', (seconds, text) => {
   expect(formatDataLoss(seconds, 86_400)).toBe(text);
+});
+
+const figuresOf = (run: RunView): string => textOf(<Figures summary={summariseAttempt(run)} runs={[run]} />);
+
+it('does not call the RPO met if a person has only stated the time of the data', () => {
+  const measured = runView();
+  const stated = figuresOf({ ...measured, rpo: { ...measured.rpo, stated_by: 'Kim' } });
+  expect(figuresOf(measured)).toContain('RPO met');
+  expect(stated).toContain('Within RPO, as stated');
+  expect(stated).not.toContain('RPO met');
+});
+
+it('counts no health check if the runbook has none', () => {
+  expect(figuresOf(runView())).toContain('Health checks Not verified None');
 });

@@ -37,3 +37,9 @@ describe('the list of secondary actions', () => {
     expect(waitingLabel(stepView({ id: 'a', number: 1, state: 'failed', waiting_for: 'answer' }))).toContain('failed');
   });
 });
+
+it('asks for manual work at a cutover only if no DNS script follows it', () => {
+  const cutover = stepView({ id: 'cutover', number: 1, kind: 'manual', state: 'waiting', waiting_for: 'confirmation' });
+  expect(waitingLabel({ ...cutover, restores_service: true })).toContain('perform manually');
+  expect(waitingLabel(cutover)).toBe('needs your confirmation');
+});

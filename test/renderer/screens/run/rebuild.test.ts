@@ -9,6 +9,7 @@ import { formatDnsRecords, listVerifiedFacts } from '../../../../renderer/src/sc
 import { REHEARSAL } from '../../../../renderer/src/screens/run/rebuild/texts.ts';
 import { FULL_REHEARSAL, runView, stepView } from '../../../support/run-view.ts';
 import { ROWS, sampleComparison, summaryOf } from '../../../support/sample-comparison.ts';
+import { toRunSummary } from '../../../../electron/engine/recovery/run/state/run-document.ts';
 
 const SITE = 'https://shop.example.com/';
 const health = (part: Partial<StepView> = {}): StepView =>
@@ -77,7 +78,7 @@ it('does not claim that the application starts if a service did not stay up', ()
 
 it('lists a rehearsal that lacks data as failed, although its steps succeeded', () => {
   const coverage = { ...FULL_REHEARSAL, comparison: summaryOf(sampleComparison()) };
-  expect(runLabel(runView({ steps: [], state: 'succeeded', coverage })).tone).toBe('red');
+  expect(runLabel(toRunSummary(runView({ steps: [], state: 'succeeded', coverage }))).tone).toBe('red');
 });
 
 it('refers to a cluster if the system runs in one', () => {

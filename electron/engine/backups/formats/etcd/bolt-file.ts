@@ -18,7 +18,7 @@ export interface BoltEntry {
   value: Buffer;
 }
 
-const damaged = (): FaultError => new FaultError('the snapshot is corrupt: a database page cannot be read');
+const damaged = (): FaultError => new FaultError('the etcd snapshot is corrupt: a database page cannot be read');
 
 /** All methods throw FaultError if the file is corrupt or truncated. */
 export class BoltFile {
@@ -41,7 +41,7 @@ export class BoltFile {
     this.#root = Number(meta.readBigUInt64LE(32));
     this.#pages = Number(meta.readBigUInt64LE(56));
     if (fstatSync(file).size < this.#pages * this.#pageSize)
-      throw new FaultError('the snapshot is truncated: it has fewer pages than its header declares', 'cut-off');
+      throw new FaultError('the etcd snapshot is truncated: it has fewer pages than its header declares', 'cut-off');
   }
 
   /** Returns the top-level buckets by name. Pass a value to `entries` to read that bucket. */

@@ -33,13 +33,13 @@ const ALARMS = new Map([
   [
     1,
     asWarning(
-      'The snapshot has a NOSPACE alarm, so etcd rejects writes, also after a restore. Compact and defragment it, then run: etcdctl alarm disarm',
+      'The etcd snapshot has a NOSPACE alarm, so etcd rejects writes, also after a restore. Compact and defragment it, then run: etcdctl alarm disarm',
     ),
   ],
   [
     2,
     asLoss(
-      'The snapshot has a CORRUPT alarm: the members had different data. Replace the corrupt member, then take a new snapshot',
+      'The etcd snapshot has a CORRUPT alarm: the members had different data. Replace the corrupt member, then take a new snapshot',
     ),
   ],
 ]);
@@ -87,7 +87,7 @@ export const etcd: FileFormat = {
       if (!outcome.ok)
         throw new InconclusiveError(
           'unsupported',
-          `The snapshot is intact, but ${program} failed to restore it: ${lastErrorLine(outcome)}. Install the etcdutl version that matches your cluster.`,
+          `The etcd snapshot is intact, but ${program} failed to restore it: ${lastErrorLine(outcome)}. Install the etcdutl version that matches your cluster.`,
         );
       return {
         query: queryKeyCounts(counts),
@@ -123,7 +123,7 @@ async function checkHash(path: string, { signal }: BackupContext): Promise<Level
   await pipeline(createReadStream(path, { end: end - 1 }), hash, { signal });
   return withFile(openSync(path, 'r'), (file) => readAt(file, end, HASH_BYTES)).equals(hash.digest())
     ? levelVerified('SHA-256', 'the trailing checksum matches')
-    : levelFailed('SHA-256', faultCorrupt('the snapshot is corrupt: checksum mismatch'));
+    : levelFailed('SHA-256', faultCorrupt('the etcd snapshot is corrupt: checksum mismatch'));
 }
 
 /**
@@ -138,7 +138,7 @@ function readSnapshot(path: string): { counts: KeyCounts; caveats: Caveats } {
       const bolt = new BoltFile(file);
       for (const { key: revision, value } of bolt.entries(changesIn(bolt))) {
         const key = readEntryKey(value)?.toString('latin1');
-        if (key === undefined) throw new FaultError('the snapshot is corrupt: an entry has no key');
+        if (key === undefined) throw new FaultError('the etcd snapshot is corrupt: an entry has no key');
         if (revision.length > REVISION_BYTES) isEncrypted.delete(key);
         else isEncrypted.set(key, hasEncryptedValue(value));
       }

@@ -14,7 +14,7 @@ import { pathOfInput } from '../../core/backup-input.ts';
 
 const MAX_HEADER_BYTES = 64 * 1024 * 1024;
 const HEAD_REF = 'refs/bundle-head';
-const MISSING = 'the bundle is incremental, and an earlier bundle with its prerequisite commits is missing';
+const MISSING = 'the bundle is incremental, and an earlier bundle with the commits that it requires is missing';
 
 interface BundleHeader {
   prerequisites: Set<string>;

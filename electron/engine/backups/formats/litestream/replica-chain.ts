@@ -48,7 +48,7 @@ export function findChain(folder: string): ReplicaChain | FoundFault {
   return empty === undefined ? chain : faultCorrupt(`the replica is corrupt: ${basename(empty.path)} is empty`);
 }
 
-const NO_SNAPSHOT = faultCorrupt('the replica has no snapshot, so its changes cannot be restored');
+const NO_SNAPSHOT = faultCorrupt('the replica has no Litestream snapshot, so its changes cannot be restored');
 const gapAt = (what: string): FoundFault =>
   faultCorrupt(`the replica has a gap: ${what} is missing, so later changes cannot be restored`);
 

@@ -51,7 +51,7 @@ export async function loadIntoRedis(
     await copyFile(path, copy);
     chmodSync(copy, 0o444); // Safe, because the parent directory is private.
     if (image !== undefined) runtime = await startContainer(context, image, { folder, account });
-    context.progress('loading the snapshot into a temporary server');
+    context.progress('loading the Redis snapshot into a temporary server');
     const server = await startScratchServer({
       clock: context.clock,
       signal: context.signal,
@@ -95,12 +95,12 @@ function explainRefusal(log: string, program: string): Error {
   if (/RDB file contains (?:AUX )?module data/u.test(log))
     return new InconclusiveError(
       'unsupported',
-      'The snapshot contains data from a module such as RedisJSON. Test it on a server with that module.',
+      'The Redis snapshot contains data from a module such as RedisJSON. Test it on a server with that module.',
     );
   if (/Internal error in RDB reading|Wrong RDB checksum|Unexpected EOF reading RDB/u.test(log))
     return new RestoreFailed('Redis reports that the snapshot is corrupt. For details, run: redis-check-rdb FILE');
   return new InconclusiveError(
     'server-failed',
-    `${program} exited or timed out while loading the snapshot, possibly because it ran out of memory. Test the file with: redis-check-rdb FILE`,
+    `${program} exited or timed out while loading the Redis snapshot, possibly because it ran out of memory. Test the file with: redis-check-rdb FILE`,
   );
 }

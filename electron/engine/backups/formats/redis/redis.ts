@@ -73,8 +73,8 @@ export const redis: FileFormat = {
     const end = END.exec(tail);
     const extra = await findBytesAfterChecksum(path, size - tail.length, tail, context);
     if (extra === null && end === null)
-      return notListed(faultTruncated('the snapshot is truncated: the end marker is missing'), 'end mark');
-    const warning = `The snapshot is complete, but the file ends with ${countOf(extra ?? 0, 'unexpected byte', 'unexpected bytes')}, which Redis ignores. Check that the backup job does not append to the file`;
+      return notListed(faultTruncated('the Redis snapshot is truncated: the end marker is missing'), 'end mark');
+    const warning = `The Redis snapshot is complete, but the file ends with ${countOf(extra ?? 0, 'unexpected byte', 'unexpected bytes')}, which Redis ignores. Check that the backup job does not append to the file`;
     if (MARK.test(tail.slice(tail.length - (extra ?? 0))))
       return notListed(faultCorrupt('the file contains two snapshots, and Redis reads only the first'), 'end mark');
     const isExact = extra === null || extra === (end?.[1]?.length ?? 0);
@@ -86,7 +86,7 @@ export const redis: FileFormat = {
       },
       intact:
         extra === null ? judgeWithoutMatch(end?.[0] ?? '') : levelVerified('CRC-64', 'the trailing checksum matches'),
-      ...(made === null ? {} : { madeAt: { at: made * 1000, by: 'the snapshot' } }),
+      ...(made === null ? {} : { madeAt: { at: made * 1000, by: 'the Redis snapshot' } }),
     };
   },
 
@@ -150,5 +150,5 @@ async function findBytesAfterChecksum(
 function judgeWithoutMatch(end: string): LevelResult {
   return end.slice(1, 1 + CRC_BYTES) === '\0'.repeat(CRC_BYTES)
     ? levelUnverified('the format', 'not checked: checksums are disabled on the server (rdbchecksum no)')
-    : levelFailed('CRC-64', faultCorrupt('the snapshot is corrupt: checksum mismatch'));
+    : levelFailed('CRC-64', faultCorrupt('the Redis snapshot is corrupt: checksum mismatch'));
 }

@@ -68,7 +68,7 @@ export async function extractSnapshot(repository: RepositoryTask, newest: Snapsh
   const files = { ...filesInFolder(target), owners, needsRoot: forbidden };
   reading.noteRestoreRate(start, bytes);
   if (files.list.length === 0)
-    return reading.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no files'));
+    return reading.fail('restored', 'restic restore', faultEmpty('the restic snapshot is empty: it contains no files'));
   const detail = `${pluralize(files.list.length, 'file', 'files')} into a folder, verified against the repository`;
   reading.set('restored', levelVerified('restic restore --verify', detail));
   await repository.use({ input: null, restored: { query: (question) => queryFolder(files, question), files } });

@@ -38,7 +38,7 @@ import { openSelectable } from './selected-pass.ts';
 const listings = new RecentResult<Awaited<ReturnType<typeof listNodes>>>();
 
 const UNREADABLE =
-  'The repository has a snapshot that cannot be read, and that may be a later one. Run `restic check` on it.';
+  'The repository has a restic snapshot that cannot be read, and that may be a later one. Run `restic check` on it.';
 
 export const restic: RepositoryFormat = {
   title: () => 'restic snapshot',
@@ -121,14 +121,14 @@ function noteSnapshot(
   { newest, snapshots, loss }: { newest: Snapshot; snapshots: readonly Snapshot[]; loss: string | undefined },
   size: number,
 ): void {
-  reading.label = `The snapshot ${newest.id.slice(0, 8)}`;
+  reading.label = `The restic snapshot ${newest.id.slice(0, 8)}`;
   reading.timing = exactTiming(
     Date.parse(newest.time),
     snapshots.map(({ time }) => Date.parse(time)),
   );
   reading.note(factsOfSnapshot(newest, snapshots, size, context.clock.now()));
-  const detail = `snapshot ${newest.id.slice(0, 8)} from ${newest.hostname}, ${formatBytes(size)}`;
-  if (size === 0) reading.fail('listed', 'restic stats', faultEmpty('the snapshot is empty (0 bytes)'));
+  const detail = `restic snapshot ${newest.id.slice(0, 8)} from ${newest.hostname}, ${formatBytes(size)}`;
+  if (size === 0) reading.fail('listed', 'restic stats', faultEmpty('the restic snapshot is empty (0 bytes)'));
   else reading.set('listed', { ...levelVerified('restic snapshots', detail), loss });
 }
 

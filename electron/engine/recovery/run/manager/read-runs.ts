@@ -12,7 +12,7 @@ import type { Clock } from '../../../base/platform/clock.ts';
 import { INDEX_EVERY_ENTRIES, type JournalReader } from '../../../audit-log/journal/journal.ts';
 import { isLiving } from '../../../base/tool/process-table.ts';
 import { ClockChanges } from './clock-changes.ts';
-import { templateVariables } from '../rules/template-variables.ts';
+import { storedRunSource } from './stored-run.ts';
 import { readRunState, RunIndex, unchanged } from './run-index.ts';
 import { createRunView } from './run-view.ts';
 import { areBlobsUnchanged, noteUsedBlobs, UsedBlobs } from './used-blobs.ts';
@@ -35,26 +35,8 @@ export function createStoredRunView(
   isOwned: boolean = isOwnedByLivingProcess(runState, clock.bootId()),
 ): RunView {
   const now = { wall: clock.now(), boot: clock.bootId(), up: clock.uptime() };
-  return createRunView(
-    {
-      runState,
-      journal: reader,
-      secrets: { get: () => null },
-      redactor: () => ({ text: (text) => text }),
-      now: () => now,
-      checkpointWords: null,
-      diskProblem: null,
-      lastOutputAt: () => null,
-      clockChanges: () => new ClockChanges(reader, runState).read(),
-      templateVariables: (scope) =>
-        templateVariables(runState, scope, {
-          run_dir: runState.created.run_dir,
-          data_dir: dataDir,
-          blackstart: 'blackstart',
-        }),
-    },
-    isOwned,
-  );
+  const clockChanges = () => new ClockChanges(reader, runState).read();
+  return createRunView({ ...storedRunSource(runState, reader, dataDir), now: () => now, clockChanges }, isOwned);
 }
 
 /** Returns the views of all runs, latest first. */

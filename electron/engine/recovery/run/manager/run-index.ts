@@ -11,7 +11,7 @@ import { planRun, type RunPlan } from '../state/plan.ts';
 import { RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { RunState } from '../state/state.ts';
 import { createRunStateWithTakeover } from '../state/take-over.ts';
-import { summariseRun } from '../state/view.ts';
+import { summariseFinishedRun } from './stored-run.ts';
 import { RunSummary } from '../../../../contract/run/summary.ts';
 import { INDEX_EVERY_ENTRIES, type JournalEvent, type JournalReader } from '../../../audit-log/journal/journal.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
@@ -240,7 +240,7 @@ export class RunIndex {
   }
 
   #finish(indexed: IndexedRun, runState: RunState): void {
-    indexed.over = summariseRun(runState, { now: runState.last, alive: false });
+    indexed.over = summariseFinishedRun(runState, this.#reader);
     indexed.runState = null;
     this.#open.delete(runState.id);
     this.#selected = null;

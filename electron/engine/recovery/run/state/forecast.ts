@@ -9,6 +9,7 @@ import { type PlannedStep, restoresService, runbookOf } from './plan.ts';
 import { type RunState, type StepState, elapsedMs } from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
+import { isImported } from '../../../runbooks/format/drafts/imported-steps.ts';
 
 export interface Forecast {
   /** Start and end of each unfinished step, in epoch milliseconds. */
@@ -49,7 +50,7 @@ function expectedTimes(run: RunState): (step: PlannedStep) => number {
 
 /** Many imported plans state no times. A step without one would count as instant, and the run as on track. */
 function lacksTimes(run: RunState): boolean {
-  if (run.exercise !== null || runbookOf(run.plan, '').front.source?.imported !== true) return false;
+  if (run.exercise !== null || !isImported(runbookOf(run.plan, ''))) return false;
   return run.restoredAt === null && run.order.some((step) => !isSettled(step) && ownTimeMs(run, step.plan) === null);
 }
 

@@ -1,6 +1,7 @@
 /** Converts a run view to JSON output and stored summaries by dropping the fields that only the window needs. */
 import type { RunDocument, RunStepDocument, RunView, StepView } from '../../../../contract/run.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
+import { judgeResult } from '../../../../contract/run/outcome.ts';
 
 /** Returns exactly the fields of the `RUN` JSON document. */
 export function toRunDocument(view: RunView): RunDocument {
@@ -58,5 +59,6 @@ function toStepDocument(step: StepView): RunStepDocument {
 
 export function toRunSummary(view: RunView): RunSummary {
   const { steps: _steps, rebuild: _rebuild, health_checks: _checks, ...rest } = toRunDocument(view);
-  return { ...rest, title: view.title, system: view.system };
+  const result = view.mode === 'tabletop' ? null : judgeResult(view);
+  return { ...rest, title: view.title, system: view.system, ...(result !== null && { result }) };
 }

@@ -3,7 +3,11 @@ import type { InjectExpectation } from '../../../../contract/runbook.ts';
 import { Id } from '../../../../contract/scalars.ts';
 import { fillText, PLACEHOLDER, listPlaceholders } from '../../../../contract/scenario/fill-text.ts';
 import { type Scenario, USUAL_MINUTES } from '../../../../contract/scenario/scenario.ts';
-import { type ExerciseInject, formatExerciseTime, parseTypedExerciseTime } from '../../../../contract/tabletop/plan.ts';
+import {
+  type ExerciseInject,
+  toStoredExerciseTime,
+  parseTypedExerciseTime,
+} from '../../../../contract/tabletop/plan.ts';
 import { parseTypedDuration } from '../../../../contract/typed-duration.ts';
 import { describeCharacter, findBadCharacter } from '../../../base/files/characters.ts';
 import { FactName } from '../../../../contract/scenario/facts.ts';
@@ -130,7 +134,7 @@ function readInject(section: Section, below: readonly Section[], minutes: number
   );
   const inject: ExerciseInject = {
     id: createFreeId(title, 'inject', taken),
-    at: at_ms === null ? 'manual' : formatExerciseTime(at_ms, 'never'),
+    at: at_ms === null ? 'manual' : toStoredExerciseTime(at_ms, 'never'),
     title: limit({ ...heading, text: title }, 'The title', MAX_LENGTH.title),
   };
   const who = readWho(takeField(section, FIELDS.for));

@@ -6,7 +6,7 @@ import type { CompanyView } from '../../../../contract/scenario/scenario.ts';
 import {
   type ExerciseInject,
   ExercisePlan,
-  formatExerciseTime,
+  toStoredExerciseTime,
   MAX_PLAN_BYTES,
 } from '../../../../contract/tabletop/plan.ts';
 import { iso } from '../../../../contract/wording.ts';
@@ -67,7 +67,7 @@ export function createScenarioExercise(
     scope: summary,
     objectives: objectives.map((text, index) => ({ id: `objective-${index + 1}`, text })),
     rules: RULES,
-    end: { at: formatExerciseTime(minutes * 60_000) },
+    end: { at: toStoredExerciseTime(minutes * 60_000) },
     ...(note === '' ? {} : { note }),
     ...(facilitator === undefined ? {} : { facilitator }),
     ...(facts.organisation === undefined ? {} : { organisation: facts.organisation }),

@@ -1,10 +1,10 @@
 /** Derives the format-independent content of a tabletop exercise's after-action report. */
 import type { Report, ReportedExercise } from '../../../../contract/report.ts';
 import type { ReportActionItem } from '../../../../contract/report-facts.ts';
-import { formatExerciseTime, type Rating, RATING_WORDS } from '../../../../contract/tabletop/plan.ts';
+import { type Rating, RATING_WORDS } from '../../../../contract/tabletop/plan.ts';
 import { isPassed, OUTCOME_WORDS } from '../../../../contract/tabletop/result.ts';
 import type { ExerciseNoteView } from '../../../../contract/tabletop/view.ts';
-import { formatUtcTime, pluralize } from '../../../../contract/wording.ts';
+import { formatDuration, formatUtcTime, pluralize } from '../../../../contract/wording.ts';
 import { statusMark, type StatusMark } from '../../../base/document/block.ts';
 import type { ReportSheet } from '../../../base/document/sheet.ts';
 import { nameKey } from '../../../audit-log/people/person-name.ts';
@@ -53,9 +53,9 @@ export function describeOccasion({ exercise: { plan, clock, ended }, activation 
     .join(' · ');
 }
 
-/** Formats a time as `8 min`, for readers unfamiliar with the `H+0:08` notation. */
+/** Formats a time as `8 min`, which no reader takes for a time of day. */
 export function formatMinute(h_ms: number): string {
-  return h_ms < 10 * 3_600_000 ? `${Math.floor(h_ms / 60_000)} min` : formatExerciseTime(h_ms, 'never');
+  return h_ms < 10 * 3_600_000 ? `${Math.floor(h_ms / 60_000)} min` : formatDuration(Math.floor(h_ms / 60_000) * 60);
 }
 
 export function facilitatorOf({ exercise, people }: TabletopReport): string | null {
@@ -111,7 +111,7 @@ export function gapsOf(report: TabletopReport): string[] {
   );
   const shortfalls = expected.flatMap(({ verdict, late, action }) => {
     if (verdict === 'missed') return `Not done: ${action}`;
-    if (verdict === 'partly') return `Partly done: ${action}`;
+    if (verdict === 'partly') return `Partly met: ${action}`;
     return late ? `Done late: ${action}` : [];
   });
   return [...objectives, ...lessons.map(({ text }) => `${text} (unassigned)`), ...shortfalls];

@@ -114,7 +114,7 @@ function* judgeCalls(draft: RunbookDraft, neighbours: OtherRunbooks): Iterable<L
         'Pass a parameter that has a rehearsal value, or omit it.',
       );
     for (const { step, name } of needsOfCall(called, new Set(draft.runbook.front.lost), neighbours)) {
-      const message = `Step ${step} depends on ${name}, which is down in this scenario, so it would wait forever.`;
+      const message = `Step ${step} depends on ${name}, which is assumed to be down, so it would wait forever.`;
       yield warningAt(at, 'lost-dependency', message, 'Add an alternate to that step, or remove needs_alive.');
     }
     const early = findEarlyMessage(draft.runbook, step, called);

@@ -137,7 +137,7 @@ function* lostSources(draft: RunbookDraft): Iterable<LintFinding> {
     yield warningAt(
       draft.front(['secrets', name]),
       'lost-dependency',
-      `The secret ${name} would be unavailable, because all of its sources depend on something that is down in this scenario.`,
+      `The secret ${name} would be unavailable, because all of its sources depend on something that is assumed to be down.`,
       'Add a source that is always available: escrow, a file on the kit, or prompt.',
     );
   }

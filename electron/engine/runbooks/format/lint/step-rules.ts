@@ -21,6 +21,7 @@ import {
 import { rolloutCheck } from './rollout-rules.ts';
 import { vacuous } from './vacuous-rules.ts';
 import { isPartOfRebuild, stageRequestOf } from '../../../../contract/step.ts';
+import { isImported } from '../drafts/imported-steps.ts';
 
 function* unreviewed({ step }: LintSubject): SubjectAdvice {
   if (step?.block.unreviewed !== true) return;
@@ -33,7 +34,7 @@ function* unreviewed({ step }: LintSubject): SubjectAdvice {
 
 function* noBudget({ step, draft }: LintSubject): SubjectAdvice {
   // Many plans state no times, and the import invents none.
-  if (draft.runbook.front.source?.imported === true) return;
+  if (isImported(draft.runbook)) return;
   if (step === null || step.block.budget !== undefined || step.block.teardown === true) return;
   yield {
     message: `Step ${step.id} has no budget, so an overrun cannot be detected.`,
@@ -265,7 +266,7 @@ function* lostDependency({ step, check, draft }: LintSubject): SubjectAdvice {
   );
   if (down.length !== 0)
     yield {
-      message: `This depends on ${down.join(' and ')}, which ${down.length === 1 ? 'is' : 'are'} down in this scenario.`,
+      message: `This depends on ${down.join(' and ')}, which ${down.length === 1 ? 'is' : 'are'} assumed to be down.`,
       fix:
         step === null
           ? 'Keep a copy of the checked resource on this laptop or outside the lost systems.'

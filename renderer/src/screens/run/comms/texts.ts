@@ -1,6 +1,6 @@
 /** UI strings for notifications and handovers. */
 import type { AudienceView, RunView, StepView } from '../../../../../electron/contract/run.ts';
-import { formatExerciseTime } from '../../../../../electron/contract/tabletop/plan.ts';
+import { formatElapsed } from '../../../../../electron/contract/tabletop/plan.ts';
 import type { ExerciseClockView } from '../../../../../electron/contract/tabletop/view.ts';
 import { formatHourMinute, formatMinutes } from '../../../wording.ts';
 import { waitingLabel } from '../waiting-label.ts';
@@ -90,7 +90,7 @@ export function formatDueIn(in_s: number): string {
   return describeLateness(in_s) ?? (in_s < 60 ? 'in under a minute' : `in ${formatMinutes(in_s)}`);
 }
 
-/** Formats the due time as `14:30 UTC`, or as `H+0:30` in a tabletop exercise. */
+/** Formats the due time as `14:30 UTC`, or as `0:30 elapsed` in a tabletop exercise. */
 export function formatDueTime(
   view: AudienceTimes,
   { audience, in_s }: DueNotification,
@@ -99,14 +99,14 @@ export function formatDueTime(
 ): string {
   if (view.exercise === undefined) return `${formatHourMinute(audience.due_at ?? '')} UTC`;
   const { h_ms, speed } = view.exercise.clock;
-  return formatExerciseTime(h_ms + (Math.max(0, now - received) * speed) / 1000 + in_s * 1000, 'never');
+  return formatElapsed(h_ms + (Math.max(0, now - received) * speed) / 1000 + in_s * 1000, 'never');
 }
 
-/** Returns text such as `notified 14:02 by phone` or `notified H+0:12 by phone`. */
+/** Returns text such as `notified 14:02 by phone` or `notified at 0:12 elapsed by phone`. */
 export function describeLastNotification({ told }: AudienceView): string {
   const last = told.at(-1);
   if (last === undefined) return 'not notified yet';
-  return `notified ${last.h_ms === undefined ? formatHourMinute(last.at) : formatExerciseTime(last.h_ms, 'never')} by ${last.channel}`;
+  return `notified ${last.h_ms === undefined ? formatHourMinute(last.at) : `at ${formatElapsed(last.h_ms, 'never')}`} by ${last.channel}`;
 }
 
 const LEFT: Readonly<Partial<Record<StepView['state'], string>>> = {

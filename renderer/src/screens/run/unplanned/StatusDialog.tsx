@@ -2,17 +2,27 @@
 import { useState } from 'react';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { describeDueAudiences, draftStatus } from '../../../../../electron/contract/run/status-text.ts';
-import { TextArea, TextField } from '../../../components/Fields.tsx';
+import { CheckField, memberOf, TextArea, TextField } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing, useForm } from '../../../components/FormDialog.tsx';
 import { useNow } from '../../../use-now.ts';
 import { type RunSession, submission } from '../use-run.ts';
 import { STATUS } from './texts.ts';
+import { useQuery } from '../../../engine-context.ts';
+import { listContacts } from '../../../../../electron/contract/comms.ts';
 
 const MINUTES = /^\s*(\d{1,4})?\s*(?:min)?\s*$/u;
 
 export function StatusDialog({ run, view, onClose }: { run: RunSession; view: RunView; onClose(): void }) {
   const [opened] = useState(useNow());
   const { form, field } = useForm({ back: '', next: '30', whom: view.status_updates.at(-1)?.whom ?? '' });
+  const books = useQuery('contacts.view', {}).result?.books ?? [];
+  const contacts = listContacts(
+    books.filter(({ system, runbooks }) => system === view.system || runbooks.some(({ id }) => id === view.runbook.id)),
+  );
+  const [ticked, setTicked] = useState<readonly string[]>([]);
+  // The last update's recipients are already in the field.
+  const added = ticked.filter((name) => !form.whom.split(', ').includes(name));
+  const whom = [...added, form.whom.trim()].filter((part) => part !== '').join(', ');
   const [edited, setEdited] = useState<string | null>(null);
   const after = (typed: string): string | null => {
     const minutes = MINUTES.exec(typed)?.[1];
@@ -30,15 +40,27 @@ export function StatusDialog({ run, view, onClose }: { run: RunSession; view: Ru
       label={STATUS.submit}
       missing={firstMissing(
         [MINUTES.test(form.back) && MINUTES.test(form.next), STATUS.needMinutes],
-        [form.whom, STATUS.needWhom],
+        [whom, STATUS.needWhom],
       )}
-      submit={submission(run, { do: 'status', whom: form.whom.trim(), text, ...times }, onClose)}
+      submit={submission(run, { do: 'status', whom, text, ...times }, onClose)}
     >
       <div className="pair2">
         <TextField {...STATUS.back} {...field('back')} autoFocus />
         <TextField {...STATUS.next} {...field('next')} />
       </div>
       <TextArea {...STATUS.text} rows={5} value={text} onChange={setEdited} />
+      {contacts.length > 0 && (
+        <fieldset className="row wrap">
+          <legend className="label">{STATUS.contacts}</legend>
+          {contacts.map((contact) => (
+            <CheckField
+              key={contact.name}
+              label={STATUS.contact(contact)}
+              {...memberOf(ticked, contact.name, setTicked)}
+            />
+          ))}
+        </fieldset>
+      )}
       <TextField {...STATUS.whom} {...field('whom')} />
       {due !== null && <p className="s13 t2">{due}</p>}
     </FormDialog>

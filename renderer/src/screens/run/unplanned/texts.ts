@@ -8,6 +8,7 @@ import {
 } from '../../../../../electron/contract/run/unplanned.ts';
 import { toSentence } from '../../../../../electron/contract/wording.ts';
 import { formatHourMinute } from '../../../wording.ts';
+import type { ContactCard } from '../../../../../electron/contract/comms.ts';
 
 export const TOOLS = {
   change: 'Change parameter…',
@@ -87,6 +88,9 @@ export const STATUS = {
   back: { label: 'Estimated minutes to recovery', placeholder: 'Leave empty if unknown' },
   next: { label: 'Minutes until next update' },
   text: { label: 'Message', hint: 'Copy it or read it aloud. Blackstart does not send it.' },
+  contacts: 'Saved contacts',
+  contact: ({ name, role, phone, email }: ContactCard) =>
+    [name, role, phone ?? email].filter((part) => part !== null).join(' · '),
   whom: { label: 'Recipients and channel' },
   submit: 'Record update',
   needMinutes: 'Enter a whole number of minutes.',

@@ -1,6 +1,6 @@
 /** Adds, changes and removes the people to call in an incident. */
 import { useState } from 'react';
-import type { ContactBook } from '../../../../../electron/contract/comms.ts';
+import { type ContactBook, listContacts } from '../../../../../electron/contract/comms.ts';
 import type { SystemEdit } from '../../../../../electron/contract/system-settings.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { TextField } from '../../../components/Fields.tsx';
@@ -15,9 +15,7 @@ type Contact = NonNullable<SystemEdit['contacts']>[number];
 const NOBODY: Contact = { name: '', phone: '', email: '' };
 
 export function contactsIn(books: readonly ContactBook[]): Contact[] {
-  const cards = books.flatMap(({ groups }) => groups.flatMap(({ people }) => people));
-  const contacts = cards.map(({ name, phone, email }) => ({ name, phone: phone ?? '', email: email ?? '' }));
-  return [...new Map(contacts.map((contact) => [contact.name, contact])).values()];
+  return listContacts(books).map(({ name, phone, email }) => ({ name, phone: phone ?? '', email: email ?? '' }));
 }
 
 /** Gives several systems the same contacts. */

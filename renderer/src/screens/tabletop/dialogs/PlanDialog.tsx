@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import {
   type ExercisePlan,
-  formatExerciseTime,
+  toStoredExerciseTime,
   type Objective,
   parseTypedExerciseTime,
 } from '../../../../../electron/contract/tabletop/plan.ts';
@@ -43,7 +43,7 @@ export function ExercisePlanDialog({ table, onClose }: TabletopDialogProps) {
     scope,
     objectives: toObjectives(objectives, plan.objectives),
     rules: filledLines(rules),
-    end: { ...(length === null ? {} : { at: formatExerciseTime(length) }), when },
+    end: { ...(length === null ? {} : { at: toStoredExerciseTime(length) }), when },
     ...(facilitator === '' ? {} : { facilitator }),
   };
   return (

@@ -67,7 +67,7 @@ export const MOVE_INJECT = {
   },
   exerciseTime: 'Exercise time',
   reason: 'Reason (optional)',
-  timeFormat: 'Enter a time such as 40 min or H+1:10.',
+  timeFormat: 'Enter a time such as 40 min or 1:10.',
   submit: 'Reschedule',
 };
 
@@ -81,7 +81,7 @@ export const WITHDRAW = {
 
 export const CLOCK = {
   title: 'Exercise clock',
-  timeFormat: 'Enter a time such as 40 min or H+1:10.',
+  timeFormat: 'Enter a time such as 40 min or 1:10.',
   inPast: (now: string) => `Enter a time after ${now}. The clock cannot be set back.`,
   jumpTo: 'Jump to',
   hint: (now: string, due: number | null) =>

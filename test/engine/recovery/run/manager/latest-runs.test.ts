@@ -48,8 +48,6 @@ describe('the latest runs', () => {
         drills: listDueExercises(runbooks, runs, NOW),
         examples: { hidden: true, runbooks: [] },
         readiness: new Map(),
-        people: [],
-        hasVerifiedBackup: false,
         dead: [],
         findings: [],
         marks: [],

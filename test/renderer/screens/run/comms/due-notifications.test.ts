@@ -56,7 +56,7 @@ describe('the notification countdown', () => {
     const told = { at: '2026-09-15T01:40:00.000Z', channel: 'phone', reached: 'Kim', late_s: 0 };
     expect(describeLastNotification(audience('board', 1, { told: [told] }))).toBe('notified 01:40 by phone');
     expect(describeLastNotification(audience('board', 1, { told: [{ ...told, h_ms: 720_000 }] }))).toMatch(
-      /^notified H\+0:12\S* by phone$/u,
+      /^notified at 0:12 elapsed by phone$/u,
     );
   });
 });

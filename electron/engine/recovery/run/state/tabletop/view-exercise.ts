@@ -7,7 +7,12 @@ import type { RunState } from '../state.ts';
 import type { ClockReading } from '../../../../../contract/run/clock-reading.ts';
 import { isPassed } from '../../../../../contract/tabletop/result.ts';
 import { maskContacts } from '../../../../../contract/tabletop/mask-contacts.ts';
-import { parseExerciseTime, type ExercisePlan, type NoteKind } from '../../../../../contract/tabletop/plan.ts';
+import {
+  toStoredExerciseTime,
+  parseExerciseTime,
+  type ExercisePlan,
+  type NoteKind,
+} from '../../../../../contract/tabletop/plan.ts';
 import { scoreInject, scoreExercise, type ScoredExpectation } from './score.ts';
 import { type ExerciseState, type InjectState, exerciseClockAt, type ExerciseMoment } from './state.ts';
 import type {
@@ -103,16 +108,14 @@ export function defaultExercisePlan({ front }: Runbook): ExercisePlan {
       'In a real emergency, the exercise ends immediately.',
     ],
     end: {
-      ...(drill?.duration === undefined ? {} : { at: endAt(durationSeconds(drill.duration)) }),
+      ...(drill?.duration === undefined
+        ? {}
+        : { at: toStoredExerciseTime(durationSeconds(drill.duration) * 1000, 'never') }),
       when: 'Service is restored, or the facilitator ends the exercise.',
     },
     pass_percent: 75,
     observers: [],
   };
-}
-
-function endAt(seconds: number): string {
-  return `H+${Math.floor(seconds / 3600)}:${String(Math.floor((seconds % 3600) / 60)).padStart(2, '0')}`;
 }
 
 function momentView({ h_ms, at, by }: ExerciseMoment): { h_ms: number; at: string; by: string } {
