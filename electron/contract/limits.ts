@@ -1,6 +1,6 @@
 /**
  * Size and nesting limits for user input. Each limit is above what a valid file needs, and applies wherever the file
- * is read: in the linter, in readiness checks and in a run. Keep the table in docs/command-line.md in sync.
+ * is read: in the linter, in readiness checks and in a run. Keep the table in docs/dev/limits.md in sync.
  */
 const KIB = 1024;
 const MIB = 1024 * KIB;

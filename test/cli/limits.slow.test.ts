@@ -182,9 +182,9 @@ describe('deep nesting is rejected with a clear error', () => {
   );
 });
 
-it('the manual states every limit', () => {
-  const [, table = ''] = readFileSync(new URL('../../docs/command-line.md', import.meta.url), 'utf8').split(
-    '## Limits',
+it('the page about limits states every input limit', () => {
+  const [, table = ''] = readFileSync(new URL('../../docs/dev/limits.md', import.meta.url), 'utf8').split(
+    '## Input limits',
   );
   for (const bytes of Object.values(SIZE_LIMITS)) expect(table).toContain(`| ${formatSizeLimit(bytes)} |`);
   for (const count of [...Object.values(COUNT_LIMITS), ...Object.values(DEPTH_LIMITS)])

@@ -50,7 +50,8 @@ function faultOf(line: string): string | null {
     command = next;
   }
   if (command.name() === 'tabletop') command = findSubcommand(command, 'run') ?? command; // Its default subcommand.
-  if (command === program && !words.includes('--help')) return `there is no command ${words[0] ?? ''}`;
+  if (command === program && !['--help', '--version'].includes(words[0] ?? ''))
+    return `there is no command ${words[0] ?? ''}`;
   const known = [...command.options, ...program.options].flatMap(({ short, long }) => [short, long]);
   const unknown = words.find((word) => /^--?[a-z]/u.test(word) && word !== '--help' && !known.includes(word));
   return unknown === undefined ? null : `${command.name()} has no option ${unknown}`;
@@ -134,9 +135,7 @@ it('the page about writing runbooks names every kind of step and of check', () =
 
 it('the answers shown in the manual are valid', () => {
   const tabletops = blocks(page('exercises.md'), 'yaml').filter((text) => text.startsWith('exercise:'));
-  const shown = ['command-line.md', 'dev/spec/tabletop.md']
-    .flatMap((name) => blocks(page(name), 'yaml'))
-    .concat(tabletops);
+  const shown = ['commands.md', 'dev/spec/tabletop.md'].flatMap((name) => blocks(page(name), 'yaml')).concat(tabletops);
   expect(shown.length).toBeGreaterThan(1);
   for (const text of shown) expect(() => parseAnswers(text, 'answers.yaml')).not.toThrow();
 });
