@@ -59,13 +59,19 @@ const OF_LIST = [...ADDING, ...CHANGING, ...Object.keys(DETAILS)].filter(
 
 export function withCheckListOptions(command: CliCommand): CliCommand {
   return command
-    .option('--check-name <name>', 'name the check; one of the three kinds above is then added to the list')
+    .option(
+      '--check-name <name>',
+      'name the new check; --health-check, --check-query or --check-command is then added to the list',
+    )
     .option('--check-script <file>', 'add a script as a check from a client; each ok or not ok line is a result')
     .repeatableOption('--script-file <file>', 'store this file with the script, which finds it in its working folder')
     .repeatableOption('--script-env <variable>', 'store this environment variable with the script')
-    .option('--check-page <url>', 'add a request from a client')
-    .option('--expect-status <status>', 'HTTP status of that page (default: 200)')
-    .option('--check-protocol <name[:port]>', `add an exchange from a client: ${Protocol.options.join(', ')}`)
+    .option('--check-page <url>', 'add a check that requests this page as a client')
+    .option('--expect-status <status>', 'HTTP status that --check-page must get (default: 200)')
+    .option(
+      '--check-protocol <name[:port]>',
+      `add a check that connects as a client of this protocol: ${Protocol.options.join(', ')}`,
+    )
     .option('--expect-refusal', 'the page or the port must turn the client away')
     .option('--check-dns <zone>', "add a check of the zone's names that lead to your servers")
     .option('--check-within <duration>', 'repeat the new check on a new site for this long (default: 30s)')

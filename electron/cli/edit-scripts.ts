@@ -22,7 +22,7 @@ export function withScriptOptions(command: CliCommand): CliCommand {
   return command
     .option('--provision-script <file>', 'script that creates the new machines, for recover --provision')
     .option('--dns-script <file>', 'script that switches DNS when the cutover is confirmed')
-    .option('--rehearsal-script <file>', 'what a rehearsal runs instead of that script');
+    .option('--rehearsal-script <file>', 'what a rehearsal runs instead of the provisioning or DNS script');
 }
 
 export const editsScripts = (flags: readonly string[]): boolean =>

@@ -34,10 +34,17 @@ export interface RunOptions extends RebuildOptions {
 /** Adds the options that apply to the mode. */
 export function withRunOptions(command: CliCommand, mode: Mode): CliCommand {
   command
-    .option('--param <name=value>', 'set a parameter (repeatable)', appendParam)
-    .option('--incident-start <time>', 'incident start time, from which recovery time is measured')
+    .option(
+      '--param <name=value>',
+      'set a parameter of the runbook, such as a host or a path (repeatable)',
+      appendParam,
+    )
+    .option(
+      '--incident-start <time>',
+      'when the incident began, such as "10 min ago"; the recovery time counts from it',
+    )
     .option('--description <text>', 'incident description for the first page of the report')
-    .option('--declared-at <time>', 'time the disaster was declared')
+    .option('--declared-at <time>', 'when your organisation declared the disaster, for the report')
     .option('--operator <name>', 'operator name; must be enrolled for a live run');
   if (mode === 'live')
     command

@@ -97,7 +97,7 @@ const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
     'abort.ts': () => expect(abortCommand().name()).toBe('abort'),
     'command-table.ts': async () =>
       expect((await COMMANDS.find(({ name }) => name === 'abort')?.load())?.name()).toBe('abort'),
-    'reference.md': (file) => expect(read(file)).toMatch(/^- `abort RUN`: /mu),
+    'reference.md': (file) => expect(read(file)).toMatch(/^`blackstart abort RUN`: /mu),
   },
   services: {
     'ServicesScreen.tsx': hasCode(/export function ServicesScreen\(/u),

@@ -102,7 +102,7 @@ export function withCheckOptions(command: CliCommand): CliCommand {
     .option('--check-header <header>', `header that carries the token (default: "${DEFAULT_TOKEN_HEADER}")`)
     .option('--check-user <name>', 'use basic authentication as this user instead')
     .option('--check-query <sql>', 'check with a query, which must return a number above 0 or the expected text')
-    .option('--check-database <name>', 'database of that query, if there are several')
+    .option('--check-database <name>', 'database that --check-query runs in, if there are several')
     .option('--check-command <command>', 'check with a shell command on the rebuilt server')
     .option('--expect <text>', 'text that the page or the output must contain');
 }
@@ -142,8 +142,11 @@ export function withAddOptions(command: CliCommand): CliCommand {
     .repeatableOption('--not-needed <what=reason>', 'state why the system needs no "tls" or no "master-key"');
   withCheckOptions(command)
     .option('--accept-unverified-text', 'continue if that text was not found on the live page or in the backups')
-    .option('--rto <duration>', 'recovery time objective (default: 4h)')
-    .option('--rpo <duration>', 'recovery point objective (default: from the age of the backups)')
+    .option('--rto <duration>', 'recovery time objective: the longest downtime that you accept (default: 4h)')
+    .option(
+      '--rpo <duration>',
+      'recovery point objective: how much recent data you can afford to lose (default: from the age of the backups)',
+    )
     .repeatableOption('--depends-on <systems>', 'comma-separated systems that must be running before it is recovered')
     .option('--sandbox <address>', 'ssh://USER@HOST or kubernetes://CONTEXT for rehearsals; never production')
     .option('--sandbox-registry <registry>', 'HOST[:PORT][/PREFIX] that the sandbox pulls from (default: this laptop)')

@@ -104,8 +104,8 @@ type Given = Partial<
 function withFields(command: CliCommand): CliCommand {
   return command
     .option('--description <text>', 'what you observed')
-    .option('--root-cause <text>', 'root cause')
-    .option('--action <text>', 'corrective action')
+    .option('--root-cause <text>', 'why the problem occurred')
+    .option('--action <text>', 'what the owner must do to fix it')
     .option('--owner <name>', 'owner; "-" to unassign')
     .option('--due <date>', 'due date, such as 2026-12-01; "-" to clear')
     .option('--exercise <title>', 'runbook exercise that will retest the item');
@@ -151,7 +151,11 @@ function addCommand(): CliCommand {
     .option('--runbook <id>', 'affected runbook, if the item did not come from a run')
     .option('--id <id>', 'short ID (default: derived from the title)')
     .requiredOption('--title <text>', 'one-line title')
-    .addOption(new Option('--severity <severity>', 'severity').choices(Severity.options).makeOptionMandatory())
+    .addOption(
+      new Option('--severity <severity>', 'how serious it is; a high or critical item needs a retest')
+        .choices(Severity.options)
+        .makeOptionMandatory(),
+    )
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example(
       'blackstart action-items add --run last --title "Slow key retrieval" --severity high --owner "Priya Raman" --due 2026-12-01 --by "Ruth Adeyemi"',
@@ -168,7 +172,11 @@ function changeCommand(): CliCommand {
     .description('update an action item; previous values remain in the audit log')
     .argument('<id>', 'ID from "action-items list", or RUNBOOK/ID if the ID is ambiguous')
     .option('--title <text>', 'one-line title')
-    .choiceOption('--severity <severity>', 'severity', Severity.options)
+    .choiceOption(
+      '--severity <severity>',
+      'how serious it is; a high or critical item needs a retest',
+      Severity.options,
+    )
     .choiceOption(
       '--status <status>',
       'new status; "accepted" means that you accept the risk and no action is taken',

@@ -35,7 +35,7 @@ function openCommand(): CliCommand {
     .argument('<title>', 'short description of the incident')
     .choiceOption('--mode <mode>', 'mode for all runs in the incident', ['live', 'rehearsal'], 'live')
     .option('--incident-start <time>', 'incident start time; optional for a rehearsal')
-    .option('--declared-at <time>', 'time the disaster was declared')
+    .option('--declared-at <time>', 'when your organisation declared the disaster, for the report')
     .option('--runbook <id...>', 'runbooks of the affected systems, in recovery order')
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example(

@@ -294,7 +294,7 @@ function rebootCommand(): CliCommand {
 function confirmCommand(): CliCommand {
   return new CliCommand('confirm')
     .description('mark an item as done without evidence, for example after rotating the secrets')
-    .argument('<item>', 'item ID')
+    .argument('<item>', 'item ID, from "normal list"')
     .requiredOption('--reason <text>', 'what was done, recorded in the audit log')
     .option(...INCIDENT_OPTION)
     .option(...BY_OPTION)

@@ -17,7 +17,10 @@ function enrollCommand(): CliCommand {
   return new CliCommand('enroll')
     .description('enroll a person and set their passphrase')
     .argument('<name>', 'name, as shown in reports')
-    .repeatableOption('--role <role>', 'role to assign')
+    .repeatableOption(
+      '--role <role>',
+      'role of the person, such as operator, or one that a runbook requires for an approval',
+    )
     .option('--passphrase-env <variable>', 'read the passphrase from an environment variable')
     .example('blackstart people enroll "Priya Raman" --role operator --role dba --passphrase-env PASSPHRASE')
     .handle(async (session, name: string, { role, passphraseEnv }: { role: string[]; passphraseEnv?: string }) => {

@@ -57,7 +57,11 @@ export function readyCommand(): CliCommand {
   return new CliCommand('ready')
     .description('run the readiness checks of a system or runbook')
     .argument(...SYSTEM_OR_RUNBOOK)
-    .option('--param <name=value>', 'set a parameter (repeatable)', appendParam)
+    .option(
+      '--param <name=value>',
+      'set a parameter of the runbook, such as a host or a path (repeatable)',
+      appendParam,
+    )
     .repeatableOption('--only <check>', 'run only this check')
     .repeatableOption(
       '--prove <check>',
