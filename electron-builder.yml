@@ -9,7 +9,8 @@ nodeGypRebuild: false
 publish: null
 asar: true
 artifactName: blackstart-${version}-${os}-${arch}.${ext}
-# What a plain Node reads (engine, command line, native modules, runbooks) is beside the archive, in resources/program.
+# What a plain Node reads (engine, command line, native modules, runbooks, manual) is beside the archive, in
+# resources/program.
 files:
   - "**/*"
 electronLanguages:

@@ -32,7 +32,7 @@ const TARGETS = {
   renderer: {
     config: 'vite.page.config.ts',
     modes: ['index', 'participants'],
-    sources: ['electron/contract', 'renderer', 'assets'],
+    sources: ['electron/contract', 'renderer', 'assets', 'docs/troubleshooting.md'],
   },
 };
 /** A build normally takes seconds, or about a minute on a busy machine. */

@@ -1,4 +1,4 @@
-// Stages the package contents: the bundles, the runbooks, and the native modules for the current platform.
+// Stages the package contents: the bundles, the runbooks, the manual, and the native modules for the current platform.
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { OUTSIDE_BUNDLES } from './outside-bundles.mjs';
@@ -69,8 +69,12 @@ export function stagePackage(folder, shell) {
     'assets/report-drawings',
     'assets/icon.svg',
     'LICENSE',
+    'README.md',
+    'SECURITY.md',
+    'CHANGELOG.md',
   ])
     copy(join(ROOT, part), join(unpacked, part));
+  copy(join(ROOT, 'docs'), join(unpacked, 'docs'), (path) => path !== join(ROOT, 'docs', 'dev'));
   stageModules(unpacked);
   const about = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const own = Object.fromEntries(ABOUT.map((key) => [key, about[key]]));

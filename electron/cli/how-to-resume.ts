@@ -9,6 +9,8 @@ import { mergeAnswers, listPendingInputs, type PendingInput } from '../engine/re
 import { indent } from './run-in-terminal/terminal-prompt.ts';
 import type { Session } from './session.ts';
 import { wrapWords } from './wrap-words.ts';
+import { topicOfStep } from '../contract/troubleshooting.ts';
+import { formatHelpLine } from './help-line.ts';
 
 export interface GivenAnswers {
   path: string | null;
@@ -46,6 +48,8 @@ export function printHowToResume(session: Session, folder: DataFolder, { view, g
     say(words);
     if (failed?.said !== undefined) session.terminal.progress(...indent(failed.said).split('\n'));
   }
+  const topic = view.steps.map(topicOfStep).find((one) => one !== undefined);
+  for (const line of formatHelpLine(topic)) session.terminal.progress(line);
   if (!needs.some(({ answers }) => answers !== null && Object.keys(answers).length > 0))
     return printCommand(session, 'To resume, run:', resumeArgs(view.id, given.path));
   const needsDecision = needs.every(({ step }) =>

@@ -58,7 +58,7 @@ export function rewriteCommandHints(text: string, place: CallerContext): string 
 export function withDataFolder(text: string, dataDir: string | undefined): string {
   if (dataDir === undefined) return text;
   return text.replace(
-    /(?<=: |")blackstart (?=[a-z])(?!.*--(?:data-dir|help))/gu,
+    /(?<=: |")blackstart (?=[a-z])(?!help )(?!.*--(?:data-dir|help))/gu,
     () => `blackstart --data-dir ${quoteForShell(dataDir)} `,
   );
 }

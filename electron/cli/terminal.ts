@@ -1,5 +1,7 @@
 /** Terminal output for commands. Results go to stdout, and everything else goes to stderr. */
 import type { ErrorEnvelope } from '../contract/errors.ts';
+import { topicOfError } from '../contract/troubleshooting.ts';
+import { formatHelpLine } from './help-line.ts';
 import { completeCommandHints } from './own-command.ts';
 import { toJsonLine, toPrintableLines, withColour } from './printable.ts';
 
@@ -62,11 +64,16 @@ export function createTerminal(io: ProcessContext, json: boolean): Terminal {
   };
 }
 
-/** Formats an error as `file:line:column: message`, with the hint on a separate line. */
-function errorLines({ message, hint, at }: ErrorEnvelope): string[] {
+/** Formats an error as `file:line:column: message`, with the hint and the help on separate lines. */
+function errorLines(error: ErrorEnvelope): string[] {
+  const { message, hint, at } = error;
   const isNamed = at?.line === undefined && message.includes(at?.file ?? '');
   const place = isNamed ? '' : [at?.file, at?.line, at?.column].filter((part) => part !== undefined).join(':');
-  return [`blackstart: ${place === '' ? '' : `${place}: `}${message}`, ...(hint === undefined ? [] : [`  ${hint}`])];
+  return [
+    `blackstart: ${place === '' ? '' : `${place}: `}${message}`,
+    ...(hint === undefined ? [] : [`  ${hint}`]),
+    ...formatHelpLine(topicOfError(error)),
+  ];
 }
 
 /** Returns whether the user can be prompted. Tabletop exercises are driven by the answers file regardless. */

@@ -20,7 +20,7 @@ export const ErrorCode = z.enum([
 ]);
 export type ErrorCode = z.infer<typeof ErrorCode>;
 
-/** Identifies errors that callers handle specially. Callers must never match on the message text. */
+/** Identifies errors that callers handle specially, or that the manual explains. Callers must never match on the message text. */
 export const ErrorReason = z.enum([
   'not-signed', // the folder has no manifest
   'prompt-cancelled', // the user pressed Ctrl-C or Ctrl-D at a prompt
@@ -35,6 +35,16 @@ export const ErrorReason = z.enum([
   'no-engine', // the host has no container engine that this account may use
   'unverified-text', // production fails a health check, or its text is not known to come from the data
   'nothing-deployed', // the host does not run the project or service
+  'credentials', // a backup store rejected the login
+  'no-backup', // a location has no backup
+  'tool-missing', // this laptop lacks a program
+  'server-missing', // this laptop lacks the database server for a backup
+  'no-sandbox', // the sandbox server cannot run a rehearsal
+  'wrong-passphrase', // of a person, or of the credential file
+  'wrong-shares', // the key shares do not open the kit
+  'other-signer', // the kit's signer is not the one on the share sheets
+  'start-refused', // a live run lacks an operator, a signature or readiness
+  'target-in-use', // a restore would overwrite data
 ]);
 export type ErrorReason = z.infer<typeof ErrorReason>;
 

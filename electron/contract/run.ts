@@ -29,6 +29,7 @@ import { Operator } from './run/operator.ts';
 import { CreatedRole } from './run/created-roles.ts';
 import { Finding } from './findings.ts';
 import { MAX_WALK_NOTE_LENGTH, WalkAnswer, WalkedStep } from './run/walk.ts';
+import { BackupFault } from './readiness.ts';
 
 export const StepStatus = z.enum([
   'pending',
@@ -171,6 +172,8 @@ export type HandoverView = z.infer<typeof HandoverView>;
 export const StepView = RunStepDocument.extend({
   /** A retry leaves out the corrupt files that `reason` names. */
   has_corrupt_files: z.literal(true).optional(),
+  /** What is wrong with the backup that the step has checked or restored. */
+  fault: BackupFault.optional(),
   title: z.string(),
   number: z.int(),
   phase: z.string(),

@@ -10,6 +10,7 @@ import { driveRun, DEMO_DRIVE_OPTIONS, primaryLabel, stepHeading, typeHere } fro
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { TEXTS } from '../support/texts.ts';
+import { CONTROLS } from '../../renderer/src/components/texts.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { startPractice } from '../support/start-run.ts';
 import { more } from '../support/fill-in.ts';
@@ -49,6 +50,8 @@ describe('a corrupt backup', () => {
       'The backup file was corrupted after it was written',
     );
     expect(await page.locator('.sus .fix').first().textContent()).toContain('Get another copy of the backup');
+    await page.getByText(CONTROLS.troubleshooting).press('Enter');
+    await page.locator('.troubleshooting .prose').waitFor();
     await page.screenshot({ path: join(pictures, 'failed.png') });
     for (const theme of ['light', 'dark']) {
       await page.evaluate(`document.documentElement.dataset.theme = ${JSON.stringify(theme)}`);

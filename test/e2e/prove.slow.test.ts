@@ -32,6 +32,7 @@ import { goToProve } from '../support/go-to.ts';
 import { ADD_SYSTEM, ADDED, ANSWERS, NIGHTLY as OFFER, SETTINGS } from '../../renderer/src/screens/add-system/texts.ts';
 import { enterToHide } from '../support/press-once.ts';
 import { TEXTS } from '../support/texts.ts';
+import { CONTROLS } from '../../renderer/src/components/texts.ts';
 
 const PASSPHRASE = 'four words of a kind';
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-prove-'));
@@ -232,6 +233,8 @@ describe('testing a backup in the window', { timeout: 180_000 }, () => {
     await button(CHOSEN.start).click();
     await page.getByText(RESULT.failed).waitFor();
     expect(await heading(KEEP.checks).count()).toBe(0);
+    await page.getByText(CONTROLS.troubleshooting).press('Enter');
+    await page.getByText('applies to a backup that is truncated').waitFor();
     await look('failed');
   });
 

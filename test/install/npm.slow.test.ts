@@ -53,12 +53,14 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
       root.must(`npm install -g --prefix ~/.local ${address} && rm -rf .npm`, { withNetwork: true, env });
     });
 
-    it('contains the build output, but no sources or tests', () => {
+    it('contains the build output and the manual, but no sources or tests', () => {
       const files = globSync('**', { cwd: root.path('/home/kim/.local/lib/node_modules/blackstart') });
       expect(files).toContain('build/renderer/index.html');
+      expect(files).toEqual(expect.arrayContaining(['README.md', 'SECURITY.md', 'docs/pictures/home.png']));
+      expect(root.must('blackstart help host-key')).toContain('ssh-keygen -lf');
       expect(
         files.filter((file) =>
-          /^(?:test|docs|renderer)\b|^(?!node_modules).*\.tsx?$|^node_modules\/keytar/u.test(file),
+          /^(?:test|docs\/dev|renderer)\b|^(?!node_modules).*\.tsx?$|^node_modules\/keytar/u.test(file),
         ),
       ).toEqual([]);
     });

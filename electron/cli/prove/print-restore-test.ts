@@ -32,6 +32,8 @@ import {
 } from '../../contract/comparison.ts';
 import { factsOf } from '../../contract/backup-facts.ts';
 import { toOneLine, toPrintable } from '../printable.ts';
+import { topicOfTest } from '../../contract/troubleshooting.ts';
+import { formatHelpLine } from '../help-line.ts';
 
 const TABLES_SHOWN = 20;
 const GROUPS_SHOWN = 4;
@@ -125,6 +127,7 @@ export function printRestoreTest(terminal: Terminal, proof: BackupProof): void {
   terminal.line(
     `  Recorded as restore test ${proof.id}.${took === undefined ? '' : ' The restored data has been deleted.'}`,
   );
+  for (const line of formatHelpLine(topicOfTest(proof))) terminal.line(line);
 }
 
 /**

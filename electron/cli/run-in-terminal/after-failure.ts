@@ -13,6 +13,8 @@ import { availableStepActions, type StepAction } from './step-actions.ts';
 import { askCommands, askOtherRestorePoint, askStatus, askTerminal, askToChange, printRunbook } from './unplanned.ts';
 import { statementLines } from '../../contract/run/confirm-statement.ts';
 import { canCorrectDns, offerDnsCorrection } from './offer-dns-correction.ts';
+import { topicOfStep } from '../../contract/troubleshooting.ts';
+import { formatHelpLine } from '../help-line.ts';
 
 /** Maximum number of output bytes to show. */
 const SHOWN_BYTES = 8000;
@@ -45,6 +47,7 @@ export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: S
   const fallback = view.steps.find(({ id }) => id === step.fallback);
   if (fallback !== undefined)
     questions.say(`  The runbook has a fallback step. To use it, type g, then ${fallback.number}: ${fallback.title}`);
+  for (const line of formatHelpLine(topicOfStep(step))) terminal.progress(line);
   return chooseStepAction(at, view, step);
 }
 

@@ -65,6 +65,7 @@ export class Machine {
   toError(lacking: string): Error {
     if (this.server === null) return new MissingPrerequisiteError(lacking);
     return new EngineError('refused', `${this.name} cannot be used as a sandbox. Requires: ${lacking}`, {
+      reason: 'no-sandbox',
       hint: 'Fix this, or change the server with "blackstart system set SYSTEM --sandbox ADDRESS".',
     });
   }

@@ -79,7 +79,7 @@ export class SandboxServer {
   /** @throws EngineError `refused` unless the host keys show that it is not production, also of any other system. */
   async refuseProduction(snapshots: readonly Snapshot[]): Promise<void> {
     const refuse = (why: string, hint: string): EngineError =>
-      new EngineError('refused', `${this.name} cannot be used as a sandbox. ${why}`, { hint });
+      new EngineError('refused', `${this.name} cannot be used as a sandbox. ${why}`, { reason: 'no-sandbox', hint });
     const another =
       'Choose another server with "blackstart system set SYSTEM --sandbox ADDRESS", or "none" for this laptop.';
     const moved = this.#laptop.listNewSites?.().find(({ address }) => this.#hasAddress(address));

@@ -1,6 +1,8 @@
 import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
+import { topicOfError } from '../../../electron/contract/troubleshooting.ts';
 import { Glyph } from './Glyph.tsx';
 import { CONTROLS } from './texts.ts';
+import { Troubleshooting } from './Troubleshooting.tsx';
 import { TrustHostKey } from './TrustHostKey.tsx';
 
 /** Shows an error with its location and hint until the next attempt. */
@@ -13,13 +15,16 @@ export function ErrorMessage({ error }: { error: ErrorEnvelope | null }) {
         ? CONTROLS.place(error.at)
         : [error.at.file, error.at.line, error.at.column].filter((part) => part !== undefined).join(':');
   return (
-    <div className="notice c-red" role="alert">
+    <div className="notice c-red">
       <Glyph tone="red" />
       <div className="grow">
-        <b className="med">{error.message}</b>
-        {error.hint !== undefined && <> {error.hint}</>}
-        {at !== null && at !== '' && <div className="mono s12 t2">{at}</div>}
-        {error.host_key !== undefined && <TrustHostKey key={error.host_key.fingerprint} hostKey={error.host_key} />}
+        <div role="alert">
+          <b className="med">{error.message}</b>
+          {error.hint !== undefined && <> {error.hint}</>}
+          {at !== null && at !== '' && <div className="mono s12 t2">{at}</div>}
+          {error.host_key !== undefined && <TrustHostKey key={error.host_key.fingerprint} hostKey={error.host_key} />}
+        </div>
+        <Troubleshooting topic={topicOfError(error)} />
       </div>
     </div>
   );

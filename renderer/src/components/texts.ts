@@ -30,6 +30,7 @@ export const CONTROLS = {
   enter: 'Enter',
   command: 'Command',
   more: 'More',
+  troubleshooting: 'Troubleshooting',
   escapeCloses: 'close',
   escapeContinues: 'continue in the background',
   escapeCancels: 'cancel',

@@ -289,6 +289,7 @@ function invalidJobKey(): EngineError {
 
 function otherPassphrase(path: string): EngineError {
   return new EngineError('refused', `Incorrect passphrase for the credential file ${path}.`, {
+    reason: 'wrong-passphrase',
     hint: 'Check Caps Lock and the keyboard layout, then try again.',
   });
 }

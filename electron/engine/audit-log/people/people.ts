@@ -216,6 +216,7 @@ export class People {
     const seed = await openWithPassphrase(person.seal, Buffer.from(passphrase), id);
     if (seed === null)
       throw new EngineError('refused', `Incorrect passphrase for ${person.name}.`, {
+        reason: 'wrong-passphrase',
         hint: 'Check Caps Lock and the keyboard layout, then try again.',
       });
     await this.#onUnlocked?.(id, passphrase);

@@ -1,6 +1,6 @@
 /** Identifies the backups at an address. Only the start of the latest one is read, even if there are thousands. */
 import type { BackupEngine } from '../../../contract/check.ts';
-import { EngineError } from '../../../contract/errors.ts';
+import { EngineError, ErrorReason } from '../../../contract/errors.ts';
 import {
   type BackupSource,
   type DatedRestorePoint,
@@ -110,6 +110,7 @@ async function recogniseAddress(
     const summary = context.redactor.text(cause.message);
     if (cause.reason !== 'credentials-missing')
       throw new EngineError(/missing|unreachable/u.test(cause.reason) ? 'not-found' : 'refused', summary, {
+        reason: ErrorReason.safeParse(cause.reason).data,
         hint: 'Fix the problem, then test the backup again.',
         cause,
       });
@@ -196,6 +197,7 @@ function errorOfNoBackup(at: string, passed: PassedFiles): EngineError {
   const line = describeSkippedFiles({ passed_over: listPassedOver(passed) });
   if (line === null)
     return new EngineError('not-found', `No backup found at ${at}.`, {
+      reason: 'no-backup',
       hint: 'The location is empty or does not exist. Check the path and make sure that the disk or share is mounted.',
     });
   const { unreadable = [], 'too-many': unseen = [] } = passed;
@@ -204,6 +206,7 @@ function errorOfNoBackup(at: string, passed: PassedFiles): EngineError {
       hint: 'Grant your user read access, or test a copy of the backup.',
     });
   return new EngineError(unseen.length > 0 ? 'refused' : 'not-found', `No backup found at ${at}. ${line}`, {
+    reason: 'no-backup',
     hint: unseen.length > 0 ? "Specify the backup file, its folder, or a pattern such as 'shop-*'." : KINDS_READ,
   });
 }

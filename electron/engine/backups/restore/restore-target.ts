@@ -89,6 +89,7 @@ function requireEmpty(folder: string): void {
       'refused',
       `The folder ${folder} is not empty, and a restore never overwrites existing data.`,
       {
+        reason: 'target-in-use',
         hint: 'Specify a new or empty folder.',
       },
     );

@@ -107,6 +107,6 @@ function refuseClash(
     throw new EngineError(
       'refused',
       `Database ${database} already contains ${listSome(taken)}, and a restore never overwrites existing data.`,
-      { hint: 'Specify a new database, or rename the existing tables first.' },
+      { reason: 'target-in-use', hint: 'Specify a new database, or rename the existing tables first.' },
     );
 }

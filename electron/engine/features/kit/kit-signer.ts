@@ -84,5 +84,6 @@ export function checkNamedSigner(
 
 export const wrongSigner = (): EngineError =>
   new EngineError('refused', SIGNER_MISMATCH, {
+    reason: 'other-signer',
     hint: 'Do not use this kit, unless the person who packed it confirms its device key fingerprint. To compare it, run "blackstart kit setup FOLDER" in a terminal, without --trust.',
   });

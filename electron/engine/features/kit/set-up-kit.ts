@@ -212,6 +212,7 @@ async function obtainKitKey(
   if (key !== null) return { key, badShares };
   const reason = capitalize(toSentence(record.quorum?.detail ?? record.result));
   throw new EngineError('bad', ['The key shares do not open the kit.', ...badShares, reason].join(' '), {
+    reason: 'wrong-shares',
     hint: `Provide ${opener.threshold} current share sheets of the key ${opener.key}.`,
   });
 }

@@ -26,6 +26,8 @@ import { OlderCopies } from './OlderCopies.tsx';
 import { OtherBackups } from './OtherBackups.tsx';
 import { KEEP, proofStatus, RESULT, TREE, TEMPLATE, formatCount, formatMoment, TABLES } from './texts.ts';
 import { ComparisonCard } from './ComparisonCard.tsx';
+import { topicOfTest } from '../../../../electron/contract/troubleshooting.ts';
+import { Troubleshooting } from '../../components/Troubleshooting.tsx';
 import '../record/record.css';
 
 function isRestored({ outcome, level }: BackupProof): boolean {
@@ -87,14 +89,19 @@ function TestFacts({ view: { proof, runbook, picked_rows } }: { view: RestoreTes
 }
 
 function ResultNotices({ view: { proof } }: { view: RestoreTestView }) {
+  const help = <Troubleshooting topic={topicOfTest(proof)} />;
   return (
     <>
       {proof.outcome === 'fail' && (
-        <Notice tone="red">{findAlarm(proof.evidence) === undefined ? RESULT.failed : RESULT.ransomware}</Notice>
+        <Notice tone="red">
+          {findAlarm(proof.evidence) === undefined ? RESULT.failed : RESULT.ransomware}
+          {help}
+        </Notice>
       )}
       {proof.outcome === 'unknown' && (
         <Notice tone="amber" shape="unknown">
           {RESULT.unknown}
+          {help}
         </Notice>
       )}
     </>

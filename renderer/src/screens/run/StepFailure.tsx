@@ -14,6 +14,8 @@ import { JumpedSteps } from './JumpedSteps.tsx';
 import { FailedStepParams } from './unplanned/FailedStepParams.tsx';
 import { splitStatement } from '../../../../electron/contract/run/confirm-statement.ts';
 import { DnsCorrection } from './rebuild/DnsCorrection.tsx';
+import { topicOfStep } from '../../../../electron/contract/troubleshooting.ts';
+import { Troubleshooting } from '../../components/Troubleshooting.tsx';
 
 function SuspectRow({ suspect, rank, error }: { suspect: RankedSuspect; rank: number; error: string }) {
   const evidence = suspect.evidence.filter(({ text }) => !error.includes(text));
@@ -100,6 +102,7 @@ export function StepFailure({
             <p className="s13 t2 mono anywhere">{looked}</p>
           </details>
         )}
+        <Troubleshooting topic={topicOfStep(step)} />
       </div>
       <DnsCorrection run={run} />
       {step.missing.length > 0 && <MissingPrograms step={step} />}

@@ -134,7 +134,7 @@ function notInstalled(major: number | undefined, fit: 'exact' | 'or-newer'): Eng
   return new EngineError(
     'not-found',
     `Cannot restore: PostgreSQL${major === undefined ? '' : ` ${major}`} is not installed on this laptop.`,
-    { hint: postgresAdvice(major, fit) + anyVersion },
+    { reason: 'server-missing', hint: postgresAdvice(major, fit) + anyVersion },
   );
 }
 

@@ -74,6 +74,7 @@ export function validateStart(
   const [first] = obstacles;
   if (first !== undefined)
     throw new EngineError(first.code, obstacles.map(({ message }) => message).join(' '), {
+      reason: 'start-refused',
       hint: obstacles.map(({ hint }) => hint).join(' '),
     });
   return tooFew;

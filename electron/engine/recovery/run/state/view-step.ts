@@ -164,8 +164,7 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     waiting_since: step.waitingSince === null ? null : iso(step.waitingSince.wall),
     ...whatRuns(step, sources),
     ...typedSecrets(step, sources),
-    missing: [...step.missing],
-    ...(step.searched === undefined ? {} : { searched: [...step.searched] }),
+    ...causeOfFailure(step),
     other_way: otherWayOf(run, step, fill),
     simulated: step.simulated || isAboutToBeSimulated(run, step, sources),
     expected: assertionsIn(plan.block).map(
@@ -259,6 +258,14 @@ function placeInLine(
   return {
     ...(destructive === null ? {} : { destructive }),
     ...(isAsked && !run.stepByStep && !isLineRunning(run, step) ? { starts_line: true } : {}),
+  };
+}
+
+function causeOfFailure({ missing, searched, fault }: StepState): Pick<StepView, 'missing' | 'searched' | 'fault'> {
+  return {
+    missing: [...missing],
+    ...(searched !== undefined && { searched: [...searched] }),
+    ...(fault !== null && { fault: fault.kind }),
   };
 }
 
