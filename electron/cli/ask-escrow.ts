@@ -2,14 +2,20 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
-import { StoreOptions } from '../contract/escrow-register.ts';
+import { type SplitDetails, StoreOptions } from '../contract/escrow-register.ts';
 import { type NewKeyKind, SHEET_RETENTION_WARNINGS } from '../contract/escrow-sheets.ts';
 import { ShareScheme } from '../contract/escrow.ts';
+import { joinWithAnd } from '../contract/wording.ts';
 import { suggestPathInMemory } from '../engine/base/platform/path-in-memory.ts';
 import type { BackupsLocation, KeyChoice } from '../engine/features/escrow/choose-escrow-key.ts';
 import { requireSplitPlan, type SplitPlan } from '../engine/features/escrow/escrow-draft.ts';
 import type { ShareInput } from '../engine/keys/quorum/quorum.ts';
-import { type RegisteredKey, currentGeneration, currentVersion } from '../engine/keys/register/register-state.ts';
+import {
+  type RegisteredKey,
+  type RegisteredShare,
+  currentGeneration,
+  currentVersion,
+} from '../engine/keys/register/register-state.ts';
 import type { EscrowRegisterHost } from '../engine/keys/register/register.ts';
 import { listPrinters } from '../engine/keys/sheet/print-sheets.ts';
 import { askLine, untilAccepted } from './ask-line.ts';
@@ -127,7 +133,9 @@ async function askTwice({ io }: Session): Promise<Uint8Array | null> {
 async function askOldShares(session: Session, key: RegisteredKey, scheme: ShareScheme): Promise<ShareInput[]> {
   const { enrolled, shares } = currentGeneration(currentVersion(key));
   const inputs: ShareInput[] = [];
-  for (const { x, custody } of shares.values()) {
+  const isDoubtful = ({ lostAt, knownTo }: RegisteredShare): boolean => (lostAt ?? knownTo) !== undefined;
+  const likeliestFirst = [...shares.values()].sort((a, b) => Number(isDoubtful(a)) - Number(isDoubtful(b)));
+  for (const { x, custody } of likeliestFirst) {
     if (inputs.length === enrolled.threshold) break;
     const type = async (): Promise<Uint8Array | null> =>
       enrolled.sheets === undefined
@@ -146,35 +154,49 @@ export const namesIn = (texts: readonly string[]): string[] =>
     .map((name) => name.trim())
     .filter((name) => name !== '');
 
-export async function askPeople(
+/** @param before The details of the key's current sheets, which are the defaults. */
+export async function askPlan(
   session: Session,
   host: EscrowRegisterHost,
   options: CreateOptions,
-): Promise<Pick<SplitPlan, 'people' | 'threshold'>> {
-  const once = async (): Promise<Pick<SplitPlan, 'people' | 'threshold'>> => {
-    if (options.people === undefined)
-      requireTerminal(
-        session,
-        '--people',
-        'Specify one custodian per share sheet, or a single custodian for a sealed copy.',
-      );
-    const people = namesIn(
-      options.people ?? [await askLine(session, 'Custodians (comma-separated; a single name creates a sealed copy): ')],
-    );
-    const threshold = options.threshold ?? (people.length < 2 ? 1 : await askThreshold(session, people.length));
+  before: SplitDetails | null,
+): Promise<Omit<SplitPlan, 'by'>> {
+  const once = async (): Promise<Omit<SplitPlan, 'by'>> => {
+    const people = namesIn(options.people ?? (await askPeople(session, before)));
+    const threshold = options.threshold ?? (people.length < 2 ? 1 : await askThreshold(session, people.length, before));
     requireSplitPlan(host, { people, threshold });
-    return { people, threshold };
+    const locations = people.map((name) => before?.locations[before.people.indexOf(name)] || null);
+    return { people, threshold, locations, organisation: options.organisation ?? (before?.organisation || null) };
   };
   return session.terminal.interactive && options.people === undefined ? untilAccepted(session, once) : once();
 }
 
-async function askThreshold(session: Session, total: number): Promise<number> {
+async function askPeople(session: Session, before: SplitDetails | null): Promise<readonly string[]> {
+  const kept = namesIn(before?.people ?? []);
+  const isComplete = kept.length === before?.people.length;
+  if (isComplete && !session.terminal.interactive) return kept;
+  const remaining = kept.length === 0 ? '' : ` The remaining custodians are ${joinWithAnd(kept)}.`;
+  const hint = `Specify one custodian per share sheet, or a single custodian for a sealed copy.${remaining}`;
+  requireTerminal(session, '--people', hint);
+  // Pressing Enter must not silently reduce the number of sheets.
+  if (!isComplete && remaining !== '') session.terminal.progress(remaining.trim());
+  const offered = isComplete ? ` [${kept.join(', ')}]` : '';
+  const answer = await askLine(
+    session,
+    `Custodians (comma-separated; a single name creates a sealed copy)${offered}: `,
+  );
+  return answer === '' && isComplete ? kept : [answer];
+}
+
+async function askThreshold(session: Session, total: number, before: SplitDetails | null): Promise<number> {
+  const kept = before !== null && before.threshold > 1 && before.threshold <= total ? before.threshold : null;
+  if (kept !== null && !session.terminal.interactive) return kept;
   requireTerminal(
     session,
     '--threshold',
     'Specify how many shares are required to reconstruct the key, for example --threshold 3.',
   );
-  const offered = Math.floor(total / 2) + 1;
+  const offered = kept ?? Math.floor(total / 2) + 1;
   for (;;) {
     const answer = await askLine(session, `Shares required to reconstruct the key, out of ${total} [${offered}]: `);
     if (/^\d*$/u.test(answer)) return answer === '' ? offered : Number(answer);

@@ -29,6 +29,29 @@ export const ScheduledExercise = z.object({
 });
 export type ScheduledExercise = z.infer<typeof ScheduledExercise>;
 
+/** The verifications of one key version that are due on the same day. */
+export const ScheduledCeremony = z.object({
+  kind: z.literal('ceremony'),
+  key: z.string(),
+  version: z.int(),
+  title: z.string(),
+  at: z.string(),
+  last: z.string().nullable(), // when a ceremony last verified the key itself
+  overdue_days: z.int(), // 0 if not overdue
+  tasks: z.array(z.string()),
+});
+export type ScheduledCeremony = z.infer<typeof ScheduledCeremony>;
+
+export type CalendarEntry = ScheduledExercise | ScheduledCeremony;
+
+/** Merges exercises and key ceremonies into one list, earliest first. */
+export function sortByDueDate(
+  exercises: readonly ScheduledExercise[],
+  ceremonies: readonly ScheduledCeremony[],
+): CalendarEntry[] {
+  return [...exercises, ...ceremonies].toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
+}
+
 /** An exercise that is triggered by an event, such as a key rotation, and has no due date. */
 export const TriggeredExercise = z.object({
   runbook: z.string(),
@@ -65,6 +88,7 @@ export type DrillResult = z.infer<typeof DrillResult>;
 
 export const ExerciseCalendar = z.object({
   drills: z.array(ScheduledExercise), // most overdue first
+  ceremonies: z.array(ScheduledCeremony), // most overdue first
   after_events: z.array(TriggeredExercise),
   results: z.array(DrillResult), // latest first
 });

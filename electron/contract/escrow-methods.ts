@@ -2,6 +2,8 @@
 import { z } from 'zod';
 import { EscrowFormat } from './escrow.ts';
 import {
+  CeremonyGoal,
+  CeremonyPlan,
   CeremonyView,
   Custody,
   EscrowView,
@@ -27,7 +29,7 @@ export const ESCROW_METHODS = {
   'escrow.view': { params: none, result: EscrowView },
   /** Inspects network interfaces and routes without sending any traffic. */
   'escrow.network': { params: none, result: NetworkStatus },
-  /** Enrolls a key from its shares. The share bytes are overwritten afterwards, and only public hashes are stored. */
+  /** Enrolls a key from its shares. The share bytes are overwritten afterwards, and only fingerprints are stored. */
   'escrow.enroll': {
     params: z.strictObject({
       key: EscrowKeyId,
@@ -107,7 +109,7 @@ export const ESCROW_METHODS = {
     result: EscrowView,
   },
   /**
-   * Creates or updates a backup set. `samples` is its location, `answer` is the canary definition in YAML, and `file`
+   * Creates or updates a backup. `samples` is its location, `answer` is the canary definition in YAML, and `file`
    * is the file that it was read from.
    */
   'escrow.set': {
@@ -132,8 +134,9 @@ export const ESCROW_METHODS = {
    * backup series.
    */
   'escrow.samples': { params: z.strictObject({ ...setPlace, has_answer: z.boolean() }), result: BackupsInSet },
-  /** Lists the backups of this laptop's systems as candidates for a backup set. */
+  /** Lists the backups of this laptop's systems that can be added to a key. */
   'escrow.system-backups': { params: none, result: z.array(BackupSetView) },
+  'escrow.ceremony.plan': { params: z.strictObject({ key: EscrowKeyId, version: z.int() }), result: CeremonyPlan },
   /**
    * Starts a key ceremony. Only one can be active at a time. `operator` and `witnesses` are ids of enrolled people. A
    * key under dual control requires a set number of witnesses, and a witness cannot be the operator or a custodian of
@@ -144,7 +147,7 @@ export const ESCROW_METHODS = {
       key: EscrowKeyId,
       version: z.int().optional(),
       purpose: VerificationPurpose,
-      goal: z.enum(['L1', 'L3', 'L4']),
+      goal: CeremonyGoal,
       operator: z.string().nullable(),
       witnesses: z.array(z.string()),
     }),
@@ -167,7 +170,7 @@ export const ESCROW_METHODS = {
   'escrow.ceremony.share': {
     params: z.strictObject({
       ceremony: z.string(),
-      /** If null, the share's number is found from the public hashes. */
+      /** If null, the share's number is found from the fingerprints. */
       x: z.int().nullable(),
       bytes: z.instanceof(Uint8Array),
       passphrase: z.instanceof(Uint8Array).optional(),
@@ -234,13 +237,10 @@ export const ESCROW_METHODS = {
     params: z.strictObject({ key: EscrowKeyId, version: z.int().optional(), x: z.int().optional() }),
     result: z.object({ html: z.string() }),
   },
-  /**
-   * Exports custodian cards, due verifications (.ics), public hashes (signed note) or a verification record (JSON or
-   * HTML).
-   */
+  /** Exports custodian cards, fingerprints (signed note) or a verification record (JSON or HTML). */
   'escrow.write': {
     params: z.strictObject({
-      what: z.enum(['card', 'calendar', 'commitments', 'record', 'report']),
+      what: z.enum(['card', 'commitments', 'record', 'report']),
       key: EscrowKeyId.optional(),
       version: z.int().optional(),
       x: z.int().optional(),

@@ -7,8 +7,8 @@ import { VaultSeal } from './vault.ts';
 import { EscrowFormat, EscrowLevel, KmsKeyRecord, ShareAgreement } from './escrow.ts';
 import { ProofStrength } from './known-answer.ts';
 import { Day } from './scalars.ts';
-import { SheetLayout, SheetProgress } from './escrow-sheets.ts';
-import { toSentence } from './wording.ts';
+import { MAX_SHEETS, SheetLayout, SheetProgress } from './escrow-sheets.ts';
+import { pluralize, toSentence } from './wording.ts';
 
 /** The id of an escrowed key, as used in runbooks: `{ escrow: ID }`. */
 export const EscrowKeyId = z
@@ -24,6 +24,13 @@ const Blob = z.object({ sha256: z.string(), size: z.int() });
 
 export const VerificationPurpose = z.enum(['routine', 'drill', 'incident', 'transfer']);
 export type VerificationPurpose = z.infer<typeof VerificationPurpose>;
+
+export const PURPOSE_LABELS: Readonly<Record<VerificationPurpose, string>> = {
+  routine: 'Routine verification',
+  drill: 'Exercise',
+  incident: 'Incident',
+  transfer: 'Transfer of custody',
+};
 
 /** The condition of a seal at inspection. */
 export const SealState = z.enum(['whole', 'broken', 'missing', 'not-looked']);
@@ -82,6 +89,9 @@ export const ShareState = z.enum([
 ]);
 export type ShareState = z.infer<typeof ShareState>;
 
+export const GoneShareState = ShareState.extract(['lost', 'revoked', 'destroyed']);
+export type GoneShareState = z.infer<typeof GoneShareState>;
+
 /** Such a share does not count towards the threshold. That of a custodian who is only away still does. */
 export const isUnusableShare = (state: ShareState): state is 'lost' | 'revoked' | 'failed' =>
   state === 'lost' || state === 'revoked' || state === 'failed';
@@ -93,7 +103,7 @@ export const ShareRow = z.object({
   file: z.string().optional(), // the name of the file that it was enrolled from
   generation: z.int(),
   custody: Custody.nullable(),
-  /** First 80 bits of the public hash, encoded as words. Null if the share was never entered on this laptop. */
+  /** First 80 bits of the fingerprint, encoded as words. Null if the share was never entered on this laptop. */
   words: z.string().nullable(),
   state: ShareState,
   last: z.object({ at: Instant, level: EscrowLevel, ok: z.boolean() }).nullable(),
@@ -142,7 +152,7 @@ export const QuorumView = z.object({
 });
 export type QuorumView = z.infer<typeof QuorumView>;
 
-/** Test result for one key version against one backup set. */
+/** Test result for one key version against one backup. */
 export const CoverageCell = z.object({
   version: z.int(),
   set: z.string(),
@@ -177,10 +187,10 @@ export const BackupLocationOptions = z.object({
 });
 export type BackupLocationOptions = z.infer<typeof BackupLocationOptions>;
 
-/** The options without the reference to a system. Parsing a backup set with this schema extracts them. */
+/** The options without the reference to a system. Parsing a backup with this schema extracts them. */
 export const StoreOptions = BackupLocationOptions.omit({ system: true });
 
-/** A backup set as edited in a form. `samples` is its location. `answer` is the canary definition in YAML, or empty. */
+/** A backup as edited in a form. `samples` is its location. `answer` is the canary definition in YAML, or empty. */
 export const BackupSetDefinition = BackupLocationOptions.extend({
   answer: z.string(),
   samples: z.string().nullable(),
@@ -243,6 +253,8 @@ export const EscrowAlarm = z.object({
   version: z.int().nullable(),
   set: z.string().nullable(),
   words: z.string(),
+  /** Set if the advice is to print new sheets, for the same key or for a new one. */
+  remedy: z.enum(['reshare', 'rotate']).optional(),
 });
 export type EscrowAlarm = z.infer<typeof EscrowAlarm>;
 
@@ -257,7 +269,7 @@ export const KeyVersionView = z.object({
   threshold: z.int(),
   total: z.int(),
   generation: z.int(),
-  /** First 80 bits of the key's public hash, encoded as words. Null if there is no public hash. */
+  /** First 80 bits of the key's fingerprint, encoded as words. Null if there is no fingerprint. */
   words: z.string().nullable(),
   fingerprint: z.string().nullable(), // public fingerprint of the key or of its key manager version
   shares: z.array(ShareRow),
@@ -278,6 +290,8 @@ export const EscrowKeyView = z.object({
   witnesses: z.int(),
   opens_kit: z.literal(true).optional(),
   has_backup_set: z.literal(true).optional(),
+  /** As printed on the latest share sheets. */
+  organisation: z.string().optional(),
   /** The command that prints the key's current value, and when that last was the enrolled one. */
   source: z.object({ run: z.array(z.string()), matched_at: Instant.nullable() }).optional(),
   versions: z.array(KeyVersionView), // latest first
@@ -310,11 +324,6 @@ export const ShareResult = z.enum([
   'no-commitment',
 ]);
 export type ShareResult = z.infer<typeof ShareResult>;
-
-/**
- * The L2 result, by share number. If `certain` is false, the same number of forged shares could have implicated the
- * wrong ones.
- */
 
 /** The L3 result. */
 export const QuorumResult = z.object({
@@ -407,6 +416,13 @@ export const VerificationRecord = z.object({
 });
 export type VerificationRecord = z.infer<typeof VerificationRecord>;
 
+export function describeKeyVersion({
+  version,
+  generation,
+}: Pick<VerificationRecord, 'version' | 'generation'>): string {
+  return generation > 1 ? `${version}, re-split ${pluralize(generation - 1, 'time', 'times')}` : String(version);
+}
+
 /** A past verification and its signatures. */
 export const VerificationRow = z.object({
   id: z.string(),
@@ -419,6 +435,8 @@ export const VerificationRow = z.object({
   result: z.string(),
   /** Set if other tests suggest that the key does not decrypt the backups. */
   in_doubt: z.literal(true).optional(),
+  /** Set if it found no fault, but could not test everything. Earlier releases recorded that as a failure. */
+  is_untested: z.literal(true).optional(),
   /** The name of the person who ran it. Absent if the audit log entry has none. */
   operator: z.string().optional(),
   record: Blob,
@@ -438,8 +456,10 @@ export type VerificationRow = z.infer<typeof VerificationRow>;
 export function judgeVerification({
   ok,
   in_doubt,
-}: Pick<VerificationRow, 'ok' | 'in_doubt'>): 'passed' | 'failed' | 'inconclusive' {
-  return ok ? (in_doubt === true ? 'inconclusive' : 'passed') : 'failed';
+  is_untested,
+}: Pick<VerificationRow, 'ok' | 'in_doubt' | 'is_untested'>): 'passed' | 'failed' | 'inconclusive' {
+  if (ok) return in_doubt === true ? 'inconclusive' : 'passed';
+  return is_untested === true ? 'inconclusive' : 'failed';
 }
 
 export function describeVerification({ result, in_doubt }: Pick<VerificationRow, 'result' | 'in_doubt'>): string {
@@ -448,12 +468,28 @@ export function describeVerification({ result, in_doubt }: Pick<VerificationRow,
     : result;
 }
 
+/**
+ * L1 checks each share without reconstructing the key. L3 reconstructs it from a quorum. L4 also tests it on the backups,
+ * or on a canary.
+ */
+export const CeremonyGoal = z.enum(['L1', 'L3', 'L4']);
+export type CeremonyGoal = z.infer<typeof CeremonyGoal>;
+
+/** The tests that are possible for a key version, and the one that a ceremony does unless another is selected. */
+export const CeremonyPlan = z.object({
+  goal: CeremonyGoal,
+  tests: z.array(z.object({ goal: CeremonyGoal, description: z.string() })), // strongest first
+});
+export type CeremonyPlan = z.infer<typeof CeremonyPlan>;
+
 /** The progress of one share in a ceremony. */
 export const CeremonyShare = z.object({
   x: z.int(),
   slot: z.string(),
   custody: Custody.nullable(),
   state: z.enum(['waiting', 'bag', 'share', 'verdict', 'sealed', 'left-out']), // bag: the seal has been inspected
+  /** Why nobody is expected to bring this share. It can still be entered if it turns up. */
+  gone: GoneShareState.optional(),
   bag_found: z.string().nullable(),
   seal: SealState.nullable(),
   photo: Blob.nullable(),
@@ -469,6 +505,8 @@ export const CeremonyShare = z.object({
 });
 export type CeremonyShare = z.infer<typeof CeremonyShare>;
 
+export const isAwaited = ({ state, gone }: CeremonyShare): boolean => state === 'waiting' && gone === undefined;
+
 export const CeremonyView = z.object({
   id: z.string(),
   key: z.string(),
@@ -476,11 +514,7 @@ export const CeremonyView = z.object({
   version: z.int(),
   generation: z.int(),
   purpose: VerificationPurpose,
-  /**
-   * L1 checks each share without reconstructing the key. L3 reconstructs it from a quorum. L4 also tests it on the
-   * backups.
-   */
-  goal: z.enum(['L1', 'L3', 'L4']),
+  goal: CeremonyGoal,
   scheme: EscrowFormat,
   threshold: z.int(),
   total: z.int(),
@@ -542,7 +576,7 @@ export const ONLINE_BECAUSE = 'The network was on: ';
 export const RETIRING_DOES_NOT_REVOKE =
   'Retiring a version does not revoke it. Remove it from every repository that accepts it, and destroy its shares.';
 
-/** Lists each link between the key and a backup once, for each backup set that has any. */
+/** Lists each link between the key and a backup once. */
 export function listChainSteps(proofs: readonly SampleProof[]): (ChainStep & { set: string | null })[] {
   const steps = proofs.flatMap(({ set, via = [] }) => via.map((step) => ({ ...step, set })));
   return [...new Map(steps.map((step) => [JSON.stringify(step), step])).values()];
@@ -553,3 +587,25 @@ export const CHAIN_VERDICTS: Readonly<Record<ChainStep['verdict'], string>> = {
   refused: 'failed',
   'cannot-tell': 'not tested',
 };
+
+/** How a key is split. A sheet without a name in `people` still needs a custodian. */
+export interface SplitDetails {
+  threshold: number;
+  people: readonly string[];
+  locations: readonly string[];
+  organisation: string;
+}
+
+/** Returns the details that new sheets keep. A custodian who has left, and their location, are left blank. */
+export function findSplitDetails({ versions, organisation = '' }: EscrowKeyView): SplitDetails | null {
+  const version = versions.find(({ state }) => state === 'current');
+  if (version === undefined || version.kms !== null || version.total > MAX_SHEETS) return null;
+  const kept = version.shares.map(({ custody, revoked }) => (revoked ? null : custody));
+  const sheets = Array.from({ length: version.total }, (_, at) => kept[at]);
+  return {
+    threshold: version.threshold,
+    people: sheets.map((custody) => custody?.custodian ?? ''),
+    locations: sheets.map((custody) => custody?.place ?? ''),
+    organisation,
+  };
+}

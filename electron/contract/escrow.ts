@@ -1,6 +1,6 @@
 /**
- * Schemas for escrowed keys: sharing schemes, key formats, public hashes and verification results. None of them can
- * contain a key or a share. The byte encoding of the public hashes is specified in docs/dev/spec/keys.md.
+ * Schemas for escrowed keys: sharing schemes, key formats, fingerprints and verification results. None of them can
+ * contain a key or a share. The byte encoding of the fingerprints is specified in docs/dev/spec/keys.md.
  */
 import { z } from 'zod';
 import { KeyProof } from './known-answer.ts';
@@ -37,7 +37,7 @@ const Hex32 = z.string().regex(/^[0-9a-f]{64}$/u, 'expected 64 hex digits');
 export const CommitmentMethod = z.enum(['sha256', 'scrypt']);
 export type CommitmentMethod = z.infer<typeof CommitmentMethod>;
 
-/** Public hash that verifies a share against the enrolled one (L1) without revealing anything else. */
+/** Fingerprint that verifies a share against the enrolled one (L1) without revealing anything else. */
 export const ShareCommitment = z.object({
   v: z.literal(1),
   scheme: ShareScheme,
@@ -52,7 +52,7 @@ export const ShareCommitment = z.object({
 export type ShareCommitment = z.infer<typeof ShareCommitment>;
 
 /**
- * Public hash that verifies a key against the enrolled one (L3). Uses scrypt (N = 2^17, r = 8, p = 1), then
+ * Fingerprint that verifies a key against the enrolled one (L3). Uses scrypt (N = 2^17, r = 8, p = 1), then
  * HKDF-SHA-256.
  */
 export const KeyCommitment = z.object({ v: z.literal(1), salt: Hex32, digest: Hex32 });
@@ -81,16 +81,16 @@ export type ShareFault = z.infer<typeof ShareFault>;
 export const ShareVerdict = z.object({
   /** Index in the input list. */
   index: z.int(),
-  x: z.int().nullable(), // null if unreadable, or a share sheet that matches no public hash
+  x: z.int().nullable(), // null if unreadable, or a share sheet that matches no fingerprint
   /** Display name, such as "share 3" or "group 2, share 1". Null if the share is unreadable. */
   slot: z.string().nullable(),
   fault: ShareFault.nullable(),
   /**
-   * The L1 result. `not-enrolled`: there is no public hash for this share number, so only the reconstructed key can
-   * verify the share. `unchecked`: no public hashes were given, or the share is invalid.
+   * The L1 result. `not-enrolled`: there is no fingerprint for this share number, so only the reconstructed key can
+   * verify the share. `unchecked`: no fingerprints were given, or the share is invalid.
    */
   commitment: z.enum(['match', 'mismatch', 'not-enrolled', 'unchecked']),
-  /** Index of the matching public hash, which identifies the generation. Null if none matched. */
+  /** Index of the matching fingerprint, which identifies the generation. Null if none matched. */
   matched: z.int().nullable(),
 });
 export type ShareVerdict = z.infer<typeof ShareVerdict>;
@@ -108,8 +108,8 @@ export type ShareAgreement = z.infer<typeof ShareAgreement>;
 
 /**
  * The L3 result.
- * - `match`, `mismatch`: the key was compared with its public hash.
- * - `self-proven`: no public hash was given, but the key decrypted an authenticated sample, or it is an unsplit key in
+ * - `match`, `mismatch`: the key was compared with its fingerprint.
+ * - `self-proven`: no fingerprint was given, but the key decrypted an authenticated sample, or it is an unsplit key in
  * a self-authenticating format.
  * - `unproven`: the key was reconstructed but not verified. No sharing scheme authenticates its secret (the slip39
  * digest does not cover the passphrase).

@@ -15,7 +15,7 @@ export const SIZE_LIMITS = {
   value: 16 * KIB,
   message: 256 * KIB,
   /**
-   * Default for text files with no limit of their own, such as answers, report details, public hashes, certificates and
+   * Default for text files with no limit of their own, such as answers, report details, fingerprints, certificates and
    * logins.
    */
   text: 4 * MIB,

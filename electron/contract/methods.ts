@@ -62,6 +62,8 @@ const givenValues = z.record(z.string(), z.string()).optional();
 export const METHODS = {
   'home.view': { params: none, result: HomeView },
   'drill.calendar': { params: none, result: ExerciseCalendar },
+  /** Writes the next year's exercises and key ceremonies as an iCalendar file. */
+  'drill.export': { params: z.strictObject({ path: z.string() }), result: z.object({ path: z.string() }) },
   'finding.plan': { params: none, result: ImprovementPlan },
   'finding.raise': { params: NewActionItem, result: ActionItem },
   'finding.change': { params: ActionItemCorrection, result: ActionItem },

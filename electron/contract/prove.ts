@@ -54,12 +54,12 @@ export const locationOf = (backup: BackupSource): StoreSettings & Pick<BackupSou
   stanza: backup.stanza,
 });
 
-/** A restore point: a file, a snapshot or a backup set. */
+/** A restore point: a file, a snapshot or a backup. */
 export const DatedRestorePoint = z.object({
   name: z.string(),
   size: Count,
   made_at: Timestamp,
-  /** Full path or URL. Absent for a snapshot or a backup set. */
+  /** Full path or URL. Absent for a snapshot or a backup. */
   at: z.string().optional(),
   /** Changes when it is overwritten. Absent for a snapshot, and for any folder but a local mirror. */
   revision: z.string().optional(),

@@ -129,7 +129,7 @@ export const EscrowedKey = z.object({
   purpose: Text,
   level: Text, // L0 to L5
   strength: Text, // verification strength: authenticated, structural or none
-  commitment: z.enum(['match', 'no match']).nullable(), // whether the reconstructed key matches its public hash
+  commitment: z.enum(['match', 'no match']).nullable(), // whether the reconstructed key matches its fingerprint
   quorum: z.object({ needed: z.int(), present: z.int(), verified: z.int().nullable() }).nullable(),
   shares: z.array(
     z.object({

@@ -89,7 +89,7 @@ export const SHEET_METHODS = {
   'sheets.read': { params: SheetOfKey, result: SheetReading.extend({ making: EscrowSetupView }) },
   /** Unlike `sheets.read`, this does not keep the share in memory. */
   'sheets.verify': { params: SheetOfKey, result: SheetReading },
-  /** `backups` is for a key that has no backup set yet. */
+  /** `backups` is for a key that has no backup yet. */
   'sheets.prove': {
     params: z.strictObject({ key: EscrowKeyId, backups: z.string().nullable(), by: z.string().min(1).max(200) }),
     result: VerificationRecord,

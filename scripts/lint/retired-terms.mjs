@@ -24,6 +24,7 @@ export const JARGON = [
   { pattern: /\bsigned pages?\b/iu, use: 'test report' },
   { pattern: /\bthis laptop['’]s key\b|\bkey of this laptop\b/iu, use: 'device key' },
   { pattern: /\bsplit anew\b/iu, use: 're-split' },
+  { pattern: /\bpublic hash(?:es)?\b/iu, use: 'fingerprint' },
   { pattern: /\bhot wash\b/iu, use: 'debrief' },
   { pattern: /\bnot as written\b/iu, use: 'deviation' },
   { pattern: /\bready recover(?:y|ies)\b|\b(?:a|the|this) starters?\b/iu, use: 'template' },
@@ -89,6 +90,16 @@ const COMMON_WORDS = [
   {
     pattern: /\b(?:(?:backup|file|key|share)s?|cop(?:y|ies)) (?:lies?|stands?) (?:in|at|on|beside)\b(?! for\b)/iu,
     use: 'is stored in',
+  },
+  {
+    pattern: /\bbackup sets?\b/iu,
+    use: 'backup',
+    // Duplicity and pgBackRest have backup sets of their own.
+    unless: /\b(?:Duplicity|pgBackRest|snapshot|(?:time|label) of the backup set)\b/iu,
+  },
+  {
+    pattern: /\b(?:share|mixed) generations?\b|(?:,|\bfrom) generation (?:\d|…)/iu,
+    use: 'the shares of DATE, earlier shares',
   },
   { pattern: /\benrol(?:s|ments?)?\b/iu, use: 'enroll, enrollment' },
 ];

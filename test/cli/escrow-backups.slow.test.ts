@@ -70,7 +70,7 @@ async function sealWithAge(name: string, passphrase: string, plain: Uint8Array =
   writeFileSync(at(name), await encrypter.encrypt(plain));
 }
 
-/** Registers each location as a backup set for both the correct key and a wrong key. */
+/** Registers each location as a backup for both the correct key and a wrong key. */
 async function tryBothKeys(places: readonly string[]): Promise<void> {
   for (const [key, verdict] of Object.entries({ right: 'opens', wrong: 'refused' })) {
     await enrol(key);

@@ -67,7 +67,7 @@ describe('shares', { timeout: LONG }, () => {
       [...words.slice(0, 5), words[5] === 'academic' ? 'acid' : 'academic', ...words.slice(6)].join(' '),
     );
     const slip = await escrow('verify-share', '--key', 'words', '--share', at('slip'));
-    expect(slip.status).toBe(4); // The share's checksum fails before any public hash is compared.
+    expect(slip.status).toBe(4); // The share's checksum fails before any fingerprint is compared.
     expect(slip.stdout + slip.stderr).not.toContain(words.slice(7, 11).join(' '));
   });
 

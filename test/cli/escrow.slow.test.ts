@@ -22,7 +22,7 @@ useCheapCommitmentsStandIn();
 
 const SECRET = 'the lamp oil is under the third stair';
 const LONG = 600_000; // Many processes run scrypt, possibly on a loaded machine.
-/** The key is random, so its public hashes can use the fast algorithm. */
+/** The key is random, so its fingerprints can use the fast algorithm. */
 const KEY = randomBytes(32);
 
 let here: CommandFolder;
@@ -439,7 +439,7 @@ describe('a re-split key', { timeout: LONG }, () => {
       [2, 'match'],
       [1, 'superseded'],
     ]);
-    expect(record.deviations.join()).toContain('Mixed generations');
+    expect(record.deviations.join()).toContain('Earlier shares were entered');
     expect((await run('keys', 'verify', '--key', 'vault-key', '--shares', ...fresh)).status).toBe(0);
     const numbers = record.shares.flatMap(({ x, generation }) => (generation === 1 && x !== null ? [String(x)] : []));
     expect(
@@ -727,7 +727,7 @@ function processTexts(secrets: readonly string[], earlier: ReadonlySet<string>):
     );
 }
 
-it('a verification against backups reports that no backup set is registered', async () => {
+it('a verification against backups reports that no backup is registered', async () => {
   await enrollVault();
   const { stdout, status } = await run('keys', 'verify', '--key', 'vault-key', '--shares', at('v'), '--backups');
   expect(status).toBe(1);

@@ -25,7 +25,10 @@ import {
   WIZARD_STEPS,
 } from '../../renderer/src/screens/escrow/make/texts.ts';
 import { SHEET } from '../../renderer/src/screens/escrow/sheet/texts.ts';
-import { ESCROW_HEAD } from '../../renderer/src/screens/escrow/texts.ts';
+import { CALENDAR, EXERCISES } from '../../renderer/src/screens/drills/texts.ts';
+import { CANCEL, CEREMONY } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
+import { REVOKE, START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
+import { CUSTODIANS, ESCROW_HEAD, REMEDIES } from '../../renderer/src/screens/escrow/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { assignCustodians, linesOfPdf, saveSheets, selectSheets, typeSheetLines } from '../support/drive-sheets.ts';
@@ -121,6 +124,8 @@ describe('creating an escrow', { timeout: 600_000 }, () => {
     await look('1-key');
     await button(CHOOSE_KEY.submit).click();
     await assignCustodians(page, NAMES, 3);
+    await page.getByLabel(PEOPLE.location(1)).fill('Office safe');
+    await page.getByLabel(PEOPLE.organisation.label).fill('Vogt Joinery');
     await look('3-people');
     await button(PEOPLE.submit).click();
     await heading(PRINT.title(5));
@@ -152,17 +157,63 @@ describe('creating an escrow', { timeout: 600_000 }, () => {
       expect(filesWith(at('data'), secret)).toEqual([]);
   });
 
-  it('re-splits the key from a quorum of the old sheets', async () => {
-    await button(ESCROW_HEAD.change).waitFor();
-    await page.getByRole('button', { name: ESCROW_HEAD.change }).first().click();
-    await page.getByRole('menuitem', { name: ESCROW_HEAD.splitAgain }).click();
+  it('counts a lost sheet and a leaver against the threshold', async () => {
+    for (const [share, action] of [
+      ['Share 2', CUSTODIANS.markLost],
+      ['Share 5', CUSTODIANS.revokeCustodian],
+    ] as const) {
+      await button(share).click();
+      await page.getByRole('menuitem', { name: action }).click();
+      const dialog = page.getByRole('alertdialog');
+      await dialog.getByLabel(REVOKE.reason).fill('Moved away');
+      await dialog.getByLabel('Your name').fill('Kim Lee');
+      await dialog.locator('[data-primary]').click();
+      await dialog.waitFor({ state: 'detached' });
+    }
+    await page.getByText('2 of 5 shares are outside your control', { exact: false }).waitFor();
+    await look('9-exposed');
+  });
+
+  it('starts the ceremony from the calendar, and does not wait for those two', async () => {
+    await goTo(page, EXERCISES.title);
+    await button(CALENDAR.export).click();
+    await page.getByText('exercises.ics').waitFor();
+    expect(readFileSync(at('exercises.ics'), 'utf8')).toContain('SUMMARY:Key ceremony: Workshop');
+    await look('9-calendar');
+    await page
+      .getByRole('button', { name: /^Start: Key ceremony/u })
+      .first()
+      .click();
+    const dialog = page.getByRole('dialog');
+    await dialog
+      .getByText(/from 3 shares and decrypts the oldest and latest restore points/u)
+      .first()
+      .waitFor();
+    await dialog.getByText(/^This laptop is (?:offline|online)\.$/u).waitFor();
+    const why = dialog.getByLabel(START_CEREMONY.whyOnline);
+    if (await why.isVisible()) await why.fill('The test laptop cannot be cut off');
+    await look('9-start');
+    await dialog.locator('[data-primary]').click();
+    await expect
+      .poll(() => page.locator('.shares-list .st').allInnerTexts())
+      .toEqual(['Waiting', 'Lost', 'Waiting', 'Waiting', 'Custodian left']);
+    await look('9-ceremony');
+    await button(CEREMONY.cancelCeremony).click();
+    await page.getByLabel(CANCEL.reason).fill('Re-split first');
+    await button(CANCEL.dialog.label).click();
+  });
+
+  it('re-splits the key from the warning, with a quorum of the old sheets, and keeps the details', async () => {
+    await button(REMEDIES.reshare).click();
     await page.getByText(OLD_SHEETS_STILL_WORK).waitFor();
     await page.locator('[data-picker=sheets]').setInputFiles([at('3.jpg'), at('4.jpg')]);
     await page.getByText(SHEET.added(['3.jpg', '4.jpg'], 3)).waitFor();
     await typeSheetLines(page, linesOf(1));
     await look('10-split-again');
     await button(CHOOSE_KEY.submit).click();
-    expect(await page.getByLabel(PEOPLE.sheet(5)).inputValue()).toBe('Mira Sandoval');
+    const labels = [PEOPLE.threshold, PEOPLE.sheet(1), PEOPLE.location(1), PEOPLE.sheet(5), PEOPLE.organisation.label];
+    const values = await Promise.all(labels.map((label) => page.getByLabel(label).inputValue()));
+    expect(values).toEqual(['3', NAMES[0], 'Office safe', '', 'Vogt Joinery']);
     await button(WIZARD_STEPS.sample).click();
     await page.locator('iframe').waitFor();
     await takePictures(opened, pictures, '11-sample');

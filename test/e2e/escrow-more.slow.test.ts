@@ -1,6 +1,6 @@
 // @needs ssss
 /**
- * Tests key escrow in the real window by keyboard: a backup set, a single custodian with a photo, mnemonic shares, an
+ * Tests key escrow in the real window by keyboard: a backup, a single custodian with a photo, mnemonic shares, an
  * unsplit key, statements for the audit log, and the printed documents. `escrow.slow.test.ts` covers the other ceremonies.
  */
 import { createCipheriv, createHash, randomBytes } from 'node:crypto';
@@ -24,8 +24,14 @@ import { filesWith, wholePage } from '../support/secret-traces.ts';
 import { slip39Shares, vaultShares } from '../support/shares.ts';
 import { TEXTS } from '../support/texts.ts';
 import { write } from '../support/fill-in.ts';
-import { goalLabel, KEY_OPENS } from '../support/escrow-texts.ts';
-import { BACKUP_SET, DESTROYED, GOALS, WHOLE_GOALS, RETIRE } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
+import { KEY_OPENS } from '../support/escrow-texts.ts';
+import {
+  BACKUP_SET,
+  DESTROYED,
+  GOAL_LABELS,
+  RETIRE,
+  START_CEREMONY,
+} from '../../renderer/src/screens/escrow/dialogs/texts.ts';
 import { CEREMONY, VERDICT, RECORD_SIDE } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
 import { ESCROW_HEAD, KEY_SERVICE, SEAL_WORD } from '../../renderer/src/screens/escrow/texts.ts';
 import { enterToHide, enterToShow } from '../support/press-once.ts';
@@ -233,6 +239,8 @@ async function begin(goal: string, { signed = false, isDefault = false } = {}): 
   await dialog()
     .getByText(/^This laptop is (?:offline|online)\.$/u)
     .waitFor();
+  await tabTo(page, dialog().getByText(START_CEREMONY.details, { exact: true }));
+  await page.keyboard.press('Space');
   if (isDefault) expect(await dialog().getByRole('radio', { name: goal }).isChecked()).toBe(true);
   await tabTo(page, dialog().getByRole('radio', { checked: true }).first());
   while (!(await dialog().getByRole('radio', { name: goal }).isChecked())) await page.keyboard.press('ArrowDown');
@@ -286,8 +294,8 @@ async function toRegister(): Promise<void> {
   await enterToShow(page, page.getByRole('region', { name: 'Verifications', exact: true }));
 }
 
-describe('backup sets and other key types in the window', () => {
-  it('defines a backup set, with located parse errors and the system file dialog', async () => {
+describe('backups and other key types in the window', () => {
+  it('defines a backup, with located parse errors and the system file dialog', async () => {
     await choose('Harbour log key');
     await page.keyboard.press('b');
     await fill(dialog().getByLabel(BACKUP_SET.place.label, { exact: true }), at('nothing-here'));
@@ -315,7 +323,7 @@ describe('backup sets and other key types in the window', () => {
   });
 
   it('verifies a single share, and logs a photo of its seal', async () => {
-    await begin(goalLabel(GOALS, 'L1'));
+    await begin(GOAL_LABELS.L1);
     await enterTo(/Anders Holm: check the seal/u);
     await openBag('B-1', at('seal.png'));
     await page.getByText(RECORD_SIDE.sealState(SEAL_WORD.whole, true)).waitFor();
@@ -336,7 +344,7 @@ describe('backup sets and other key types in the window', () => {
   });
 
   it("decrypts the new set's backups with the reconstructed key", async () => {
-    await begin(goalLabel(GOALS, 'L4'), { isDefault: true });
+    await begin(GOAL_LABELS.L4, { isDefault: true });
     await enterTo(/check the seal/u);
     for (const [index, name] of ['Anders Holm', 'Mei Tanaka'].entries()) {
       if (index > 0) await enterTo(new RegExp(`${name}: check the seal`, 'u'));
@@ -354,7 +362,7 @@ describe('backup sets and other key types in the window', () => {
   });
 
   it('changes the set, and removes it with a reason', async () => {
-    await menu('Backup sets', /^Edit Daily dumps/u);
+    await menu('Edit backups', /^Edit Daily dumps/u);
     await fill(dialog().getByLabel('Display name'), 'Nightly dumps');
     expect(await dialog().getByLabel(BACKUP_SET.knownAnswer.label).inputValue()).toContain('alg: aes-256-gcm');
     await fill(dialog().getByLabel('Your name'), BY);
@@ -363,12 +371,12 @@ describe('backup sets and other key types in the window', () => {
     await page.getByRole('columnheader', { name: /Nightly dumps/u }).waitFor();
     await page.getByRole('cell', { name: KEY_OPENS }).waitFor();
     await look('register', false);
-    await menu('Backup sets', /^Remove Nightly dumps/u);
+    await menu('Edit backups', /^Remove Nightly dumps/u);
     await fill(dialog().getByLabel('Reason'), 'The log is no longer backed up');
     await fill(dialog().getByLabel('Your name'), BY);
     await look('set-remove', false);
     await enterToHide(page, dialog());
-    await page.getByRole('columnheader', { name: /no backup sets yet/u }).waitFor();
+    await page.getByRole('columnheader', { name: /no backups yet/u }).waitFor();
   });
 
   it('logs the destruction of the shares from an earlier split', async () => {
@@ -396,7 +404,7 @@ describe('backup sets and other key types in the window', () => {
 
   it('accepts mnemonic shares, and retires a version that is no longer needed', async () => {
     await choose('Beacon key');
-    await begin(goalLabel(GOALS, 'L3'));
+    await begin(GOAL_LABELS.L3);
     for (const [index, words] of wordShares.slice(0, 2).entries()) {
       await enterTo(/^Type the share/u);
       await typeHidden(words.toString().trim());
@@ -421,13 +429,9 @@ describe('backup sets and other key types in the window', () => {
 
   it('verifies an unsplit key, tests it on the backups, and does not store it', async () => {
     await choose('Tide gauge key');
-    expect(await primaryLabel(page)).toContain('Verify key');
-    await begin(goalLabel(WHOLE_GOALS, 'L4'), { signed: true });
-    expect(
-      await dialog()
-        .getByRole('radio', { name: goalLabel(GOALS, 'L1') })
-        .count(),
-    ).toBe(0);
+    expect(await primaryLabel(page)).toContain(ESCROW_HEAD.startCeremony);
+    await begin(GOAL_LABELS.L4, { signed: true });
+    expect(await dialog().getByRole('radio', { name: GOAL_LABELS.L1 }).count()).toBe(0);
     await look('whole-start', false);
     await enterTo(/Mei Tanaka: check the seal/u);
     await openBag('T-1');

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { END } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
-import { GOALS, START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
+import { START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
 import { MAKE, PEOPLE, PROVE } from '../../renderer/src/screens/escrow/make/texts.ts';
 import { SHEET, VERIFY_SHEET } from '../../renderer/src/screens/escrow/sheet/texts.ts';
 import { ESCROW_HEAD } from '../../renderer/src/screens/escrow/texts.ts';
@@ -21,7 +21,6 @@ import {
   typeSheetLines,
 } from '../support/drive-sheets.ts';
 import { answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
-import { goalLabel } from '../support/escrow-texts.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { withTypo } from '../support/paper-sheets.ts';
@@ -106,13 +105,17 @@ it('verifies a pasted sheet from the kit page, for that share only', SLOW, async
 
 it('takes sheets in any order in a ceremony, without bags or witnesses', SLOW, async () => {
   await goTo(page, MAKE.keys);
-  await click(ESCROW_HEAD.verify(false));
+  await click(ESCROW_HEAD.startCeremony);
   expect(await page.locator('table.mx').count()).toBe(0);
   const dialog = page.getByRole('dialog');
   await dialog.getByText(/^This laptop is (?:offline|online)\.$/u).waitFor();
   const why = dialog.getByLabel(START_CEREMONY.whyOnline);
   if (await why.isVisible()) await why.fill('The test laptop cannot be cut off');
-  await dialog.getByRole('radio', { name: goalLabel(GOALS, 'L3') }).check();
+  await dialog
+    .getByText(/reconstructs the key from 2 shares/u)
+    .first()
+    .waitFor();
+  expect(await dialog.getByRole('radio').count()).toBe(0);
   expect(await dialog.innerText()).not.toMatch(/bag|witness/iu);
   await click(START_CEREMONY.submit);
   await typeSheetLines(page, linesOfPdf(pdf, 3));

@@ -20,8 +20,8 @@ import { ssssShares, vaultShares } from '../support/shares.ts';
 import { TEXTS } from '../support/texts.ts';
 import { write } from '../support/fill-in.ts';
 import { COVERAGE, REFUSED_SHARE } from '../../renderer/src/screens/escrow/texts.ts';
-import { goalLabel, KEY_OPENS } from '../support/escrow-texts.ts';
-import { CUSTODY, ENROL_KEY, GOALS, START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
+import { KEY_OPENS } from '../support/escrow-texts.ts';
+import { CUSTODY, ENROL_KEY, GOAL_LABELS, START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
 import { CEREMONY, IN_RUN, VERDICT } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
 import { SECRET } from '../../renderer/src/screens/run/questions/texts.ts';
 import { startRun } from '../support/start-run.ts';
@@ -64,7 +64,7 @@ async function ok(...argv: string[]): Promise<void> {
 }
 
 /**
- * Enrolls a key with two backup sets. It decrypts one set; the latest backup of the other was encrypted with an unknown
+ * Enrolls a key with two backups. It decrypts one set; the latest backup of the other was encrypted with an unknown
  * key.
  */
 async function enrolHarbourLog(): Promise<void> {
@@ -264,12 +264,14 @@ describe('escrow in the window', () => {
       .getByText(/^This laptop is (?:offline|online)\.$/u)
       .waitFor();
     await dialog().getByText(START_CEREMONY.needOperator).waitFor();
+    await dialog()
+      .getByText(/decrypts the oldest and latest restore points/u)
+      .first()
+      .waitFor();
+    await tabTo(page, dialog().getByText(START_CEREMONY.details, { exact: true }));
+    await page.keyboard.press('Space');
     await tabTo(page, dialog().getByRole('radio', { checked: true }).first());
-    while (
-      !(await dialog()
-        .getByRole('radio', { name: goalLabel(GOALS, 'L3') })
-        .isChecked())
-    )
+    while (!(await dialog().getByRole('radio', { name: GOAL_LABELS.L3 }).isChecked()))
       await page.keyboard.press('ArrowDown');
     await dialog().getByRole('combobox', { name: TEXTS.whoRuns }).selectOption('jonas-weidmann');
     await dialog().getByText(START_CEREMONY.needWitnesses(1)).waitFor();

@@ -1,11 +1,12 @@
-import { describeEmulation } from '../../contract/drill.ts';
-import { createExerciseCalendar, listExerciseDates } from '../../engine/data-folder/exercises/calendar.ts';
-import { renderExerciseCalendar } from '../../engine/data-folder/exercises/calendar-file.ts';
-import { listDueExercises } from '../../engine/data-folder/exercises/due-drills.ts';
+import { type CalendarEntry, describeEmulation, sortByDueDate } from '../../contract/drill.ts';
+import { DEFAULT_DAYS_AHEAD, listCalendarDates } from '../../engine/data-folder/exercises/calendar.ts';
+import { renderCalendarFile } from '../../engine/data-folder/exercises/calendar-file.ts';
+import { readCalendar } from '../../engine/data-folder/exercises/read-calendar.ts';
+import type { Terminal } from '../terminal.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { CliCommand } from '../cli-command.ts';
-import { DAY_MS, pluralize } from '../../contract/wording.ts';
+import { pluralize } from '../../contract/wording.ts';
 import { wholeNumber } from '../option-values.ts';
 import { paperSourceOf } from '../../engine/recovery/tabletop/exercise-papers.ts';
 import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../write-papers.ts';
@@ -24,14 +25,12 @@ export function drillCommand(): CliCommand {
 
 function dueCommand(): CliCommand {
   return new CliCommand('due')
-    .description('list due exercises, most overdue first')
+    .description('list due exercises and key ceremonies, most overdue first')
     .example('blackstart exercises due --json')
     .handle(({ terminal, reader }) => {
-      const { library, runs } = reader();
-      const runbooks = library.inUse.runbooks();
-      const due = listDueExercises(runbooks, runs.summaries(), Date.now());
+      const { drills, ceremonies } = readCalendar(reader(), Date.now());
       terminal.document({
-        drills: due.map(({ runbook, title, kind, at, last, overdue_days, rehearsal_emulates }) => ({
+        drills: drills.map(({ runbook, title, kind, at, last, overdue_days, rehearsal_emulates }) => ({
           runbook,
           title,
           kind,
@@ -40,14 +39,25 @@ function dueCommand(): CliCommand {
           overdue_days,
           rehearsal_emulates,
         })),
+        ceremonies,
       });
-      for (const drill of due)
+      const due = sortByDueDate(drills, ceremonies);
+      for (const entry of due)
         terminal.line(
-          `${drill.at.slice(0, 10)}  ${drill.overdue_days > 0 ? terminal.paint('red', `${pluralize(drill.overdue_days, 'day', 'days')} overdue`) : 'not yet due'}  ${drill.runbook}: ${drill.title}`,
+          `${entry.at.slice(0, 10)}  ${entry.overdue_days > 0 ? paintOverdue(terminal, entry) : 'not yet due'}  ${nameEntry(entry)}`,
         );
-      for (const note of emulationNotes(due)) terminal.line(note);
+      for (const note of emulationNotes(drills)) terminal.line(note);
       return due.some(({ overdue_days }) => overdue_days > 0) ? EXIT.bad : EXIT.good;
     });
+}
+
+function paintOverdue(terminal: Terminal, { overdue_days }: CalendarEntry): string {
+  return terminal.paint('red', `${pluralize(overdue_days, 'day', 'days')} overdue`);
+}
+
+function nameEntry(entry: CalendarEntry): string {
+  if (entry.kind !== 'ceremony') return `${entry.runbook}: ${entry.title}`;
+  return `${entry.key}: ${entry.title} (${pluralize(entry.tasks.length, 'verification', 'verifications')})`;
 }
 
 /** Returns one note per runbook, even if it is scheduled on several dates. */
@@ -61,29 +71,31 @@ function emulationNotes(drills: readonly { runbook: string; rehearsal_emulates?:
 
 function scheduleCommand(): CliCommand {
   return new CliCommand('schedule')
-    .description('show the exercise schedule, overdue exercises first')
-    .option('--days <n>', 'number of days to look ahead', wholeNumber(1, 3650), 365)
+    .description('show the schedule of exercises and key ceremonies, overdue ones first')
+    .option('--days <n>', 'number of days to look ahead', wholeNumber(1, 3650), DEFAULT_DAYS_AHEAD)
     .option('--ics <file>', 'also export the schedule as an iCalendar file')
     .example('blackstart exercises schedule --days 90 --ics exercises.ics')
     .handle(({ terminal, reader, path }, { days, ics }: { days: number; ics?: string }) => {
-      const { library, runs } = reader();
       const now = Date.now();
-      const { drills, after_events, results } = createExerciseCalendar(library.inUse.runbooks(), runs.summaries(), now);
-      const dates = listExerciseDates(drills, now, now + days * DAY_MS);
-      if (ics !== undefined) writeReport(path(ics), renderExerciseCalendar(dates, now));
+      const calendar = readCalendar(reader(), now);
+      const { after_events, results } = calendar;
+      const dates = listCalendarDates(calendar, now, days);
+      const schedule = dates.filter((entry) => entry.kind !== 'ceremony');
+      if (ics !== undefined) writeReport(path(ics), renderCalendarFile(dates, now));
       terminal.document({
-        schedule: dates.map(({ at, drill }) => ({ ...drill, at })),
+        schedule,
+        ceremonies: dates.filter(({ kind }) => kind === 'ceremony'),
         after_events,
         results,
         ics: ics === undefined ? null : path(ics),
       });
-      for (const { at, drill } of dates)
+      for (const entry of dates)
         terminal.line(
-          `${at.slice(0, 10)}  ${drill.kind.padEnd(12)}  ${drill.runbook}: ${drill.title}${Date.parse(at) < now ? terminal.paint('red', `  ${pluralize(drill.overdue_days, 'day', 'days')} overdue`) : ''}`,
+          `${entry.at.slice(0, 10)}  ${entry.kind.padEnd(12)}  ${nameEntry(entry)}${Date.parse(entry.at) < now ? `  ${paintOverdue(terminal, entry)}` : ''}`,
         );
       for (const drill of after_events)
         terminal.line(`after ${drill.after}  ${drill.kind}  ${drill.runbook}: ${drill.title}`);
-      for (const note of emulationNotes([...dates.map(({ drill }) => drill), ...after_events])) terminal.line(note);
+      for (const note of emulationNotes([...schedule, ...after_events])) terminal.line(note);
       if (ics !== undefined) terminal.line(`Wrote ${path(ics)}`);
     });
 }

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
+import { type EscrowKeyView, findSplitDetails } from '../../contract/escrow-register.ts';
 import {
   MAX_SHEETS,
   NEW_KEY_ADVICE,
@@ -21,12 +22,14 @@ import {
 } from '../../engine/features/escrow/choose-escrow-key.ts';
 import { draftEscrow, type EscrowDraft, requireThreshold } from '../../engine/features/escrow/escrow-draft.ts';
 import { SheetReadBack } from '../../engine/keys/register/read-back.ts';
+import { type EscrowRegisterHost, requireKey } from '../../engine/keys/register/register.ts';
+import { keyView } from '../../engine/keys/register/view-register.ts';
 import { requireSplitProgram } from '../../engine/keys/sheet/split-key.ts';
 import {
   askBackups,
   askKeyId,
   askKeySource,
-  askPeople,
+  askPlan,
   askSheetDestination,
   type CreateOptions,
   namesIn,
@@ -66,7 +69,10 @@ export function escrowCreateCommand(): CliCommand {
     .option('--unused-key', 'skip the decryption test because no backup uses the key yet')
     .option('--printer [name]', 'print the share sheets with lp; default: the system default printer')
     .option('--folder <dir>', 'write the share sheets to this folder as printable HTML files')
-    .option('--reshare', 're-split the enrolled key, for example after a custodian leaves')
+    .option(
+      '--reshare',
+      're-split the enrolled key; the custodians, threshold and organisation default to the current ones',
+    )
     .option('--shares <file...>', 'with --reshare: photos or files of a quorum of old share sheets, instead of the key')
     .option('--rotate', 'replace the enrolled key with a new one')
     .option('--title <text>', 'name of the backups, as printed on the share sheets')
@@ -86,24 +92,22 @@ export function escrowCreateCommand(): CliCommand {
     .handle(create);
 }
 
-async function create(session: Session, options: CreateOptions): Promise<ExitStatus> {
-  validateShareNumbers(session, options);
-  validateOptions(session, options);
-  const givenPlace = sheetDestinationOf(session, options);
+async function create(session: Session, given: CreateOptions): Promise<ExitStatus> {
+  validateShareNumbers(session, given);
+  validateOptions(session, given);
+  const givenPlace = sheetDestinationOf(session, given);
   const folder = await session.signing();
   const { host } = folder.escrow;
   const { terminal } = session;
-  const plan = await askPeople(session, host, options);
+  const replaced = await askReplacedKey(session, host, given);
+  const options = replaced === null ? given : { ...given, key: replaced.key };
+  const plan = await askPlan(session, host, options, replaced && findSplitDetails(replaced));
   if (plan.people.length > 1) requireSplitProgram(host.env);
   const chosen = await chooseKey(session, folder, options);
   try {
     for (const warning of chosen.warnings) terminal.progress(warning);
     if (chosen.wrapping !== null && plan.people.length > 1) terminal.progress(chosen.wrapping);
-    const draft = await draftEscrow(host, chosen, {
-      ...plan,
-      organisation: options.organisation ?? null,
-      by: actorName(options.by),
-    });
+    const draft = await draftEscrow(host, chosen, { ...plan, by: actorName(options.by) });
     const files =
       givenPlace === null
         ? await untilAccepted(session, async () =>
@@ -128,6 +132,18 @@ async function create(session: Session, options: CreateOptions): Promise<ExitSta
   } finally {
     chosen.secret.fill(0);
   }
+}
+
+/** Returns the key that gets new sheets, or null for a new key. */
+async function askReplacedKey(
+  session: Session,
+  host: EscrowRegisterHost,
+  { key, snapshotKey, reshare, rotate }: CreateOptions,
+): Promise<EscrowKeyView | null> {
+  if (reshare !== true && rotate !== true) return null;
+  const id = key ?? (snapshotKey === true ? SNAPSHOT_ESCROW : await askKeyId(session, null));
+  const register = host.registerState();
+  return keyView(register, requireKey(register, id), host.clock.now());
 }
 
 async function finish(session: Session, readBack: SheetReadBack, made: CreatedEscrow): Promise<ExitStatus> {

@@ -144,7 +144,11 @@ export function escrowLostCommand(): CliCommand {
     .requiredOption('--key <id>', 'key ID')
     .requiredOption('--share <x>', 'share number', wholeNumber())
     .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
-    .option('--generation <n>', 'share generation; default: the current shares', wholeNumber())
+    .option(
+      '--generation <n>',
+      '1 for the original shares, 2 after the first re-split; default: the current shares',
+      wholeNumber(),
+    )
     .requiredOption('--reason <text>', 'reason, recorded in the audit log')
     .option(...BY_OPTION)
     .example('blackstart keys mark-lost --key workshop --share 3 --reason "missing after the office move"')
@@ -152,7 +156,7 @@ export function escrowLostCommand(): CliCommand {
       const share = { key, version: keyVersion, generation, x };
       const place = recordShareLost(writer().escrow.host, share, { reason, by: actorName(by) });
       terminal.document({ key, ...place, lost: x });
-      terminal.line(`Recorded share ${x} of ${key} (generation ${place.generation}) as lost.`);
+      terminal.line(`Recorded share ${x} of ${key} as lost.`);
       terminal.line(`  For the next step, run: ${command(['keys', 'status', '--key', key])}`);
     });
 }
@@ -172,11 +176,7 @@ export function escrowDestroyedCommand(): CliCommand {
     .description('record the destruction of old shares')
     .requiredOption('--key <id>', 'key ID')
     .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
-    .requiredOption(
-      '--generation <n>',
-      'share generation: 1 for the original shares, 2 after the first re-split',
-      wholeNumber(),
-    )
+    .requiredOption('--generation <n>', '1 for the original shares, 2 after the first re-split', wholeNumber())
     .requiredOption('--share <x...>', 'numbers of the destroyed shares', (x, all: number[] = []) => [
       ...all,
       wholeNumber()(x),
@@ -195,7 +195,7 @@ export function escrowDestroyedCommand(): CliCommand {
           { how, by: actorName(by), witness: witness ?? null },
         );
         terminal.document({ key, generation, destroyed: shares });
-        terminal.line(`Recorded shares ${shares.join(', ')} of ${key} (generation ${generation}) as destroyed.`);
+        terminal.line(`Recorded shares ${shares.join(', ')} of ${key} as destroyed.`);
       },
     );
 }
@@ -224,7 +224,7 @@ export function escrowObserveCommand(): CliCommand {
   return new CliCommand('record-fingerprint')
     .description('record which key encrypted the latest backup, to detect key rotation')
     .requiredOption('--key <id>', 'ID of the escrowed key')
-    .requiredOption('--set <id>', 'backup set ID')
+    .requiredOption('--set <id>', 'backup ID')
     .requiredOption('--fingerprint <text>', 'key ID, recipient or fingerprint found in the backup')
     .option(...BY_OPTION)
     .example('blackstart keys record-fingerprint --key ampora-master --set daily --fingerprint sha256:9f86…')

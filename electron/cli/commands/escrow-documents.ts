@@ -2,6 +2,10 @@
 import { EngineError } from '../../contract/errors.ts';
 import type { EscrowKeyView, EscrowView } from '../../contract/escrow-register.ts';
 import { pluralize } from '../../contract/wording.ts';
+import { listCalendarDates } from '../../engine/data-folder/exercises/calendar.ts';
+import { renderCalendarFile } from '../../engine/data-folder/exercises/calendar-file.ts';
+import { listDueCeremonies } from '../../engine/data-folder/exercises/due-ceremonies.ts';
+import { readCalendar } from '../../engine/data-folder/exercises/read-calendar.ts';
 import { inspectNetwork } from '../../engine/keys/register/network.ts';
 import { renderEscrowDocument } from '../../engine/keys/register/escrow-documents.ts';
 import { quorumSentences } from '../../engine/keys/register/quorum-view.ts';
@@ -102,7 +106,7 @@ function printKey(terminal: Terminal, key: EscrowKeyView): void {
   terminal.line(`${terminal.paint('bold', key.title)} (${key.key}): ${terminal.paint(COLOUR[key.state], key.state)}`);
   for (const version of key.versions) {
     terminal.line(
-      `  version ${version.version}, ${version.state}, ${version.scheme}, generation ${version.generation}${version.words === null ? '' : `, public hash: ${version.words}`}`,
+      `  version ${version.version}, ${version.state}, ${version.scheme}${version.words === null ? '' : `, fingerprint: ${version.words}`}`,
     );
     if (version.state === 'retired') {
       const destroyed = version.shares.filter(({ state }) => state === 'destroyed').length;
@@ -116,7 +120,7 @@ function printKey(terminal: Terminal, key: EscrowKeyView): void {
       );
     for (const cell of key.matrix.filter((one) => one.version === version.version))
       terminal.line(
-        `    on ${cell.set}: ${terminal.paint(COLOUR[cell.state], `${cell.level ?? '–'} ${cell.words}`)}${cell.strength === null ? '' : `, ${cell.strength}`}${cell.at === null ? '' : `, ${cell.at.slice(0, 10)}`}`,
+        `    on ${cell.set}: ${terminal.paint(COLOUR[cell.state], cell.words)}${cell.strength === null ? '' : `, ${cell.strength}`}${cell.at === null ? '' : `, ${cell.at.slice(0, 10)}`}`,
       );
   }
   if (key.source !== undefined) {
@@ -125,6 +129,14 @@ function printKey(terminal: Terminal, key: EscrowKeyView): void {
   }
   for (const { severity, words } of key.alarms)
     terminal.line(`  ${terminal.paint(severity === 'bad' ? 'red' : 'amber', severity === 'bad' ? '✕' : '!')} ${words}`);
+  for (const { version, generations } of key.versions)
+    for (const { generation, enrolled_at } of generations.filter(({ outstanding }) => outstanding.length > 0))
+      terminal.line(
+        `  To record destroyed shares of ${enrolled_at.slice(0, 10)}, run: blackstart keys mark-destroyed --key ${key.key} --key-version ${version} --generation ${generation} --share NUMBER --how METHOD`,
+      );
+  const remedy = key.alarms.find((alarm) => alarm.remedy !== undefined)?.remedy;
+  if (remedy !== undefined)
+    terminal.line(`  To print new sheets, run: blackstart keys create --key ${key.key} --${remedy}`);
   if (key.alarms.some(({ kind }) => kind === 'unfinished'))
     terminal.line(`  To resume, run: blackstart keys read-back --key ${key.key}`);
 }
@@ -147,6 +159,10 @@ async function writeDocument(
 ): Promise<void> {
   const { escrow, exportPaper } = await session.signing();
   const text = renderEscrowDocument(escrow.host, what, { key, version: keyVersion, x: share, id, format }, exportPaper);
+  writeOutput(session, text, output);
+}
+
+function writeOutput(session: Session, text: string, output: string | undefined): void {
   if (output === undefined || output === '-') {
     session.io.stdout.write(text);
     return;
@@ -159,7 +175,7 @@ async function writeDocument(
 export function escrowExportCommand(): CliCommand {
   return new CliCommand('export')
     .description(
-      'export the public hashes of the shares to a signed file that custodians can use to verify their shares',
+      'export the fingerprints of the shares to a signed file that custodians can use to verify their shares',
     )
     .requiredOption('--key <id>', 'key ID')
     .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
@@ -183,11 +199,19 @@ export function escrowCardCommand(): CliCommand {
 
 export function escrowCalendarCommand(): CliCommand {
   return new CliCommand('ics')
-    .description('export verification due dates as a calendar file')
-    .option('--key <id>', 'export only this key')
+    .description('export the calendar of key ceremonies and exercises, like "exercises schedule --ics"')
+    .option('--key <id>', 'export only the ceremonies of this key')
     .requiredOption('-o, --output <file>', '.ics output file; - writes to standard output')
     .example('blackstart keys ics -o escrow.ics')
-    .handle((session, options: ExportOptions) => writeDocument(session, 'calendar', options));
+    .handle((session, { key, output }: ExportOptions) => {
+      const folder = session.reader();
+      const now = Date.now();
+      const entries =
+        key === undefined
+          ? listCalendarDates(readCalendar(folder, now), now)
+          : listDueCeremonies(onlyKey(folder.escrow().view, key));
+      writeOutput(session, renderCalendarFile(entries, now), output);
+    });
 }
 
 const RECORD_FORMATS = ['json', 'html', 'md', 'csv'] as const;
@@ -229,7 +253,7 @@ export function escrowSignCommand(): CliCommand {
   return new CliCommand('sign')
     .description('sign a verification record as operator or witness')
     .argument('<id>', 'verification ID, or "last"')
-    .requiredOption('--as <person>', 'ID of the enrolled signer')
+    .requiredOption('--as <person>', 'ID of the signer')
     .option('--passphrase-env <variable>', "environment variable with the signer's passphrase")
     .option('--role <role>', 'operator or witness', 'witness')
     .example('blackstart keys sign last --as ruth-adeyemi')

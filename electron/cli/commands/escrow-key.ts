@@ -241,11 +241,11 @@ async function readKeyFiles(
 }
 
 function printEnrolled({ terminal }: Session, summary: FinishedEnrolment, words: string | null): void {
-  const { key, version, generation, scheme, threshold, total, shares, superseded } = summary;
+  const { key, version, scheme, threshold, total, shares, superseded } = summary;
   terminal.line(
-    `${summary.verified && summary.opens_backups !== false ? terminal.paint('green', 'Enrolled') : terminal.paint('amber', 'Enrolled, not verified')}: ${key} version ${version}, generation ${generation}, ${scheme}${total > 1 ? `, ${threshold} of ${total}` : ''}`,
+    `${summary.verified && summary.opens_backups !== false ? terminal.paint('green', 'Enrolled') : terminal.paint('amber', 'Enrolled, not verified')}: ${key} version ${version}, ${scheme}${total > 1 ? `, ${threshold} of ${total}` : ''}`,
   );
-  if (words !== null || shares.length > 0) terminal.line('Public hashes as words (not secret):');
+  if (words !== null || shares.length > 0) terminal.line('Fingerprints as words (not secret):');
   if (words !== null) terminal.line(`  key: ${words}`);
   for (const { slot, file, commitment } of shares)
     terminal.line(`  ${slot} (${file}): ${commitmentToWords(commitment.digest)}`);
@@ -255,7 +255,7 @@ function printEnrolled({ terminal }: Session, summary: FinishedEnrolment, words:
     );
   if (superseded !== null)
     terminal.line(
-      `  The generation ${superseded.generation} shares are no longer valid. Destroy them, then record that with "blackstart keys mark-destroyed".`,
+      `  The earlier shares are no longer valid. Destroy them, then record that with "blackstart keys mark-destroyed --generation ${superseded.generation}".`,
     );
   if (scheme === 'kms-wrapped') terminal.line('  This key cannot be verified offline. This is noted in the audit log.');
   for (const note of summary.notes) terminal.line(note);

@@ -21,9 +21,7 @@ interface ProveOptions {
 
 export function escrowProveCommand(): CliCommand {
   return new CliCommand('prove')
-    .description(
-      'verify that a key decrypts a backup or other sample (level L4; needs no data folder and records nothing)',
-    )
+    .description('verify that a key decrypts a backup or other sample (needs no data folder and records nothing)')
     .requiredOption('--secret-file <file>', 'key file; - reads standard input')
     .requiredOption(
       '--canary <file>',

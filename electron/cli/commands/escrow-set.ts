@@ -30,17 +30,17 @@ interface SetOptions extends SourceOptions {
 
 export function escrowSetCommand(): CliCommand {
   const command = new CliCommand('backup-set')
-    .description('add or remove a set of backups encrypted with a key')
+    .description('add or remove a backup that is encrypted with a key')
     .requiredOption('--key <id>', 'key ID')
     .option('--backups <place>', 'file, pattern, folder, repository, or s3:// or sftp:// URL, as for "prove"')
-    .option('--set <id>', 'backup set ID; default: derived from the backup location')
-    .option('--title <text>', 'display name of the backup set');
+    .option('--set <id>', 'backup ID; default: derived from the backup location')
+    .option('--title <text>', 'display name of the backup');
   return withLocationOptions(command)
     .option('--canary <file>', 'YAML file that describes the encryption, if Blackstart does not detect it')
     .option('--samples <pattern>', 'alias for --backups')
     .option('--oldest <file>', 'oldest backup; default: the oldest in the backup location')
     .option('--latest <file>', 'latest backup; default: the latest in the backup location')
-    .option('--remove', 'remove the backup set but keep its history')
+    .option('--remove', 'remove the backup but keep its history')
     .option('--reason <text>', 'reason for removal')
     .option(...BY_OPTION)
     .example('blackstart keys backup-set --key ampora-master --backups /mnt/nas/restic')
@@ -69,7 +69,7 @@ async function define(session: Session, options: SetOptions): Promise<ExitStatus
   const set = defineBackupSet(host, key, { id, title, answer, ...place }, actorName(by));
   const found = await findBackupsOfSet(host.backups, set, answer !== undefined);
   terminal.document({ key, set, found });
-  terminal.line(`Registered backup set ${set.title} for ${key}.`);
+  terminal.line(`Registered backup ${set.title} for ${key}.`);
   for (const backup of found.backups)
     terminal.line(`  ${describeBackupInSet(backup, answer !== undefined, host.clock.now())}`);
   for (const obstacle of found.obstacles) terminal.line(`  ${terminal.paint('amber', '!')} ${obstacle}.`);
@@ -84,7 +84,7 @@ async function define(session: Session, options: SetOptions): Promise<ExitStatus
 function remove({ terminal, writer }: Session, { key, set, reason, by }: SetOptions): ExitStatus {
   if (set === undefined)
     throw new EngineError('usage', '--set is required with --remove.', {
-      hint: 'To list the backup sets, run: blackstart keys status',
+      hint: 'To list the backups, run: blackstart keys status',
     });
   if (reason === undefined)
     throw new EngineError('usage', '--reason is required with --remove.', {
@@ -92,6 +92,6 @@ function remove({ terminal, writer }: Session, { key, set, reason, by }: SetOpti
     });
   removeBackupSet(writer().escrow.host, key, set, reason, actorName(by));
   terminal.document({ key, removed: set });
-  terminal.line(`Removed backup set ${set} from ${key}. Its history is kept.`);
+  terminal.line(`Removed backup ${set} from ${key}. Its history is kept.`);
   return EXIT.good;
 }

@@ -14,7 +14,7 @@ interface SourceOptions {
 
 export function escrowSourceCommand(): CliCommand {
   return new CliCommand('source')
-    .description("name a command that prints the key's current value; the nightly run compares it with the public hash")
+    .description("name a command that prints the key's current value; the nightly run compares it with the fingerprint")
     .argument('[command...]', 'program and arguments, after --; they are recorded, so they must not contain a secret')
     .requiredOption('--key <id>', 'key ID')
     .option('--remove', 'stop comparing the key')

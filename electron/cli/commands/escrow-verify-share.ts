@@ -1,5 +1,5 @@
 /**
- * `keys verify-share` checks a single share against its public hash. It also works on a machine without the register.
+ * `keys verify-share` checks a single share against its fingerprint. It also works on a machine without the register.
  */
 import { Option } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
@@ -31,7 +31,7 @@ interface ShareOptions {
 
 export function escrowVerifyShareCommand(): CliCommand {
   return new CliCommand('verify-share')
-    .description('verify that a single share is unchanged (level L1; does not reconstruct the key)')
+    .description('verify that a single share is unchanged (does not reconstruct the key)')
     .option('--key <id>', 'key ID; not required with --public-hashes')
     .requiredOption('--share <file...>', 'share file or share sheet photo; - reads standard input')
     .option('--public-hashes <file>', 'file created by "keys export"; no data folder is needed with this option')
@@ -55,7 +55,7 @@ async function inputsFor(session: Session, named: readonly string[], scheme: Sha
 async function verifyAgainstRegister(session: Session, { key, share }: ShareOptions): Promise<ExitStatus> {
   if (key === undefined)
     throw new EngineError('usage', '--key is required.', {
-      hint: 'Add --key ID, or provide the public hashes with --public-hashes FILE.',
+      hint: 'Add --key ID, or provide the fingerprints with --public-hashes FILE.',
     });
   const { host } = session.writer().escrow;
   const { scheme } = toShareSet(currentVersion(requireKey(host.registerState(), key)), [], undefined);
@@ -76,7 +76,7 @@ async function verifyAgainstRegister(session: Session, { key, share }: ShareOpti
   }
 }
 
-/** Verifies against an exported public hash file only. Nothing is recorded. */
+/** Verifies against an exported fingerprint file only. Nothing is recorded. */
 async function verifyAgainstHashFile(
   session: Session,
   { key, share, trust }: ShareOptions,
@@ -87,8 +87,8 @@ async function verifyAgainstHashFile(
     trust.map((text) => parseVerifier(readVerifierKey(session, text))),
   );
   if (key !== undefined && key !== file.key)
-    throw new EngineError('refused', `These public hashes belong to key ${file.key}, not ${key}.`, {
-      hint: 'Use the public hashes of that key, or remove --key.',
+    throw new EngineError('refused', `These fingerprints belong to key ${file.key}, not ${key}.`, {
+      hint: 'Use the fingerprints of that key, or remove --key.',
     });
   const shares = await inputsFor(session, share, file.scheme);
   try {
@@ -119,7 +119,7 @@ async function verifyAgainstHashFile(
         result === 'match'
           ? 'The share matches the enrolled share.'
           : result === 'superseded'
-            ? `This share is from generation ${generation ?? '?'}, which was superseded by generation ${file.generation}. Destroy it.`
+            ? 'This share was superseded when the key was re-split. Destroy it.'
             : (fault?.detail ?? 'The share does not match the enrolled share.');
       return { label: shares[index]?.label ?? '', x, slot, generation, result, detail };
     });

@@ -1,6 +1,11 @@
 /** `keys verify` checks shares, a quorum or an unsplit key against the register. */
 import { EngineError } from '../../contract/errors.ts';
-import { type ChainStep, listChainSteps, VerificationPurpose } from '../../contract/escrow-register.ts';
+import {
+  type CeremonyGoal,
+  type ChainStep,
+  listChainSteps,
+  VerificationPurpose,
+} from '../../contract/escrow-register.ts';
 import { ShareScheme } from '../../contract/escrow.ts';
 import { capitalize } from '../../contract/wording.ts';
 import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
@@ -22,7 +27,8 @@ import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
 import { wholeNumber, parseChoice } from '../option-values.ts';
-import { recordCeremonyStart } from '../../engine/keys/register/ceremony.ts';
+import { recordCeremonyStart } from '../../engine/keys/register/ceremony-start.ts';
+import { listStandInCanaries, planCeremony } from '../../engine/keys/register/ceremony-plan.ts';
 import { readVariable } from '../secret-input.ts';
 import { describeCopy, TRIAL_VERDICTS, withoutRepeats } from '../../contract/tried-copies.ts';
 import { readSealedCopy } from '../type-sheet.ts';
@@ -46,9 +52,7 @@ interface VerifyOptions {
 
 export function escrowVerifyCommand(): CliCommand {
   return new CliCommand('verify')
-    .description(
-      'verify that the shares are consistent (level L2), reconstruct the enrolled key (L3) and decrypt the backups (L4)',
-    )
+    .description('hold a key ceremony: reconstruct the key from its shares, and decrypt its backups or else its canary')
     .requiredOption('--key <id>', 'key ID')
     .option(
       '--shares <file...>',
@@ -63,23 +67,23 @@ export function escrowVerifyCommand(): CliCommand {
       '--canary <file>',
       'YAML file that describes an encrypted sample, such as a backup, that the key must decrypt',
     )
-    .option('--set <id>', 'backup set that the sample belongs to')
-    .option('--sample <which>', 'position of the sample in that set: "oldest" or "newest"')
+    .option('--set <id>', 'ID of the backup that the sample belongs to')
+    .option('--sample <which>', 'position of the sample in that backup: "oldest" or "newest"')
     .option(
       '--backups',
-      'fail unless the oldest and latest backups of every backup set are decrypted; default: test those that are available',
+      'fail unless the oldest and latest restore points of every backup are decrypted; default: test those that are available',
     )
     .option('--no-backups', 'verify only the shares and the key')
     .option('--key-version <n>', 'key version; default: detected from the shares', wholeNumber())
     .option('--purpose <purpose>', `purpose of the verification: ${VerificationPurpose.options.join(', ')}`, 'routine')
-    .option('--operator <person>', 'enrolled person who performs the verification')
+    .option('--operator <person>', 'person on this laptop who performs the verification')
     .option(
       '--operator-env <variable>',
       "environment variable with the operator's passphrase, used to sign the verification record",
     )
     .repeatableOption(
       '--witness <person=variable>',
-      'enrolled witness; add =VARIABLE to sign the verification record with the passphrase in that environment variable',
+      'person on this laptop who witnesses it; add =VARIABLE to sign the verification record with the passphrase in that environment variable',
     )
     .repeatableOption('--deviation <text>', 'deviation to include in the verification record')
     .example('blackstart keys verify --key ampora-master --shares /media/stick/shares --backups')
@@ -98,7 +102,10 @@ async function verify(session: Session, options: VerifyOptions): Promise<Verific
   const keyVersion = requireKeyVersion(key, options.keyVersion);
   const present = { operator: people.operator?.id ?? null, witnesses: people.witnesses.map(({ id }) => id) };
   requireDualControl(host, present, key, keyVersion);
-  const trials = trialsFor(session, options);
+  const given = trialsFor(session, options);
+  const isDefault = given.length === 0 && options.backups === undefined;
+  const trials = isDefault ? listStandInCanaries(host, key.key, keyVersion.version) : given;
+  const goal = isDefault ? announceTest(session, host, key.key, keyVersion.version) : goalOf(options);
   const passphrase = passphraseFromVariable(session, options.passphraseEnv);
   const purpose = parseChoice(VerificationPurpose, options.purpose, `Unknown --purpose "${options.purpose}".`);
   const brought = await readKeyMaterial(session, options, currentGeneration(keyVersion).enrolled);
@@ -109,7 +116,7 @@ async function verify(session: Session, options: VerifyOptions): Promise<Verific
   const id = newEscrowRecordId(host.clock.now());
   const witnesses = people.witnesses.map(({ id: person, name }) => ({ id: person, name }));
   if (network !== null)
-    recordCeremonyStart(host, keyVersion, { ...present, key: options.key, id, purpose, goal: 'L3', network });
+    recordCeremonyStart(host, keyVersion, { ...present, key: options.key, id, purpose, goal, network });
   try {
     const done = await verifyKey(
       host,
@@ -119,7 +126,7 @@ async function verify(session: Session, options: VerifyOptions): Promise<Verific
         brought,
         passphrase,
         trials,
-        backups: options.backups ?? (trials.length === 0 && 'available'),
+        backups: options.backups ?? (isDefault && 'available'),
         purpose,
         operator: present.operator,
         witnesses,
@@ -140,6 +147,17 @@ async function verify(session: Session, options: VerifyOptions): Promise<Verific
     else brought.whole.fill(0);
     passphrase?.fill(0);
   }
+}
+
+/** This command always reconstructs the key, because `keys verify-share` is for single shares. */
+function announceTest({ terminal }: Session, host: EscrowRegisterHost, key: string, version: number): CeremonyGoal {
+  const [strongest] = planCeremony(host, key, version).tests;
+  if (terminal.interactive && strongest !== undefined) terminal.progress(strongest.description);
+  return strongest?.goal ?? 'L3';
+}
+
+function goalOf({ backups, canary }: VerifyOptions): CeremonyGoal {
+  return backups === true || canary.length > 0 ? 'L4' : 'L3';
 }
 
 async function readKeyMaterial(
@@ -235,9 +253,7 @@ function documentOf({ record, sha256 }: VerificationOutcome) {
 
 function printVerified({ terminal }: Session, { record }: VerificationOutcome): void {
   const mark = (isGood: boolean): string => (isGood ? terminal.paint('green', '✓') : terminal.paint('red', '✕'));
-  terminal.line(
-    `${mark(record.ok)} ${capitalize(record.result)}${record.level === null ? '' : ` (Level ${record.level})`}`,
-  );
+  terminal.line(`${mark(record.ok)} ${capitalize(record.result)}`);
   for (const { label, slot, result, detail } of record.shares)
     terminal.line(
       `  ${result === 'no-commitment' ? terminal.paint('amber', '!') : mark(result === 'match')} ${label}${slot === null ? '' : `, ${slot}`}: ${detail}`,

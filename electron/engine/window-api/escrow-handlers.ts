@@ -4,6 +4,7 @@ import type { CeremonyView, EscrowView } from '../../contract/escrow-register.ts
 import { EngineError } from '../../contract/errors.ts';
 import type { METHODS } from '../../contract/methods.ts';
 import { Ceremony } from '../keys/register/ceremony.ts';
+import { planCeremony } from '../keys/register/ceremony-plan.ts';
 import {
   setCustodianAway,
   recordShareLost,
@@ -129,6 +130,7 @@ export class EscrowHandlers {
         return ceremony.view();
       };
     return {
+      'escrow.ceremony.plan': ({ key, version }) => planCeremony(this.#host, key, version),
       'escrow.ceremony.start': (request) => this.#start(request),
       'escrow.ceremony.bag': act((ceremony, { x, bag, seal, photo }) => ceremony.recordBag(x, { bag, seal, photo })),
       'escrow.ceremony.share': act((ceremony, { x, bytes, passphrase }) => ceremony.enterShare(x, bytes, passphrase)),

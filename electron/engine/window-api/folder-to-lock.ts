@@ -12,7 +12,7 @@ import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
  * on earlier ones.
  */
 const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
-  ...(['home.view', 'drill.calendar', 'task.list', 'task.cancel', 'task.dismiss'] as const),
+  ...(['home.view', 'drill.calendar', 'drill.export', 'task.list', 'task.cancel', 'task.dismiss'] as const),
   ...(['demo.open', 'demo.break', 'shop.open', 'shop.continue'] as const), // These lock the demo's folder themselves.
   ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look'] as const),
   ...(['runbook.identify', 'runbook.templates'] as const),
@@ -24,7 +24,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['prove.accept', 'prove.starter', 'timer.view', 'timer.set', 'timer.remove'] as const),
   ...(['add.view', 'add.scan', 'add.edit', 'add.backups', 'add.confirm', 'add.close'] as const),
   ...(['add.select', 'add.edit-all', 'add.token', 'add.ignore', 'add.nightly', 'add.without-source'] as const),
-  ...(['escrow.view', 'escrow.network', 'escrow.samples', 'escrow.ceremony.abort'] as const),
+  ...(['escrow.view', 'escrow.network', 'escrow.samples', 'escrow.ceremony.plan', 'escrow.ceremony.abort'] as const),
   ...(['escrow.card', 'escrow.write', 'escrow.report', 'escrow.system-backups'] as const),
   ...(['sheets.programs', 'sheets.sample', 'sheets.split', 'sheets.forget'] as const),
   ...(['kit.view', 'kit.look', 'kit.signer', 'outage.view', 'finding.plan'] as const),

@@ -16,7 +16,10 @@ import { readLinkedFacts } from '../features/status/linked-facts.ts';
 import { viewParticipants } from '../recovery/run/state/tabletop/view-exercise.ts';
 import type { Greeting, HomeView } from '../../contract/home.ts';
 import type { DataFolderOptions } from '../data-folder/open/folder-options.ts';
-import { createExerciseCalendar } from '../data-folder/exercises/calendar.ts';
+import type { ExerciseCalendar } from '../../contract/drill.ts';
+import { writeReport } from '../reports/run-report/write-report.ts';
+import { renderCalendarFile } from '../data-folder/exercises/calendar-file.ts';
+import { createExerciseCalendar, listCalendarDates } from '../data-folder/exercises/calendar.ts';
 import { listDueExercises } from '../data-folder/exercises/due-drills.ts';
 import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
 import { readTimer } from '../data-folder/open/read-timer.ts';
@@ -291,15 +294,21 @@ export class ConsoleEngine implements PageEngine {
     });
   }
 
+  #calendar(): ExerciseCalendar {
+    const runbooks = this.#folders.real.library.inUse.runbooks();
+    const runs = this.#folders.listRunSummaries();
+    return createExerciseCalendar(runbooks, runs, this.#options.clock.now(), this.#escrow.view());
+  }
+
   #createReadHandlers() {
     const { real } = this.#folders;
     return {
-      'drill.calendar': () =>
-        createExerciseCalendar(
-          real.library.inUse.runbooks(),
-          this.#folders.listRunSummaries(),
-          this.#options.clock.now(),
-        ),
+      'drill.calendar': () => this.#calendar(),
+      'drill.export': ({ path }) => {
+        const now = this.#options.clock.now();
+        writeReport(path, renderCalendarFile(listCalendarDates(this.#calendar(), now), now));
+        return { path };
+      },
       'home.view': async () => this.#home(),
       'runbook.list': () => {
         const hidesExamples = areExamplesHidden(real.dataDir);

@@ -35,7 +35,7 @@ export interface ScreenParams {
   /** Without a source, it asks for a plan to import. Closing it returns to `from`. */
   editor: { source?: EditorSource; from?: Route };
   findings: object;
-  escrow: { id: string | null };
+  escrow: { id: string | null; ceremonyFor?: number }; // Opens the ceremony form for that key version.
   ceremony: object;
   'make-escrow': { key: string | null; as: 'new' | 'rotate' | 'reshare' | 'finish' };
   reports: object;

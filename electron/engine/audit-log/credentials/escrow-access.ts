@@ -26,7 +26,7 @@ export type FoundSecret = Extract<SecretSourceResult, { kind: 'found' }>;
 
 export interface EscrowAccess {
   /**
-   * Reconstructs the key from a quorum of share files, verifies it against its public hash and records the
+   * Reconstructs the key from a quorum of share files, verifies it against its fingerprint and records the
    * verification.
    * @throws EngineError `bad` if the shares do not reconstruct the key, or `refused` or `not-found` if a file is
    * unreadable. In `check` mode, these are returned as the reason for an absent secret instead.

@@ -1,10 +1,18 @@
-/** Builds the exercise schedule and past results from runbooks and runs. No side effects. */
-import { capitalize } from '../../../contract/wording.ts';
-import type { ExerciseCalendar, DrillResult, TriggeredExercise, ScheduledExercise } from '../../../contract/drill.ts';
+/** Builds the exercise schedule and past results from runbooks, runs and escrowed keys. No side effects. */
+import { capitalize, DAY_MS } from '../../../contract/wording.ts';
+import {
+  type CalendarEntry,
+  type ExerciseCalendar,
+  type DrillResult,
+  type TriggeredExercise,
+  type ScheduledExercise,
+  sortByDueDate,
+} from '../../../contract/drill.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod, optionalSeconds } from '../../../contract/scalars.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
+import { type KeySchedule, listDueCeremonies } from './due-ceremonies.ts';
 import { describeExercise, listDueExercises, findLastExercise, isEmulatedRun } from './due-drills.ts';
 import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
 import { isPassed } from '../../../contract/tabletop/result.ts';
@@ -25,10 +33,12 @@ export function createExerciseCalendar(
   runbooks: readonly Runbook[],
   runs: readonly RunSummary[],
   now: number,
+  keys: KeySchedule = { keys: [], history: [] },
 ): ExerciseCalendar {
   const all = withParts(runbooks);
   return {
     drills: listDueExercises(runbooks, runs, now),
+    ceremonies: listDueCeremonies(keys),
     after_events: all.flatMap((runbook) => eventExercises(runbook, runs)),
     results: [...all.flatMap((runbook) => results(runbook, runs)), ...runs.flatMap(ofTabletop)].sort((a, b) =>
       compareCodeUnits(b.at, a.at),
@@ -36,26 +46,31 @@ export function createExerciseCalendar(
   };
 }
 
-export interface ExerciseDate {
-  at: string;
-  drill: ScheduledExercise;
-}
+export const DEFAULT_DAYS_AHEAD = 365;
 
 /**
- * Returns all due dates up to `until` (Unix time in milliseconds), in order. An overdue exercise is listed on its
- * missed date and again one period after `now`, because it cannot be held before `now`.
+ * Repeats each exercise for all its due dates in the next `days`, in order. An overdue exercise is listed on its missed
+ * date and again one period after `now`, because it cannot be held before `now`. A ceremony is not repeated, because
+ * its next date depends on who attends.
  */
-export function listExerciseDates(drills: readonly ScheduledExercise[], now: number, until: number): ExerciseDate[] {
-  return drills
-    .flatMap((drill) => datesOf(drill, now, until))
-    .sort((a, b) => compareCodeUnits(a.at, b.at) || compareCodeUnits(a.drill.runbook, b.drill.runbook));
+export function listCalendarDates(
+  { drills, ceremonies }: ExerciseCalendar,
+  now: number,
+  days = DEFAULT_DAYS_AHEAD,
+): CalendarEntry[] {
+  const until = now + days * DAY_MS;
+  return sortByDueDate(
+    drills.flatMap((drill) => datesOf(drill, now, until)),
+    // A yearly ceremony can be 366 days ahead, and the default period must not drop it.
+    ceremonies.filter(({ at }) => days >= DEFAULT_DAYS_AHEAD || Date.parse(at) <= until),
+  );
 }
 
-function datesOf(drill: ScheduledExercise, now: number, until: number): ExerciseDate[] {
-  const dates: ExerciseDate[] = [];
+function datesOf(drill: ScheduledExercise, now: number, until: number): ScheduledExercise[] {
+  const dates: ScheduledExercise[] = [];
   let at = new Date(drill.at);
   while (at.getTime() <= until) {
-    dates.push({ at: at.toISOString(), drill });
+    dates.push({ ...drill, at: at.toISOString() });
     at = addPeriod(at.getTime() < now ? new Date(now) : at, drill.every);
   }
   return dates;

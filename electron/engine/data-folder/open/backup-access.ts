@@ -8,6 +8,7 @@ import type { SecretStore } from '../../base/secrets/secret.ts';
 import { hexOfBinaryKey } from '../../keys/verify/key-spellings.ts';
 import type { BackupAccess, KeyToTry } from '../../keys/register/backup-access.ts';
 import { missPlace, viewBackupsAt } from '../../backups/key-trial/try-key.ts';
+import { listCanaries } from './system-canaries.ts';
 import { listSystemBackups } from './system-backups.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 import {
@@ -24,6 +25,7 @@ import { listVaultSnapshots } from './vault-snapshots.ts';
 export function createBackupAccess(folder: () => AccessSources): BackupAccess {
   return {
     listSystemBackups: () => listSystemBackups(folder()),
+    listCanaries: (key) => listCanaries(folder(), key),
     async findBackups(place) {
       const system = findSystemBackup(folder(), place);
       const { found } = await withSecretsOf(folder(), system, (secrets) =>

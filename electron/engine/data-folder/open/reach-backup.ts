@@ -1,4 +1,4 @@
-/** Reaches a backup set for a key test. A system's backup has its own secrets, and may have further locations. */
+/** Reaches a backup for a key test. A system's backup has its own secrets, and may have further locations. */
 import type { ChainStep } from '../../../contract/escrow-register.ts';
 import { escrowSourcesOf } from '../../../contract/front-matter.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';

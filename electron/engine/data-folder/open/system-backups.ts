@@ -1,4 +1,4 @@
-/** Exposes the backups of the user's systems and runbooks as backup sets for the escrow register. */
+/** Exposes the backups of the user's systems and runbooks to the escrow register. */
 import { existsSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { nullIfRefused } from '../../../contract/errors.ts';
@@ -25,11 +25,15 @@ export interface PlacedSystemBackup extends SystemBackup {
   vaultRequest: StageRequest | undefined;
 }
 
-export function listSystemBackups(folder: SystemSources): PlacedSystemBackup[] {
-  return folder.library
+export function listOwnRunbooks({ library }: SystemSources): Runbook[] {
+  return library
     .list()
     .filter((entry) => !isExample(entry) && entry.signature.state !== 'altered')
-    .flatMap(({ runbook }) => (runbook === null ? [] : backupsOfRunbook(folder, runbook)));
+    .flatMap(({ runbook }) => runbook ?? []);
+}
+
+export function listSystemBackups(folder: SystemSources): PlacedSystemBackup[] {
+  return listOwnRunbooks(folder).flatMap((runbook) => backupsOfRunbook(folder, runbook));
 }
 
 function backupsOfRunbook(folder: SystemSources, runbook: Runbook): PlacedSystemBackup[] {

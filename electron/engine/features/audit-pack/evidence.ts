@@ -19,6 +19,7 @@ export type EvidenceReport =
   | { kind: 'run'; id: string; revision?: number }
   | { kind: 'incident'; id: string }
   | { kind: 'verification'; id: string }
+  | { kind: 'read-back' }
   | { kind: 'none'; reason: string };
 
 export interface Evidence extends Pick<RecordedTest, 'at' | 'system' | 'title' | 'result' | 'detail' | 'not_counted'> {

@@ -73,7 +73,7 @@ function createReportAdder(
   const { reports, escrow } = folder;
   const runbooks = folder.library.runbooks();
   const library = { runbooks: () => runbooks };
-  const render = (report: EvidenceReport): string | { reason: string } => {
+  const render = (report: EvidenceReport): string | Included => {
     switch (report.kind) {
       case 'restore-test':
         return sign(restoreTestPaper({ library }, report.proof));
@@ -91,6 +91,8 @@ function createReportAdder(
         const { text, unsigned } = reports.fileOfRun(report.id, 'html', report.revision);
         return unsigned === null ? text : LOST;
       }
+      case 'read-back':
+        return { isListed: true };
       case 'none':
         return { reason: report.reason };
     }

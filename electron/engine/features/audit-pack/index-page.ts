@@ -13,8 +13,8 @@ import { resultMark } from '../year/year-page.ts';
 import { SECTION_OF_TEST, SECTIONS, type Grouping, type Section, type SelectedEvidence } from './evidence.ts';
 import { Grade, nameResult } from '../../../contract/results.ts';
 
-/** A file in the pack, or the reason why there is none. */
-export type Included = { path: string } | { reason: string };
+/** A file in the pack, the reason why there is none, or an entry that needs only its row in the index. */
+export type Included = { path: string } | { reason: string } | { isListed: true };
 export type IndexedEvidence = SelectedEvidence & { file: Included };
 
 export interface PackIndex {
@@ -46,6 +46,7 @@ export function listAbsent({ summary, documents, evidence, grouping }: PackIndex
   const grouped = countTests(evidence) - evidence.length;
   const withoutReport = countTests(evidence.filter(({ file }) => 'reason' in file));
   const unsigned = evidence.filter(({ file, signers }) => 'path' in file && signers?.length === 0).length;
+  const readBacks = evidence.filter(({ file }) => 'isListed' in file).length;
   const examples = summary.tests.filter(({ not_counted }) => not_counted === 'example').length;
   const counted = (count: number, one: string, many: string): string[] =>
     count === 0 ? [] : [pluralize(count, one, many)];
@@ -60,6 +61,9 @@ export function listAbsent({ summary, documents, evidence, grouping }: PackIndex
     ),
     ...counted(withoutReport, 'entry has', 'entries have').map(
       (subject) => `${subject} no report. The lists give each reason.`,
+    ),
+    ...counted(readBacks, 'passed read-back of a single share is', 'passed read-backs of single shares are').map(
+      (subject) => `${subject} only listed in this index. The sender can export any record.`,
     ),
     ...counted(unsigned, 'run report lacks', 'run reports lack').map(
       (subject) => `${subject} personal signatures. Like the test reports, each is signed only by the device key.`,
@@ -123,7 +127,7 @@ function contentsOfSection({ tests }: YearReport, name: Section, rows: readonly 
 }
 
 /**
- * Counts the summary's tests instead of the rows, because one test can have several reports: a read-back has one for
+ * Counts the summary's tests instead of the rows, because one test can have several rows: a read-back has one for
  * each share sheet, and a run has its signed revision and a later draft.
  */
 function countResults(own: readonly RecordedTest[], entries: number): Element {

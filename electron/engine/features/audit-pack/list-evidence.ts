@@ -79,17 +79,25 @@ function incidentsWithoutRun({ folder, exampleIds }: YearSources): Evidence[] {
 
 function verifications(folder: DataFolderReader): Evidence[] {
   const { history } = folder.escrow().view;
+  const ceremonies = new Set(
+    [...folder.journal.events({ types: ['escrow.ceremony'] })].map(({ data }) => CeremonyBegunEvent.parse(data).id),
+  );
   return history.toReversed().map((row): Evidence => {
     const { id, at, key, version, signatures } = row;
+    const result = judgeVerification(row);
+    // Its row says all that its report would. A failure or a signature deserves the full record.
+    const isReadBack = row.level === 'L1' && result === 'passed' && signatures.length === 0 && !ceremonies.has(id);
     return {
       section: 'keys',
       at,
       system: key,
-      title: `Verification of key ${key}, version ${version}`,
-      result: judgeVerification(row),
+      title: isReadBack
+        ? `Read-back of one share (verification ${id})`
+        : `Verification of key ${key}, version ${version}`,
+      result,
       detail: describeVerification(row),
       not_counted: null,
-      report: { kind: 'verification', id },
+      report: isReadBack ? { kind: 'read-back' } : { kind: 'verification', id },
       ...(signatures.length === 0 ? {} : { signers: signatures.filter(({ holds }) => holds).map(({ name }) => name) }),
     };
   });

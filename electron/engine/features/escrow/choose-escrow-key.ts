@@ -13,7 +13,7 @@ import { proveKey } from '../../keys/quorum/ask-quorum.ts';
 import type { ShareInput } from '../../keys/quorum/quorum.ts';
 import { inspectNetwork } from '../../keys/register/network.ts';
 import { type RegisteredKey, currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
-import { type EscrowRegisterHost, requireKey } from '../../keys/register/register.ts';
+import { type EscrowRegisterHost, requireKey, viewEscrowKey } from '../../keys/register/register.ts';
 import { obtainVerifiedKey, wholeFormat } from '../../keys/register/verify.ts';
 import { trySheet } from '../../keys/sheet/read-sheet.ts';
 import { KEY_FILE, type RestoreInstructions } from '../../keys/sheet/sheet-content.ts';
@@ -94,6 +94,7 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
     const warnings = place !== null && isInUse ? await requireOpens(host, place, secret, controls) : [];
     if (backup === null)
       warnings.push('Blackstart has not seen a backup, so the share sheets only include generic restore commands.');
+    warnings.push(...warnOfExposure(host, choice));
     const wrapping = warnOfWrapping(secret);
     return {
       key: choice.key,
@@ -113,6 +114,12 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
   }
 }
 
+/** New shares of the same key do not help once outsiders can reconstruct it. */
+function warnOfExposure({ journal, clock }: EscrowRegisterHost, { key, as }: KeyChoice): string[] {
+  const alarms = as === 'reshare' ? (viewEscrowKey(journal, key, clock.now())?.alarms ?? []) : [];
+  return alarms.filter(({ remedy }) => remedy === 'rotate').map(({ words }) => toSentence(words));
+}
+
 async function findKitSigner({ dataDir, journal }: DataFolder, secret: Buffer): Promise<string | undefined> {
   const recipient = snapshotRecipient(dataDir);
   return recipient !== null && (await findIdentity(secret, recipient)) !== null ? journal.device.vkey : undefined;
@@ -130,7 +137,7 @@ async function chooseSnapshotKey(folder: DataFolder, choice: KeyChoice): Promise
     advice: 'Each snapshot is a folder under snapshots/systems. In it, extract the configuration:',
     commands: [`mkdir config && age --decrypt -i ${KEY_FILE} ${SEALED_FILES.files} | tar -x -C config`],
   };
-  return { ...chosen, restore, opensKit: true, warnings: [] };
+  return { ...chosen, restore, opensKit: true, warnings: warnOfExposure(folder.escrow.host, choice) };
 }
 
 /** Returns the enrolled key that is being reshared or rotated, or null for a new key. */

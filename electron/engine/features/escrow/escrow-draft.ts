@@ -3,7 +3,7 @@
  * unchanged.
  */
 import { EngineError } from '../../../contract/errors.ts';
-import { NO_CUSTODY } from '../../../contract/escrow-register.ts';
+import { type Custody, NO_CUSTODY } from '../../../contract/escrow-register.ts';
 import { MAX_SHEETS, type SheetLayout, type SheetTarget } from '../../../contract/escrow-sheets.ts';
 import { KEY_LINE_DIGITS, SHARE_LINE_DIGITS } from '../../../contract/sheet-lines.ts';
 import { createHash } from 'node:crypto';
@@ -16,6 +16,7 @@ import {
   type EnrolmentDetails,
   type EnrolmentResult,
 } from '../../keys/register/enroll.ts';
+import { currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
 import { type EscrowRegisterHost, toEscrowEvent } from '../../keys/register/register.ts';
 import { requireFolderForSheets, sendToPrinter, writeToFolder } from '../../keys/sheet/print-sheets.ts';
 import { type SheetContent, sheetContent, type SheetSecret } from '../../keys/sheet/sheet-content.ts';
@@ -150,12 +151,17 @@ export class EscrowDraft {
     const sets = (backups === null ? [] : [backups]).map(({ at, ...options }) =>
       checkBackupSet({ ...options, samples: at }, before?.sets),
     );
+    const earlier = before === null ? [] : [...currentGeneration(currentVersion(before)).shares.values()];
+    const custodyOf = (custodian: string, at: number): Custody => {
+      const { role, deputy } = earlier.find(({ custody }) => custody?.custodian === custodian)?.custody ?? NO_CUSTODY;
+      return { ...NO_CUSTODY, custodian, role, deputy, place: locations?.[at] ?? null };
+    };
     const alongside: EnrolmentDetails['alongside'] = (place) => [
       ...people.map((custodian, at) =>
         toEscrowEvent('escrow.custody', {
           ...place,
           x: at + 1,
-          custody: { ...NO_CUSTODY, custodian, place: locations?.[at] ?? null },
+          custody: custodyOf(custodian, at),
           by,
         }),
       ),

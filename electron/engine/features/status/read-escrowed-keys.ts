@@ -35,7 +35,8 @@ function findFailure(register: ReturnType<typeof readRegister>, view: EscrowKeyV
   const alarm = view.alarms.find(({ kind, severity }) => severity === 'bad' && FAILURES.has(kind));
   const last = register.verifications.findLast(({ key, quorum }) => key === view.key && quorum !== null);
   const isOfCurrentShares = last?.version === current.version && last.generation === current.generation;
-  return alarm?.words ?? (isOfCurrentShares && !last.ok ? `The last ceremony failed. ${last.result}` : null);
+  if (alarm !== undefined || !isOfCurrentShares || last.ok) return alarm?.words ?? null;
+  return `The last ceremony ${last.is_untested === true ? 'did not verify the key' : 'failed'}. ${last.result}`;
 }
 
 function toPaperKey({ key, alarms, opens_kit: opensKit }: EscrowKeyView, version: KeyVersionView): PaperKey {

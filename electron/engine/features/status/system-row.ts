@@ -334,7 +334,7 @@ function latestBackup(reports: readonly ReadinessReport[]): SystemRow['backup'] 
 }
 
 /**
- * Reports only L4 (the key decrypts a sample of this backup). L3 (the key matches its public hash) and lower are not
+ * Reports only L4 (the key decrypts a sample of this backup). L3 (the key matches its fingerprint) and lower are not
  * shown.
  */
 function keyLevel(reports: readonly ReadinessReport[]): SystemRow['key'] {

@@ -11,7 +11,7 @@ import { NOBODY } from './testers.ts';
 
 export interface KeyVerification extends Pick<
   VerificationRow,
-  'id' | 'at' | 'key' | 'version' | 'ok' | 'in_doubt' | 'result'
+  'id' | 'at' | 'key' | 'version' | 'ok' | 'in_doubt' | 'is_untested' | 'result'
 > {
   /** The operator and those who signed. */
   people: string[];

@@ -1,5 +1,5 @@
 /**
- * Computes the commitments (public hashes) of shares and keys. See docs/dev/spec/keys.md for the format. Runs only in the
+ * Computes the commitments (fingerprints) of shares and keys. See docs/dev/spec/keys.md for the format. Runs only in the
  * escrow child.
  */
 import { createHash, hkdfSync, randomBytes, scryptSync, timingSafeEqual } from 'node:crypto';

@@ -31,7 +31,7 @@ export function commitShares(source: ShareSource, asked: CommitmentMethod | null
     const method = asked ?? commitmentMethodFor(secret);
     if (method === 'sha256' && secret.length < MIN_GENERATED_KEY_BYTES)
       return refuse(
-        'the key is too short for SHA-256 public hashes, which would allow its shares to be guessed: use scrypt',
+        'the key is too short for SHA-256 fingerprints, which would allow its shares to be guessed: use scrypt',
       );
     const shares = usable.map(({ share, index }) => ({
       index,

@@ -60,8 +60,8 @@ function judge(opened: OpenedKey, commitment: KeyCheckMessage['keyCommitment']):
   if (opened.authentic)
     return {
       state: 'self-proven',
-      detail: 'the key is usable, but there is no public hash to verify it against',
+      detail: 'the key is usable, but there is no fingerprint to verify it against',
       facts,
     };
-  return { state: 'unproven', detail: 'there is no public hash to verify the key against', facts };
+  return { state: 'unproven', detail: 'there is no fingerprint to verify the key against', facts };
 }

@@ -201,7 +201,7 @@ async function combined<S extends Share>(
   const used = picked.map(({ index }) => index).sort((a, b) => a - b);
   const matches = commitment !== null && keyMatches(secret, commitment);
   const doubt = matches ? null : (scheme.doubt?.(shares) ?? null);
-  const unproven = `a key was reconstructed, but there is no public hash to verify it against${doubt === null ? '' : `; ${doubt}`}`;
+  const unproven = `a key was reconstructed, but there is no fingerprint to verify it against${doubt === null ? '' : `; ${doubt}`}`;
   if (commitment === null) return { secret, key: { state: 'unproven', detail: unproven, facts }, used, bad: [] };
   if (matches)
     return { secret, key: { state: 'match', detail: 'the shares reconstruct the enrolled key', facts }, used, bad: [] };
@@ -261,7 +261,7 @@ export function acceptSampleProof(key: KeyVerdict, proofs: readonly NamedRestore
     proofs.every(({ proof }) => proof.verdict === 'opens') &&
     proofs.some(({ proof }) => proof.strength === 'authenticated');
   return proven
-    ? { ...key, state: 'self-proven', detail: 'there is no public hash, but the key decrypts an authenticated sample' }
+    ? { ...key, state: 'self-proven', detail: 'there is no fingerprint, but the key decrypts an authenticated sample' }
     : key;
 }
 

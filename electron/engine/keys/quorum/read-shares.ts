@@ -74,7 +74,7 @@ export function parseShares<S extends Share>(
     const generation =
       entry.verdict.matched === null ? newest : (commitments[entry.verdict.matched]?.generation ?? newest);
     if (generation === newest) return entry;
-    const detail = `it belongs to generation ${generation}, which was superseded by generation ${newest}`;
+    const detail = 'it was superseded when the key was re-split';
     return { ...entry, verdict: { ...entry.verdict, fault: shareFault('mixed-set', detail) } };
   });
 }

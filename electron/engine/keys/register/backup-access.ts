@@ -2,6 +2,7 @@
 import type { VaultSecretName } from '../../../contract/vault.ts';
 import type { ChainStep, BackupsInSet, BackupLocationOptions, SampleProof } from '../../../contract/escrow-register.ts';
 import type { RegisteredBackupSet } from './events.ts';
+import type { SampleTrial } from './trials.ts';
 
 export interface BackupPlace extends BackupLocationOptions {
   /** A file, pattern, folder, repository or URL. */
@@ -53,6 +54,8 @@ export interface VaultSnapshot {
 
 export interface BackupAccess {
   listSystemBackups(): SystemBackup[];
+  /** Lists the canaries that runbooks keep for an escrowed key, if their files are on this laptop. */
+  listCanaries(key: string): SampleTrial[];
   /** Lists backups without decrypting them. Unreachable locations are reported in `lacks`. */
   findBackups(place: BackupPlace): Promise<BackupsInSet>;
   /**

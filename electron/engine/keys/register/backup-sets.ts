@@ -1,4 +1,4 @@
-/** Manages the backup sets of a key, both those registered by a user and those of systems that declare the key. */
+/** Manages the backups of a key, both those registered by a user and those of systems that declare the key. */
 import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { KeyRoute, SystemBackup } from './backup-access.ts';
@@ -39,7 +39,7 @@ export function checkBackupSet(set: NewBackupSet, sets: RegisteredKey['sets'] = 
   if (!read.success)
     throw new EngineError(
       'usage',
-      `Invalid backup set: ${read.error.issues[0]?.path.join('.') ?? ''} ${read.error.issues[0]?.message ?? ''}.`,
+      `Invalid backup: ${read.error.issues[0]?.path.join('.') ?? ''} ${read.error.issues[0]?.message ?? ''}.`,
       { hint: 'Correct this value.' },
     );
   const { samples, oldest, newest } = read.data;
@@ -72,11 +72,9 @@ function idForPlace({ samples, newest, stanza }: NewBackupSet, sets: RegisteredK
 export function removeBackupSet(host: EscrowRegisterHost, key: string, set: string, reason: string, by: string): void {
   const { sets, versions } = requireKey(host.registerState(), key);
   if (!sets.has(set) && !versions.some(({ tried }) => tried.has(set)))
-    throw new EngineError('not-found', `Key ${key} has no backup set "${set}".`, {
+    throw new EngineError('not-found', `Key ${key} has no backup "${set}".`, {
       hint:
-        sets.size === 0
-          ? 'No backup sets are registered.'
-          : `Available backup sets: ${[...sets.keys()].sort().join(', ')}.`,
+        sets.size === 0 ? 'No backups are registered.' : `Available backups: ${[...sets.keys()].sort().join(', ')}.`,
     });
   host.journal.append(toEscrowEvent('escrow.set-removed', { key, set, reason, by }));
 }
@@ -88,7 +86,7 @@ export function routeTo({ routes, needsKit }: SystemBackup, { key, opensKit }: R
   return routes.get(key) ?? (opensKit && needsKit ? { by: 'kit' } : undefined);
 }
 
-/** Returns a copy of the register in which each key also has the backup sets of the systems that declare it. */
+/** Returns a copy of the register in which each key also has the backups of the systems that declare it. */
 export function withSystemSets(
   register: EscrowRegisterState,
   listSystemBackups: () => readonly SystemBackup[],

@@ -96,7 +96,7 @@ function check(key: EscrowKeyView, version: KeyVersionView, share: ShareRow): El
           h('code', `blackstart keys verify --key ${key.key} --secret-file FILE`),
         ]),
         h('li', [
-          'Blackstart reports whether the key matches. Public hash of this key, as words: ',
+          'Blackstart reports whether the key matches. Fingerprint of this key, as words: ',
           h('span', { class: 'words' }, version.words ?? 'not enrolled'),
         ]),
       ]),
@@ -106,11 +106,11 @@ function check(key: EscrowKeyView, version: KeyVersionView, share: ShareRow): El
     h('h2', 'Verify this share (no other shares required)'),
     h('ol', [
       h('li', [
-        'Ask the issuer of this card for the FILE with the public hashes of the shares. On any laptop with Blackstart, run this command and type the share: ',
+        'Ask the issuer of this card for the FILE with the fingerprints of the shares. On any laptop with Blackstart, run this command and type the share: ',
         h('code', 'blackstart keys verify-share --public-hashes FILE --share -'),
       ]),
       h('li', [
-        'Blackstart reports whether the share matches. Public hash of this share, as words: ',
+        'Blackstart reports whether the share matches. Fingerprint of this share, as words: ',
         h('span', { class: 'words' }, share.words ?? 'not enrolled'),
       ]),
     ]),

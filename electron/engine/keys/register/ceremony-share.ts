@@ -28,7 +28,7 @@ export function slotOf(version: KeyVersion, x: number): string {
   return currentGeneration(version).shares.get(x)?.slot ?? `share ${x}`;
 }
 
-/** The results of a share that matches a public hash, so that its number is certain. */
+/** The results of a share that matches a fingerprint, so that its number is certain. */
 const IDENTIFIED: ReadonlySet<ShareResult> = new Set(['match', 'superseded', 'destroyed']);
 
 export function judgeEnteredShare(

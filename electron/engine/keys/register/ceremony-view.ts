@@ -1,5 +1,13 @@
 /** Builds the ceremony view shown in the window and the terminal. */
-import { type CeremonyView, usesBags, type VerificationPurpose } from '../../../contract/escrow-register.ts';
+import {
+  type CeremonyGoal,
+  type CeremonyShare,
+  type CeremonyView,
+  GoneShareState,
+  isAwaited,
+  usesBags,
+  type VerificationPurpose,
+} from '../../../contract/escrow-register.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { slotOf, type ShareStep } from './ceremony-share.ts';
 import { shareRows } from './quorum-view.ts';
@@ -11,7 +19,7 @@ export interface CeremonyRequest {
   key: string;
   version?: number | undefined;
   purpose: VerificationPurpose;
-  goal: 'L1' | 'L3' | 'L4';
+  goal: CeremonyGoal;
   operator: string | null;
   witnesses: readonly string[];
 }
@@ -34,6 +42,20 @@ export function viewCeremony(facts: CeremonyFacts, registerState: EscrowRegister
   const { enrolled, generation } = currentGeneration(version);
   const rows = new Map(shareRows(registerState, version, now).map((row) => [row.x, row]));
   const hasBags = usesBags([...rows.values()]);
+  const shares = [...facts.steps].map(([x, { isMixedUp: _isMixedUp, ...step }]): CeremonyShare => {
+    const row = rows.get(x);
+    const { custody = null, last = null, next_due = null } = row ?? {};
+    const gone = GoneShareState.safeParse(row?.state).data;
+    return {
+      x,
+      slot: slotOf(version, x),
+      custody,
+      ...step,
+      gone,
+      last: last && { at: last.at, ok: last.ok },
+      next_due,
+    };
+  });
   return {
     id,
     key: key.key,
@@ -56,32 +78,30 @@ export function viewCeremony(facts: CeremonyFacts, registerState: EscrowRegister
     uses_bags: hasBags,
     network,
     entered,
-    shares: [...facts.steps].map(([x, { isMixedUp: _isMixedUp, ...step }]) => {
-      const { custody = null, last = null, next_due = null } = rows.get(x) ?? {};
-      return { x, slot: slotOf(version, x), custody, ...step, last: last && { at: last.at, ok: last.ok }, next_due };
-    }),
+    shares,
     agreement: findings?.agreement ?? null,
     quorum: findings?.quorum ?? null,
     proofs: findings?.proofs ?? [],
     deviations: [...(findings?.deviations ?? []), ...facts.deviations],
     state,
-    next: nextStep(facts, hasBags),
+    next: nextStep(facts, shares, hasBags),
     verification: state === 'signing' || state === 'finished' ? id : null,
     delivered: [...facts.delivered],
   };
 }
 
 function nextStep(
-  { state, request, isWhole, version, entered, steps, findings }: CeremonyFacts,
+  { state, request, isWhole, version, entered, findings }: CeremonyFacts,
+  shares: readonly CeremonyShare[],
   hasBags: boolean,
 ): string | null {
-  const untouched = [...steps].find(([, step]) => step.state === 'waiting')?.[0];
+  const untouched = shares.find(isAwaited);
   const needed = currentGeneration(version).enrolled.threshold - entered;
   switch (state) {
     case 'open':
       if (isWhole) return 'Enter the key to verify it against the enrolled key.';
       if (request.goal === 'L1')
-        return untouched === undefined ? 'Finish and sign.' : `Check ${slotOf(version, untouched)}, or finish.`;
+        return untouched === undefined ? 'Finish and sign.' : `Check ${untouched.slot}, or finish.`;
       return needed > 0
         ? `${pluralize(needed, 'more share is', 'more shares are')} required to reconstruct the key.`
         : 'Reconstruct the key and verify it against the enrolled key.';

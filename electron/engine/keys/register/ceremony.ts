@@ -6,6 +6,7 @@
 import { capitalize, toSentence } from '../../../contract/wording.ts';
 import {
   type CeremonyView,
+  type GoneShareState,
   type NetworkStatus,
   ONLINE_BECAUSE,
   type SealState,
@@ -27,41 +28,27 @@ import {
   judgeEnteredShare,
   listMixUps,
 } from './ceremony-share.ts';
+import { recordCeremonyStart } from './ceremony-start.ts';
+import { listStandInCanaries } from './ceremony-plan.ts';
+import type { VerificationRequest } from './verified-shares.ts';
 import { type CeremonyRequest, viewCeremony } from './ceremony-view.ts';
 import { newEscrowRecordId } from './enroll.ts';
 import { type RegisteredKey, type KeyVersion, currentGeneration } from './register-state.ts';
-import { inspectNetwork, withoutAddresses } from './network.ts';
+import { inspectNetwork } from './network.ts';
 import { requireDualControl } from './require-people.ts';
 import { recordVerification, signVerification, type VerificationFindings } from './record-verification.ts';
 import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
 import { examineEnrolledKey, requireVerifiableOffline, toShareSet, wholeKeyResult } from './verify.ts';
-import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 
 /** Shares are wiped from memory after this much idle time. */
 const IDLE_MS = 60 * 60_000;
 const PHOTO_BYTES = 20 * 1024 * 1024;
-
-/** Bringing several shares together counts as a ceremony. Its start is recorded before the first share is checked. */
-export function recordCeremonyStart(
-  { journal }: EscrowRegisterHost,
-  version: KeyVersion,
-  { id, key, purpose, goal, witnesses, operator, network }: CeremonyRequest & { id: string; network: NetworkStatus },
-  before: readonly NewEvent[] = [],
-): void {
-  const started = toEscrowEvent('escrow.ceremony', {
-    id,
-    key,
-    version: version.version,
-    generation: currentGeneration(version).generation,
-    purpose,
-    goal,
-    witnesses: [...witnesses],
-    by: operator ?? 'not specified',
-    network: { off: network.off, words: withoutAddresses(network).words },
-  });
-  journal.appendAll([...before, started]);
-}
+const GONE_DETAILS: Readonly<Record<GoneShareState, string>> = {
+  lost: 'The share is recorded as lost.',
+  revoked: 'The custodian has left.',
+  destroyed: 'The share is recorded as destroyed.',
+};
 
 export class Ceremony {
   readonly id: string;
@@ -199,7 +186,7 @@ export class Ceremony {
     const { findings } = await examineEnrolledKey(this.#host, {
       ...this.#asked(),
       brought: { whole: bytes },
-      backups: this.#request.goal === 'L4',
+      ...this.#toDecrypt(),
       passphrase,
     });
     const { result, detail } = wholeKeyResult(findings.quorum);
@@ -271,7 +258,7 @@ export class Ceremony {
       const { findings } = await examineEnrolledKey(this.#host, {
         ...this.#asked(),
         brought: { shares: inputs },
-        backups: this.#request.goal === 'L4',
+        ...this.#toDecrypt(),
         ...(this.#passphrase === null ? {} : { passphrase: this.#passphrase }),
       });
       this.#journal(null, 'combined', findings.result, {});
@@ -316,7 +303,12 @@ export class Ceremony {
 
   /** Merges the quorum results, if any, with the results of the individual shares. */
   #allFindings(): VerificationFindings {
-    const seen = [...this.#steps].map(([x, step]) => toVerifiedShare(this.#version, this.#whole, x, step));
+    const { shares } = this.view();
+    const seen = [...this.#steps].map(([x, step]) => {
+      const gone = shares.find((share) => share.x === x)?.gone;
+      const detail = step.detail ?? (gone === undefined ? null : GONE_DETAILS[gone]);
+      return toVerifiedShare(this.#version, this.#whole, x, { ...step, detail });
+    });
     const given = seen.filter(({ result }) => result !== 'not-entered');
     const found = this.#findings;
     const allMatch = given.length > 0 && given.every(({ result }) => result === 'match');
@@ -491,6 +483,12 @@ export class Ceremony {
       id: this.id,
       beganAt: this.#beganAt,
     };
+  }
+
+  #toDecrypt(): Pick<VerificationRequest, 'trials' | 'backups'> {
+    if (this.#request.goal !== 'L4') return { trials: [], backups: false };
+    const trials = listStandInCanaries(this.#host, this.#key.key, this.#version.version);
+    return { trials, backups: trials.length === 0 };
   }
 
   #inputs(): ShareInput[] {

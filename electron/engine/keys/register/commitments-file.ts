@@ -1,5 +1,5 @@
 /**
- * The exported public hash file. It lets a custodian verify a share (L1) on the command line without the register or
+ * The exported fingerprint file. It lets a custodian verify a share (L1) on the command line without the register or
  * the laptop that stores it. The format is a signed note: `blackstart/escrow-commitments/v1` followed by one line of
  * JSON.
  */
@@ -40,7 +40,7 @@ export function formatCommitmentsFile(key: RegisteredKey, version: KeyVersion, n
   if (!scheme.success)
     throw new EngineError(
       'refused',
-      `Key ${key.key} was not split into shares (${enrolled.scheme}), so there are no public hashes to export for custodians.`,
+      `Key ${key.key} was not split into shares (${enrolled.scheme}), so there are no fingerprints to export for custodians.`,
       { hint: 'To verify the key itself, run: blackstart keys verify' },
     );
   const shares = version.generations
@@ -100,7 +100,7 @@ function parseBody(json: string): CommitmentsFile {
 }
 
 function refused(why: string): EngineError {
-  return new EngineError('refused', `Invalid public hash file: ${why}.`, {
+  return new EngineError('refused', `Invalid fingerprint file: ${why}.`, {
     hint: 'To export a new file, run: blackstart keys export --key ID -o FILE',
   });
 }

@@ -1,5 +1,5 @@
 /**
- * Copies keys, public hashes, custodians and backup sets to another laptop's register. Verifications are not copied,
+ * Copies keys, fingerprints, custodians and backups to another laptop's register. Verifications are not copied,
  * because that laptop did not witness them.
  */
 import { hash } from 'node:crypto';
@@ -26,7 +26,7 @@ type RegisterCopy = z.infer<typeof RegisterCopy>;
 
 const by = 'recovery kit';
 
-/** @param isPortable Returns false for a backup set that only exists on this laptop. */
+/** @param isPortable Returns false for a backup that only exists on this laptop. */
 export function formatRegisterCopy(
   journal: Pick<JournalReader, 'events' | 'blobs'>,
   isPortable: (set: RegisteredBackupSet) => boolean,
@@ -179,7 +179,7 @@ function chooseId(register: EscrowRegisterState, key: string, facts: readonly Co
   }
 }
 
-/** Returns whether each public hash in the fact equals the one that this laptop has, if it has one. */
+/** Returns whether each fingerprint in the fact equals the one that this laptop has, if it has one. */
 function compareWithOwn(register: EscrowRegisterState, id: string, fact: CopiedFact): boolean[] {
   if (fact.type !== 'escrow.enrolled' && fact.type !== 'escrow.shares') return [];
   const own = findGeneration(register, id, fact.data.version, fact.data.generation);

@@ -1,5 +1,5 @@
 /**
- * Pure functions that compute the matrix of key versions and backup sets (what was verified, how strongly and when) and
+ * Pure functions that compute the matrix of key versions and backups (what was verified, how strongly and when) and
  * the resulting alarms.
  */
 import { isRekeyed } from './replaced-keys.ts';
@@ -37,7 +37,7 @@ export function viewBackupSet({ id, title, answer, ...place }: RegisteredBackupS
 }
 
 export function backupSetsOf(key: RegisteredKey): BackupSetView[] {
-  // A system's backup set can only be edited in the system itself.
+  // A system's backup can only be edited in the system itself.
   const defined = [...key.sets.values()].map((set) => ({
     ...viewBackupSet(set),
     ...(set.id === set.system ? { definition: null } : {}),
@@ -107,7 +107,7 @@ export function otherKeyAlarms(key: RegisteredKey): EscrowAlarm[] {
   });
 }
 
-/** Returns the key's uses in restore tests, latest first, for a backup set or for a backup that is in no set. */
+/** Returns the key's uses in restore tests, latest first, for a registered backup or for another one. */
 function usesOf(key: RegisteredKey, { used }: KeyVersion, id: string): KeyUse[] {
   return [...used.values()]
     .filter((use) => isOfSet(key, id, use))

@@ -10,6 +10,7 @@ import {
   type EscrowRegisterState,
   currentGeneration,
   isOutstanding,
+  nameShares,
 } from './register-state.ts';
 import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
 
@@ -67,7 +68,7 @@ export function setCustody(
 function shareOf(generation: ShareGeneration, x: number): RegisteredShare {
   const found = generation.shares.get(x);
   if (found !== undefined) return found;
-  throw new EngineError('not-found', `Generation ${generation.generation} has no share ${x}.`, {
+  throw new EngineError('not-found', `Share ${x} is not one of ${nameShares(generation)}.`, {
     hint: `Available shares: ${[...generation.shares.keys()].sort((a, b) => a - b).join(', ')}.`,
   });
 }
@@ -116,7 +117,7 @@ export function recordShareLost(
     throw new EngineError(
       'refused',
       `Share ${x} of ${key} is already recorded as ${share.destroyed === null ? 'lost' : 'destroyed'}.`,
-      { hint: 'Check the share number and the generation.' },
+      { hint: 'Check the share number. For a share from before a re-split, add --generation.' },
     );
   if (!ShareLostEvent.shape.reason.safeParse(said.reason).success)
     throw new EngineError('usage', 'The reason is too long.', { hint: 'Use at most 500 characters.' });
@@ -128,8 +129,8 @@ export function recordShareLost(
 function requireGeneration(key: string, { version, generations }: KeyVersion, generation: number): ShareGeneration {
   const found = generations.find((one) => one.generation === generation);
   if (found !== undefined) return found;
-  throw new EngineError('not-found', `Version ${version} of ${key} has no generation ${generation}.`, {
-    hint: `Available generations: ${generations.map((one) => one.generation).join(', ')}.`,
+  throw new EngineError('not-found', `Version ${version} of ${key} has no shares for --generation ${generation}.`, {
+    hint: `Use ${generations.map((one) => `${one.generation} for ${nameShares(one)}`).join(', ')}.`,
   });
 }
 
@@ -186,7 +187,7 @@ export function recordSharesDestroyed(
   if (old.supersededAt === null && found.retired === null)
     throw new EngineError(
       'refused',
-      `Generation ${generation} of ${key} version ${found.version} is still in use. Destroying its shares would make the key unrecoverable.`,
+      `These are the current shares of ${key} version ${found.version}, which are still in use. Destroying them would make the key unrecoverable.`,
       {
         hint: 'For shares of an earlier version, add --key-version. Otherwise, re-split the key or retire the version first.',
       },

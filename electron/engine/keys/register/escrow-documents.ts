@@ -1,6 +1,4 @@
-/** Renders the exportable escrow documents: custodian cards, the calendar, public hashes and verification records. */
-import { createHash } from 'node:crypto';
-import ical, { ICalAlarmType, ICalCalendarMethod } from 'ical-generator';
+/** Renders the exportable escrow documents: custodian cards, fingerprints and verification records. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { custodianCards } from './card.ts';
@@ -16,39 +14,7 @@ import {
 } from './register.ts';
 import { expectedShareLength } from './share-length.ts';
 import { keyView } from './view-register.ts';
-import type { DueVerification, VerificationRecord, VerificationRow } from '../../../contract/escrow-register.ts';
-import { formatCalendar } from '../../base/files/calendar-text.ts';
-import { DAY_S } from '../../../contract/wording.ts';
-
-/** Reminders fire one week before the due date. */
-const NOTICE_S = 7 * DAY_S;
-
-/**
- * Creates an all-day event for each due verification, with only dates and names. Event IDs are stable, so importing a
- * later export updates the events.
- */
-export function escrowCalendar(due: readonly DueVerification[], now: number): string {
-  const calendar = ical({
-    name: 'Blackstart escrow',
-    prodId: { company: 'Blackstart', product: 'escrow', language: 'EN' },
-    method: ICalCalendarMethod.PUBLISH,
-  });
-  for (const { key, version, x, level, what, at } of due) {
-    const event = calendar.createEvent({
-      id: `${createHash('sha256')
-        .update(`${key}\n${version}\n${x ?? ''}\n${level}`)
-        .digest('hex')
-        .slice(0, 32)}@blackstart`,
-      start: new Date(at),
-      allDay: true,
-      stamp: new Date(now),
-      summary: `${key}: ${what}`,
-      description: `Level ${level} verification. Blackstart runs it offline and never displays the key.`,
-    });
-    event.createAlarm({ type: ICalAlarmType.display, trigger: NOTICE_S });
-  }
-  return formatCalendar(calendar);
-}
+import type { VerificationRecord, VerificationRow } from '../../../contract/escrow-register.ts';
 
 interface DocumentSelection {
   key?: string | undefined;
@@ -66,15 +32,13 @@ interface DocumentSelection {
  */
 export function renderEscrowDocument(
   host: EscrowRegisterHost,
-  what: 'card' | 'calendar' | 'commitments' | 'record' | 'report',
+  what: 'card' | 'commitments' | 'record' | 'report',
   which: DocumentSelection,
   toHtml: (paper: Paper) => string,
 ): string {
   switch (what) {
     case 'card':
       return toHtml(custodianCardsPaper(host, { ...which, key: needed(which.key, 'a key') }));
-    case 'calendar':
-      return calendarOf(host, which.key);
     case 'commitments': {
       const key = requireKey(host.registerState(), needed(which.key, 'a key'));
       return host.journal.sign(formatCommitmentsFile(key, requireKeyVersion(key, which.version), host.clock.now()));
@@ -107,16 +71,6 @@ function readSignedRecord(host: EscrowRegisterHost, id: string): [VerificationRe
     (one) => one.id === record.id,
   );
   return [record, row?.signatures ?? []];
-}
-
-function calendarOf(host: EscrowRegisterHost, only: string | undefined): string {
-  const now = host.clock.now();
-  const registerState = host.registerState();
-  const keys = only === undefined ? [...registerState.keys.values()] : [requireKey(registerState, only)];
-  return escrowCalendar(
-    keys.flatMap((key) => keyView(registerState, key, now).due),
-    now,
-  );
 }
 
 /** Renders the card for one share, or for every share that has a commitment. */

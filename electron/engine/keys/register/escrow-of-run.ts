@@ -1,5 +1,5 @@
 /** Builds the section of a run report that lists the escrowed keys used in the run (report group 12). */
-import type { VerificationRecord, VerifiedShare } from '../../../contract/escrow-register.ts';
+import { describeKeyVersion, type VerificationRecord, type VerifiedShare } from '../../../contract/escrow-register.ts';
 import type { EscrowedKey } from '../../../contract/report.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { readRegister, readVerificationRecord } from './register.ts';
@@ -25,7 +25,7 @@ function escrowedKey(record: VerificationRecord, sha256: string): EscrowedKey {
   const entered = shares.filter(({ result }) => result !== 'not-entered');
   return {
     key: record.key,
-    version: `${record.version}, generation ${record.generation}`,
+    version: describeKeyVersion(record),
     at: record.ended_at,
     purpose: record.purpose,
     level: record.level,

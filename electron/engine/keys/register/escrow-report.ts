@@ -1,27 +1,26 @@
 /**
  * Renders the audit report of one verification, with the same content in every format. The report contains no secrets.
  */
-import { CHAIN_VERDICTS, listChainSteps } from '../../../contract/escrow-register.ts';
+import {
+  CHAIN_VERDICTS,
+  describeKeyVersion,
+  listChainSteps,
+  PURPOSE_LABELS,
+} from '../../../contract/escrow-register.ts';
 import { stringify } from 'csv-stringify/sync';
 import type { VerificationRecord, VerificationRow, VerifiedShare } from '../../../contract/escrow-register.ts';
 import { ESCROW_FORMAT_LABELS, ESCROW_LEVEL_MEANINGS } from '../../../contract/escrow.ts';
-import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
+import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { statusMark, type ReportCell, type ReportPart } from '../../base/document/block.ts';
 import { sheetMarkdown } from '../../base/document/markdown.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { sheetPaper, type ReportSheet } from '../../base/document/sheet.ts';
 import { describeAgeAndSize, TRIAL_VERDICTS, warnOfOldCopies, POSITION_NAMES } from '../../../contract/tried-copies.ts';
+import { hasFault, isWrongShare } from './verified-shares.ts';
 import { withoutAddresses } from './network.ts';
 
 export type VerificationFormat = 'html' | 'md' | 'csv';
 type Signatures = VerificationRow['signatures'];
-
-const PURPOSE: Readonly<Record<VerificationRecord['purpose'], string>> = {
-  routine: 'Routine verification',
-  drill: 'Exercise',
-  incident: 'Incident',
-  transfer: 'Transfer of custody',
-};
 
 export function verificationReportPaper(record: VerificationRecord, signatures: Signatures): Paper {
   return sheetPaper(sheetOf(record, signatures));
@@ -41,7 +40,7 @@ export function renderVerificationReport(
 function sheetOf(record: VerificationRecord, signatures: Signatures): ReportSheet {
   return {
     title: `Escrow verification: ${record.key} version ${record.version}`,
-    sub: `${PURPOSE[record.purpose]}, ${formatUtcDateTime(record.began_at)} to ${formatUtcDateTime(record.ended_at)}`,
+    sub: `${formatUtcDateTime(record.began_at)} to ${formatUtcDateTime(record.ended_at)}`,
     verdict: verdictOf(record),
     parts: [
       keyPart(record),
@@ -53,40 +52,37 @@ function sheetOf(record: VerificationRecord, signatures: Signatures): ReportShee
   };
 }
 
-/** Results that count as a failure. Shares that were absent or have no commitment do not. */
-const WRONG: ReadonlySet<VerifiedShare['result']> = new Set(['no-match', 'superseded', 'destroyed', 'unreadable']);
-
-/**
- * If the key is reconstructed despite a bad share, the result is partial: recovery works, but the custodian needs a
- * follow-up.
- */
 function verdictOf(record: VerificationRecord): ReportSheet['verdict'] {
-  const { ok, result, shares, quorum, proofs, ended_at, doubts } = record;
-  if (doubts !== undefined) return { met: null, answer: 'Key in doubt', sentence: [result, ...doubts].join(' ') };
+  const { ok, result, shares, proofs, ended_at, doubts } = record;
+  if (ok && doubts !== undefined) return { met: null, answer: 'Not verified', sentence: [result, ...doubts].join(' ') };
   const old = warnOfOldCopies(proofs, Date.parse(ended_at));
   if (ok && old.length > 0)
-    return { met: null, answer: 'Verified against a stale backup', sentence: `${result} ${old.join('. ')}.` };
+    return { met: null, answer: 'Passed with a stale backup', sentence: `${result} ${old.join('. ')}.` };
   const untested = [
     ...new Set(listChainSteps(proofs).flatMap(({ name, verdict }) => (verdict === 'opens' ? [] : name))),
   ];
   if (ok && untested.length > 0)
-    return { met: null, answer: 'Partially verified', sentence: `${result} Not tested: ${untested.join('; ')}.` };
+    return {
+      met: null,
+      answer: 'Passed with untested links',
+      sentence: `${result} Not tested: ${untested.join('; ')}.`,
+    };
   if (ok && proofs.length === 0)
-    return { met: true, answer: 'Verified', sentence: `${result} The key was not tested against a backup.` };
-  if (ok) return { met: true, answer: 'Verified', sentence: result };
-  const bad = shares.filter((share) => WRONG.has(share.result)).map(({ slot, label }) => slot ?? label);
+    return { met: true, answer: 'Passed', sentence: `${result} The key was not tested against a backup.` };
+  if (ok) return { met: true, answer: 'Passed', sentence: result };
+  const bad = shares.filter((share) => isWrongShare(share)).map(({ slot, label }) => slot ?? label);
   const sentence =
     bad.length === 0
       ? result
       : `${result.replace(/\.$/u, '')}. The following failed and must be verified again: ${bad.join(', ')}.`;
-  const works =
-    shares.some((share) => share.result !== 'match' && share.result !== 'not-entered') &&
-    (quorum?.state === 'match' || quorum?.state === 'self-proven') &&
-    proofs.every(({ verdict }) => verdict === 'opens');
-  if (works) return { met: null, answer: 'Partially verified', sentence };
-  const hasFailed =
-    bad.length > 0 || quorum?.state === 'mismatch' || proofs.some(({ verdict }) => verdict === 'refused');
-  return { met: false, answer: hasFailed ? 'Failed' : 'Not verified', sentence };
+  const answer = hasFault(record) ? 'Failed' : 'Not verified';
+  return { met: false, answer, sentence: [sentence, ...(doubts ?? [])].join(' ') };
+}
+
+function describeLevel({ level, proofs }: VerificationRecord): string {
+  if (level === null) return 'nothing';
+  const isOnlySample = level === 'L4' && proofs.every(({ set }) => set === null);
+  return isOnlySample ? 'the key decrypts a sample' : ESCROW_LEVEL_MEANINGS[level];
 }
 
 function keyPart(record: VerificationRecord): ReportPart {
@@ -97,23 +93,17 @@ function keyPart(record: VerificationRecord): ReportPart {
       {
         kind: 'pairs',
         rows: [
-          [
-            'Key',
-            `${record.key}, version ${record.version}${record.generation > 1 ? `, re-split ${pluralize(record.generation - 1, 'time', 'times')}` : ''}`,
-          ],
+          ['Key', `${record.key}, version ${describeKeyVersion(record)}`],
           ['Purpose', record.key_purpose],
           ['Algorithm', record.algorithm],
-          ['Public hash', record.commitment === null ? 'none (cannot be verified offline)' : record.commitment],
-          ['Public hash as words', record.words ?? '–'],
+          ['Fingerprint', record.commitment === null ? 'none (cannot be verified offline)' : record.commitment],
+          ['Fingerprint as words', record.words ?? '–'],
           [
             'Format',
             `${ESCROW_FORMAT_LABELS[record.scheme]}${record.total === 1 ? '' : `; any ${record.threshold} of ${record.total} shares reconstruct the key`}`,
           ],
-          ['Backup sets', record.sets.length === 0 ? 'none' : record.sets.join(', ')],
-          [
-            'Verification level (L0 to L5)',
-            record.level === null ? 'nothing' : `${record.level}: ${ESCROW_LEVEL_MEANINGS[record.level]}`,
-          ],
+          ['Backups', record.sets.length === 0 ? 'none' : record.sets.join(', ')],
+          ['Verified', describeLevel(record)],
         ],
       },
     ],
@@ -136,7 +126,7 @@ function sharesPart({ shares, generation }: VerificationRecord): ReportPart {
           'Detail',
           'Custodian',
           ...(hasBags ? ['Bag, seal', 'New bag', 'Opened, resealed'] : []),
-          'Public hash',
+          'Fingerprint',
         ],
         rows: shares.map((share) => shareCells(share, generation, hasBags)),
         none: 'None. The key was not split.',
@@ -163,7 +153,7 @@ function restoreTestsPart({ agreement, quorum, proofs, ended_at }: VerificationR
       ...chainTable(proofs),
       {
         kind: 'table',
-        head: ['Backup set', 'Backup', 'Created, size', 'Result', 'Strength', 'Detail', 'Sample SHA-256'],
+        head: ['Backup', 'Restore point', 'Created, size', 'Result', 'Strength', 'Detail', 'Sample SHA-256'],
         none: 'No backups were decrypted with the key.',
         rows: proofs.map((proof): ReportCell[] => [
           proof.set ?? '–',
@@ -190,13 +180,13 @@ function chainTable(proofs: VerificationRecord['proofs']): ReportPart['blocks'] 
   ]);
   return rows.length === 0
     ? []
-    : [{ kind: 'table', head: ['Backup set', 'Link to it', 'Result', 'Detail'], rows, none: '' }];
+    : [{ kind: 'table', head: ['Backup', 'Link to it', 'Result', 'Detail'], rows, none: '' }];
 }
 
 function circumstancesPart(record: VerificationRecord): ReportPart {
   return {
     id: 'circumstances',
-    title: 'Conditions',
+    title: 'Details',
     blocks: [
       {
         kind: 'pairs',
@@ -207,6 +197,8 @@ function circumstancesPart(record: VerificationRecord): ReportPart {
               ? 'not checked'
               : `${withoutAddresses(record.network).words} Checked: ${record.network.how}.`,
           ],
+          ['Verification level (L0 to L5)', record.level ?? 'none'],
+          ['Purpose of the verification', PURPOSE_LABELS[record.purpose]],
           ['Deviations', record.deviations.length === 0 ? 'none' : record.deviations.join('; ')],
           ['Temporary material', describeTemporaryMaterial(record)],
           ['Previous verification', record.supersedes ?? 'none (first verification of this key)'],
@@ -267,10 +259,10 @@ function peoplePart(record: VerificationRecord, signatures: Signatures): ReportP
 function shareCells(share: VerifiedShare, current: number, hasBags: boolean): ReportCell[] {
   const { slot, result, detail, commitment, generation } = share;
   return [
-    `${slot ?? 'unknown'}${generation === null || generation === current ? '' : `, generation ${generation}`}`,
+    `${slot ?? 'unknown'}${generation === null || generation === current ? '' : ', from before a re-split'}`,
     result === 'match'
       ? statusMark('good', 'match')
-      : WRONG.has(result)
+      : isWrongShare(share)
         ? statusMark('bad', `${result.replaceAll('-', ' ')}`)
         : statusMark('quiet', result.replaceAll('-', ' ')),
     detail,

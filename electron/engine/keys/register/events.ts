@@ -130,7 +130,9 @@ export const KeyVerifiedEvent = z.object({
   unchecked: z.boolean().optional(),
   /** True if other tests put the key in doubt. */
   in_doubt: z.boolean().optional(),
-  /** The ID of an enrolled person, or a name. Earlier releases stored it only in the blob. */
+  /** True if it did not pass, but found no fault either. */
+  is_untested: z.literal(true).optional(),
+  /** The ID of a person, or a name. Earlier releases stored it only in the blob. */
   operator: z.string().nullable().optional(),
   run: z.string().nullable(),
   record: Blob,
@@ -217,7 +219,7 @@ export const KeySourceSetEvent = z.object({
   by: Name,
 });
 
-/** The result of comparing that value with the public hashes. Neither the value nor a digest of it is recorded. */
+/** The result of comparing that value with the fingerprints. Neither the value nor a digest of it is recorded. */
 export const KeyComparedEvent = z.object({
   key: EscrowKeyId,
   result: z.enum(['same', 'different', 'not-checked']),

@@ -11,39 +11,68 @@ import {
   currentGeneration,
   currentVersion,
   isOutstanding,
+  nameShares,
 } from './register-state.ts';
 
-interface Response {
-  severity: EscrowAlarm['severity'];
+interface Response extends Pick<EscrowAlarm, 'severity' | 'remedy'> {
   advice: string;
 }
 
 export function exposureAlarms(register: EscrowRegisterState, key: RegisteredKey, now: number): EscrowAlarm[] {
   return key.versions.toReversed().flatMap((version) =>
     version.generations.flatMap((generation) => {
-      const existing = [...generation.shares.values()].filter(({ destroyed }) => destroyed === null);
-      const lost = existing.filter(({ lostAt }) => lostAt !== undefined);
-      const left = existing.filter((share) => formerHolder(register, share) !== undefined);
-      const isQuorum = new Set([...lost, ...left]).size >= generation.enrolled.threshold;
+      const exposed = listExposedShares(register, generation);
+      const isQuorum = exposed.length >= generation.enrolled.threshold;
       const response = isQuorum ? respondToQuorum(key, version, now) : respondToShares(key, version, generation);
       if (response === null) return [];
-      const alarm = (kind: EscrowAlarm['kind'], what: string): EscrowAlarm => ({
-        kind,
-        severity: response.severity,
-        version: version.version,
-        set: null,
-        words: `${what}: ${response.advice}`,
+      const { severity, remedy, advice } = response;
+      const conclusion = `${countExposedShares(exposed.length, generation)}: ${advice}`;
+      const of = `of version ${version.version}${generation.supersededAt === null ? '' : ` (${nameShares(generation)})`}`;
+      // One conclusion covers both causes, so only the first alarm states it.
+      return listCauses(register, exposed, of).map(({ kind, words }, index): EscrowAlarm => {
+        const alarm = { kind, severity, version: version.version, set: null, words };
+        return index > 0 ? alarm : { ...alarm, words: `${words}. ${conclusion}`, ...(remedy && { remedy }) };
       });
-      const of = `of version ${version.version}${generation.supersededAt === null ? '' : `, generation ${generation.generation}`}`;
-      const names = [...new Set(left.flatMap((share) => formerHolder(register, share) ?? []))].join(', ');
-      const held = pluralize(left.length, 'share', 'shares');
-      const slots = capitalize(joinWithAnd(lost.map(({ slot }) => slot)));
-      return [
-        ...(left.length === 0 ? [] : [alarm('custodian-left', `${names} left while holding ${held} ${of}`)]),
-        ...(lost.length === 0 ? [] : [alarm('share-lost', `${slots} ${of} ${lost.length === 1 ? 'is' : 'are'} lost`)]),
-      ];
     }),
   );
+}
+
+export function listExposedShares(register: EscrowRegisterState, { shares }: ShareGeneration): RegisteredShare[] {
+  return [...shares.values()].filter(
+    (share) => share.destroyed === null && (share.lostAt !== undefined || formerHolder(register, share) !== undefined),
+  );
+}
+
+/** Returns a sentence without its full stop. */
+export function countExposedShares(count: number, { enrolled: { threshold, total } }: ShareGeneration): string {
+  if (total === 1) return 'The key is outside your control';
+  const outside = `${count} of ${total} shares ${count === 1 ? 'is' : 'are'} outside your control`;
+  return count < threshold
+    ? `${outside}, ${threshold - count} short of the ${threshold} that reconstruct the key`
+    : `${outside}, and ${threshold} reconstruct the key, so a re-split does not help`;
+}
+
+function listCauses(
+  register: EscrowRegisterState,
+  exposed: readonly RegisteredShare[],
+  of: string,
+): Pick<EscrowAlarm, 'kind' | 'words'>[] {
+  const holders = exposed.flatMap((share) => formerHolder(register, share) ?? []);
+  const lost = exposed.filter(({ lostAt }) => lostAt !== undefined).map(({ slot }) => slot);
+  const causes: Pick<EscrowAlarm, 'kind' | 'words'>[] = [];
+  if (holders.length > 0) {
+    const held = pluralize(holders.length, 'share', 'shares');
+    causes.push({
+      kind: 'custodian-left',
+      words: `${joinWithAnd([...new Set(holders)])} left while holding ${held} ${of}`,
+    });
+  }
+  if (lost.length > 0)
+    causes.push({
+      kind: 'share-lost',
+      words: `${capitalize(joinWithAnd(lost))} ${of} ${lost.length === 1 ? 'is' : 'are'} lost`,
+    });
+  return causes;
 }
 
 function formerHolder({ revoked }: EscrowRegisterState, { custody, knownTo }: RegisteredShare): string | undefined {
@@ -53,11 +82,13 @@ function formerHolder({ revoked }: EscrowRegisterState, { custody, knownTo }: Re
 /** A re-split makes fewer old shares than the threshold useless. */
 function respondToShares(key: RegisteredKey, version: KeyVersion, generation: ShareGeneration): Response | null {
   if (version.retired !== null || generation.supersededAt !== null) return null;
-  const isCurrent = currentVersion(key) === version;
-  return {
-    severity: 'warning',
-    advice: isCurrent ? 're-split the key' : 'retire this version once no backup needs it',
-  };
+  return currentVersion(key) === version
+    ? {
+        severity: 'warning',
+        remedy: 'reshare',
+        advice: 're-split the key, then destroy the old shares that you still have',
+      }
+    : { severity: 'warning', advice: 'retire this version once no backup needs it' };
 }
 
 function hasEnoughShares(version: KeyVersion): boolean {
@@ -91,7 +122,8 @@ function respondToQuorum(key: RegisteredKey, version: KeyVersion, now: number): 
   return currentVersion(key) === version
     ? {
         severity: 'bad',
-        advice: 'rotate the key, because the shares outside your control are enough to reconstruct it',
+        remedy: 'rotate',
+        advice: 'replace it with a new key (rotate it), then remove the old key from every repository and backup job',
       }
     : {
         severity: 'warning',

@@ -4,7 +4,7 @@ import type { RegisteredBackupSet } from './events.ts';
 import type { KeyVersion, RegisteredKey } from './register-state.ts';
 
 export interface LocatedBackup {
-  /** `RUNBOOK/CHECK`, which is also the ID of its implicit backup set. */
+  /** `RUNBOOK/CHECK`, which is also the ID of its implicit backup. */
   id: string;
   /** An absolute path, pattern or URL. */
   at: string;

@@ -1,10 +1,11 @@
 /** Pure functions that compute which shares count and whether the available custodians form a quorum. */
-import type {
-  EscrowAlarm,
-  QuorumView,
-  ShareRow,
-  ShareState,
-  EscrowKeyView,
+import {
+  type EscrowAlarm,
+  GoneShareState,
+  type QuorumView,
+  type ShareRow,
+  type ShareState,
+  type EscrowKeyView,
 } from '../../../contract/escrow-register.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
@@ -73,7 +74,7 @@ export function quorumView(version: KeyVersion, rows: readonly ShareRow[]): Quor
   const { threshold, total } = enrolled;
   const verified = rows.filter(({ state }) => state === 'verified' || state === 'away').map(({ x }) => x);
   const reachable = rows.filter(({ state }) => state === 'verified').map(({ x }) => x);
-  const gone = rows.filter(({ state }) => ['lost', 'revoked', 'destroyed'].includes(state)).map(({ x }) => x);
+  const gone = rows.filter(({ state }) => GoneShareState.safeParse(state).success).map(({ x }) => x);
   if (isUnchecked(version)) {
     const unchecked = rows.filter(({ state, away }) => state === 'never' && !away).map(({ x }) => x);
     const state = unchecked.length < threshold ? 'bad' : 'warning';
@@ -98,6 +99,8 @@ export function quorumView(version: KeyVersion, rows: readonly ShareRow[]): Quor
   };
 }
 
+export const hasTooFewLeft = ({ total, threshold, gone = [] }: QuorumView): boolean => total - gone.length < threshold;
+
 /** Scripts read these strings from `keys status --json`, so they must stay as released. */
 function wordsFor(threshold: number, total: number, verified: number, reachable: number): string {
   if (total === 1)
@@ -115,7 +118,8 @@ function wordsFor(threshold: number, total: number, verified: number, reachable:
 }
 
 /** Returns the human-readable form of `words`, without the final full stop. */
-export function quorumSentences({ threshold, total, ...shares }: QuorumView): string {
+export function quorumSentences(quorum: QuorumView): string {
+  const { threshold, total, ...shares } = quorum;
   const verified = shares.verified.length;
   const reachable = shares.reachable.length;
   if (shares.unchecked !== undefined) return describeUnchecked(threshold, total, shares.unchecked.length);
@@ -124,8 +128,7 @@ export function quorumSentences({ threshold, total, ...shares }: QuorumView): st
       ? 'The key is verified but not split into shares. If it is lost, recovery is impossible. Store a second sealed copy elsewhere, or split the key'
       : 'The key is not split and not verified';
   const counts = `${verified} of ${total} shares ${verified === 1 ? 'is' : 'are'} verified (${threshold} required).`;
-  const left = total - (shares.gone?.length ?? 0);
-  if (left < threshold)
+  if (hasTooFewLeft(quorum))
     return `${counts} Too few are left to reconstruct the key. Create new shares from the key itself`;
   if (verified < threshold) return `${counts} Verify ${threshold - verified} more`;
   if (reachable < threshold)

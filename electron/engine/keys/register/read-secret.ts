@@ -17,7 +17,7 @@ export interface SecretReading {
   version?: number | undefined;
   shares: readonly ShareInput[];
   secret: VaultSecretName;
-  /** Replaces the latest snapshot of the key's backup sets. */
+  /** Replaces the latest snapshot of the key's backups. */
   file?: string | undefined;
   /** An absolute path that must not exist. */
   out: string;

@@ -10,6 +10,7 @@ import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import { hashToWords } from '../../audit-log/journal/hash-to-words.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
 import { inChunks } from '../../base/platform/in-chunks.ts';
+import { hasFault } from './verified-shares.ts';
 import { isAboutDecryption, listKeyProblems } from './key-problems.ts';
 import { withoutAddresses } from './network.ts';
 import { findGeneration, findVersion, isUnchecked } from './register-state.ts';
@@ -72,9 +73,17 @@ function eventsOf(
   }));
   const known = findVersion(host.registerState(), key, version);
   const doubt = known !== null && isUnchecked(known) ? { unchecked: true } : {};
+  const is_untested = findings.ok || hasFault(findings) ? undefined : true;
   // Each event's schema strips the fields that it does not define.
   return [
-    toEscrowEvent('escrow.verified', { ...findings, ...doubt, result: result.slice(0, 500), quorum: proven, record }),
+    toEscrowEvent('escrow.verified', {
+      ...findings,
+      ...doubt,
+      is_untested,
+      result: result.slice(0, 500),
+      quorum: proven,
+      record,
+    }),
     ...inChunks(numbered, 25).map((shares) => toEscrowEvent('escrow.verified-shares', { id, shares })),
     ...inChunks(tried, 20).map((samples) => toEscrowEvent('escrow.samples', { id, key, version, samples })),
   ].map((event) => ({ ...event, run }));

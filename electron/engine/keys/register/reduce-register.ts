@@ -31,6 +31,7 @@ import {
 export function emptyRegisterState(): EscrowRegisterState {
   return {
     keys: new Map(),
+    organisations: new Map(),
     verifications: [],
     away: new Map(),
     revoked: new Map(),
@@ -86,7 +87,7 @@ function take<T extends EscrowEventType>(
 }
 
 const TAKERS: EventReducers = {
-  'escrow.printing': () => undefined,
+  'escrow.printing': ({ organisations }, { key, organisation }) => void organisations.set(key, organisation),
   'escrow.enrolled': takeEnrolled,
   'escrow.shares': (registerState, { key, version, generation, shares }) => {
     const found = findGeneration(registerState, key, version, generation);
@@ -197,7 +198,7 @@ const TAKERS: EventReducers = {
   },
 };
 
-/** Earlier releases registered this file as the backup set of the kit's key. */
+/** Earlier releases registered this file as the backup of the kit's key. */
 const KEY_SAMPLE = 'key-sample.tar.age';
 
 function markKitKey(register: EscrowRegisterState, { key }: { key: string }): void {
@@ -376,7 +377,7 @@ function takeVerified(
   }
 }
 
-/** The sheets of the kit's key are printed before there is a kit, so their public hash has to do. */
+/** The sheets of the kit's key are printed before there is a kit, so their fingerprint has to do. */
 function takeReading(
   register: EscrowRegisterState,
   generation: ShareGeneration,

@@ -130,6 +130,8 @@ export interface RegisteredVerification extends z.infer<typeof KeyVerifiedEvent>
 
 export interface EscrowRegisterState {
   keys: Map<string, RegisteredKey>;
+  /** The organisation on the latest share sheets, keyed by key. Sheets are printed before their key is enrolled. */
+  organisations: Map<string, string | undefined>;
   verifications: RegisteredVerification[]; // Oldest first.
   away: Map<string, { by: string; at: string; until: string | null }>;
   revoked: Map<string, { at: string; reason: string; by: string }>;
@@ -192,3 +194,6 @@ export function currentVersion(key: RegisteredKey): KeyVersion {
 
 export const isOutstanding = ({ destroyed, lostAt }: RegisteredShare): boolean =>
   destroyed === null && lostAt === undefined;
+
+/** Tells the shares of one split from those of another. */
+export const nameShares = ({ enrolledAt }: ShareGeneration): string => `the shares of ${enrolledAt.slice(0, 10)}`;

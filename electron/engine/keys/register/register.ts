@@ -65,31 +65,34 @@ export function viewEscrowRegister(
 function historyOf(register: EscrowRegisterState, people: ReadonlyMap<string, EnrolledPerson>): VerificationRow[] {
   return register.verifications
     .toReversed()
-    .map(({ id, at, key, version, purpose, level, ok, in_doubt, result, operator, record, signatures }) => ({
-      id,
-      at,
-      key,
-      version,
-      purpose,
-      level,
-      ok,
-      ...(in_doubt === true ? { in_doubt } : {}),
-      result,
-      ...(operator == null ? {} : { operator: people.get(operator)?.name ?? operator }),
-      record,
-      signatures: signatures.map(({ person, role, note, at: signedAt }) => {
-        const enrolled = people.get(person);
-        return {
-          person,
-          name: enrolled?.name ?? person,
-          role,
-          at: signedAt,
-          holds:
-            enrolled !== undefined &&
-            verifyRecordSignature(note, { id, person, role, record: record.sha256 }, enrolled.vkey),
-        };
+    .map(
+      ({ id, at, key, version, purpose, level, ok, in_doubt, is_untested, result, operator, record, signatures }) => ({
+        id,
+        at,
+        key,
+        version,
+        purpose,
+        level,
+        ok,
+        ...(in_doubt === true ? { in_doubt } : {}),
+        ...(is_untested && { is_untested }),
+        result,
+        ...(operator == null ? {} : { operator: people.get(operator)?.name ?? operator }),
+        record,
+        signatures: signatures.map(({ person, role, note, at: signedAt }) => {
+          const enrolled = people.get(person);
+          return {
+            person,
+            name: enrolled?.name ?? person,
+            role,
+            at: signedAt,
+            holds:
+              enrolled !== undefined &&
+              verifyRecordSignature(note, { id, person, role, record: record.sha256 }, enrolled.vkey),
+          };
+        }),
       }),
-    }));
+    );
 }
 
 /**

@@ -143,7 +143,9 @@ export async function tryByContent(
     proofs.push(...asOneVault(tried.copies).map((copy) => ({ ...copy, set: set.id, sample_sha256: null })));
     warnings.push(...tried.warnings);
     if (set.answer?.kind === 'command' && tried.copies.some(({ verdict }) => verdict === 'cannot-tell'))
-      warnings.push(`The command for backup set ${set.id} was not run. It requires a backup and a {{sample}} argument`);
+      warnings.push(
+        `The command for backup ${set.id} was not run. It requires a restore point and a {{sample}} argument`,
+      );
   }
   return { proofs, warnings };
 }

@@ -1,4 +1,4 @@
-/** Uses an escrowed unseal key on the Vault snapshots in its backup sets. */
+/** Uses an escrowed unseal key on the Vault snapshots in its backups. */
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import { describeVaultSecret, type VaultSecretName } from '../../../contract/vault.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
@@ -76,7 +76,7 @@ export interface VaultSecretRequest {
   key: string;
   unsealKey: Uint8Array;
   secret: VaultSecretName;
-  /** Replaces the latest snapshot of the key's backup sets. */
+  /** Replaces the latest snapshot of the key's backups. */
   file?: string | undefined;
 }
 

@@ -6,6 +6,7 @@ import type {
   SampleProof,
   ShareResult,
   VerificationPurpose,
+  VerificationRecord,
   VerifiedShare,
 } from '../../../contract/escrow-register.ts';
 import type {
@@ -184,16 +185,25 @@ function detailOf(
   }
 }
 
-/** Lists the generation of each share if any of them is not current. */
-export function describeMixedGenerations(shares: readonly VerifiedShare[]): string[] {
-  const old = shares.filter(({ result }) => result === 'superseded' || result === 'destroyed');
-  if (old.length === 0) return [];
-  return [
-    `Mixed generations: ${shares
-      .filter(({ generation }) => generation !== null)
-      .map(({ label, slot, generation }) => `${label} (${slot ?? 'a share'}) is from generation ${generation ?? '?'}`)
-      .join('; ')}`,
-  ];
+const WRONG: ReadonlySet<ShareResult> = new Set(['no-match', 'superseded', 'destroyed', 'unreadable']);
+
+/** Shares that were absent or have no commitment are not wrong. */
+export const isWrongShare = ({ result }: VerifiedShare): boolean => WRONG.has(result);
+
+/** A verification that did not pass has only failed if it found a fault. Otherwise, something could not be tested. */
+export function hasFault({
+  shares,
+  quorum,
+  proofs,
+}: Pick<VerificationRecord, 'shares' | 'quorum' | 'proofs'>): boolean {
+  const isKeyWrong = quorum?.state === 'mismatch' || quorum?.state === 'none';
+  return isKeyWrong || shares.some(isWrongShare) || proofs.some(({ verdict }) => verdict === 'refused');
+}
+
+export function describeEarlierShares(shares: readonly VerifiedShare[]): string[] {
+  const earlier = shares.filter(({ result }) => result === 'superseded' || result === 'destroyed');
+  const names = earlier.map(({ label, slot }) => `${label} (${slot ?? 'a share'})`);
+  return earlier.length === 0 ? [] : [`Earlier shares were entered: ${names.join('; ')}`];
 }
 
 export function agreementOf({ verdict, verdicts }: ShareFindings): ShareAgreement | null {
@@ -263,7 +273,7 @@ export function describeVerificationResult(
   return `${about}${named}${untried}${describeUnopened(found.proofs, now)}`;
 }
 
-/** A command that is not tied to a backup set does not report what it decrypted. */
+/** A command that is not tied to a backup does not report what it decrypted. */
 function describeOpened(proofs: readonly SampleProof[], now: number): string {
   const names = proofs.map((proof) =>
     proof.kind === 'command' && proof.made_at === undefined

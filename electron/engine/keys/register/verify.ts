@@ -35,7 +35,7 @@ import {
   type KnownCommitment,
   sharesHold,
   verifiedShare,
-  describeMixedGenerations,
+  describeEarlierShares,
   agreementOf,
   quorumOf,
   levelOf,
@@ -339,7 +339,7 @@ function restoreTestsOf(trials: readonly SampleTrial[], { proofs }: EscrowVerdic
 }
 
 const NO_SET =
-  'No backups were tested because this key has no backup set. To add one, run: blackstart keys backup-set --key KEY --backups PLACE';
+  'No backups were tested because none is registered for this key. To add one, run: blackstart keys backup-set --key KEY --backups PLACE';
 
 /** A replaced key need not open the latest backup. Backups that opened do not make up for one that was not tested. */
 function withoutUntested<T extends ShareFindings & { warnings: string[] }>(found: T, isCurrentKey: boolean): T {
@@ -387,7 +387,7 @@ function findingsOf(
     result: describeVerificationResult({ ...request, version: version.version }, { shares, found, level, holds, now }),
     deviations: [
       ...(request.deviations ?? []),
-      ...describeMixedGenerations(shares),
+      ...describeEarlierShares(shares),
       ...(hasNoSet ? [NO_SET] : []),
       ...warnOfOldCopies(found.proofs, now),
       ...found.warnings,

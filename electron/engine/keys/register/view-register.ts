@@ -20,13 +20,14 @@ import {
   type KeyVersion,
   type EscrowRegisterState,
   isOutstanding,
+  nameShares,
   currentVersion,
   currentGeneration,
   hasOpenedBackup,
 } from './register-state.ts';
-import { exposureAlarms } from './exposed-shares.ts';
+import { countExposedShares, exposureAlarms, listExposedShares } from './exposed-shares.ts';
 import { coverageMatrix, otherKeyAlarms, rotationAlarms, backupSetsOf, unprovenSetAlarms } from './coverage-matrix.ts';
-import { quorumView, shareRows, describeAlarm, quorumSentences } from './quorum-view.ts';
+import { hasTooFewLeft, quorumView, shareRows, describeAlarm, quorumSentences } from './quorum-view.ts';
 import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 import { ENROL_AGAIN, IF_SHARE_IS_RIGHT } from './enrol-again.ts';
 
@@ -52,14 +53,13 @@ export function escrowView(
 
 /** Next steps appended to alarms whose JSON text does not include one. */
 const NEXT_STEPS: Readonly<Partial<Record<EscrowAlarm['kind'], string>>> = {
-  'share-wrong': '. Verify it again. If it still fails, re-split or replace the key',
-  'never-proven': '. Add a backup set if there is none, then test the key against it',
-  'not-destroyed': '. Destroy the old shares, then record them as destroyed',
+  'share-wrong': '. Verify it again. If it still fails, re-split the key',
+  'never-proven': '. Add a backup if there is none, then start a ceremony',
+  'not-destroyed': '. Destroy the listed shares, then record them as destroyed',
 };
 
 function nextStepOf({ kind, version }: EscrowAlarm, { versions, opens_kit }: EscrowKeyView): string {
-  if (kind === 'never-proven' && opens_kit === true)
-    return '. Pack the kit, then verify the shares against the backups';
+  if (kind === 'never-proven' && opens_kit === true) return '. Pack the kit, then start a ceremony';
   const isUnchecked = versions.some((one) => one.version === version && one.quorum.unchecked !== undefined);
   return isUnchecked && kind === 'share-wrong' ? `. Type it again. ${IF_SHARE_IS_RIGHT}` : (NEXT_STEPS[kind] ?? '');
 }
@@ -130,10 +130,10 @@ export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: 
   const due = dueVerifications(register, key, now);
   const versions = key.versions.toReversed().map((version) => versionView(register, key, version, now));
   const current = versions.find((view) => view.state === 'current');
-  const alarms = [
+  const found = [
     ...otherKeyAlarms(key),
     ...versions.flatMap((view) =>
-      view.state === 'retired' ? [] : withUnfinished(view, [...versionAlarms(key, view)]),
+      view.state === 'retired' ? [] : withUnfinished(view, [...versionAlarms(register, key, view)]),
     ),
     ...exposureAlarms(register, key, now),
     ...replacementAlarms(key),
@@ -141,6 +141,11 @@ export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: 
     ...overdueAlarms(due, versions),
     ...unprovenSetAlarms(key),
   ].sort((a, b) => Number(a.severity === 'warning') - Number(b.severity === 'warning'));
+  // A re-split must not be offered for a key that has to be replaced.
+  const mustRotate = found.some(({ remedy }) => remedy === 'rotate');
+  const alarms = found.map((alarm) =>
+    mustRotate && alarm.remedy === 'reshare' ? { ...alarm, remedy: undefined } : alarm,
+  );
   const state = alarms.some(({ severity }) => severity === 'bad') ? 'bad' : alarms.length > 0 ? 'warning' : 'good';
   return {
     key: key.key,
@@ -149,6 +154,7 @@ export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: 
     witnesses: key.witnesses,
     ...(key.opensKit && { opens_kit: true }),
     ...(key.sets.size > 0 && { has_backup_set: true }),
+    organisation: register.organisations.get(key.key),
     ...(key.source !== null && { source: { run: [...key.source], matched_at: key.matchedAt } }),
     versions,
     sets: backupSetsOf(key),
@@ -205,7 +211,13 @@ function generationRow({ generation, enrolledAt, supersededAt, enrolled, shares 
   };
 }
 
-function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<EscrowAlarm> {
+const RESPLIT = { remedy: 'reshare' } as const;
+
+function* versionAlarms(
+  register: EscrowRegisterState,
+  key: RegisteredKey,
+  view: KeyVersionView,
+): Iterable<EscrowAlarm> {
   const version = key.versions.find((one) => one.version === view.version);
   if (version === undefined) return;
   const alarm = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity'], words: string): EscrowAlarm => ({
@@ -225,12 +237,19 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
     return;
   }
   const { state, words, unchecked } = view.quorum;
-  if (state !== 'good')
-    yield alarm(state === 'bad' ? 'too-few' : 'exactly-enough', state, `Version ${view.version}: ${words}`);
+  // An unverified enrollment must be corrected instead, and an unsplit key has no other shares to re-split from.
+  const resplit = view.state === 'current' && unchecked === undefined && view.total > 1 ? RESPLIT : {};
+  if (state !== 'good') {
+    const tooFew = alarm(state === 'bad' ? 'too-few' : 'exactly-enough', state, `Version ${view.version}: ${words}`);
+    yield hasTooFewLeft(view.quorum) ? { ...tooFew, ...resplit } : tooFew;
+  }
   for (const { slot, custody } of view.shares.filter((one) => one.state !== 'lost' && one.last?.ok === false)) {
     const whose = custody === null ? '' : `, ${custody.custodian},`;
     const doubt = unchecked === undefined ? '' : ', but the typo may be in the enrollment';
-    yield alarm('share-wrong', 'bad', `${capitalize(slot)}${whose} does not match its enrolled public hash${doubt}`);
+    yield {
+      ...alarm('share-wrong', 'bad', `${capitalize(slot)}${whose} does not match its enrolled fingerprint${doubt}`),
+      ...resplit,
+    };
   }
   const failedAt = version.quorumFailedAt ?? '';
   if (!isWholeKeyFormat(view.scheme) && failedAt > (version.quorumAt ?? ''))
@@ -239,7 +258,7 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
       'bad',
       `The shares failed to reconstruct key version ${view.version} on ${failedAt.slice(0, 10)}`,
     );
-  yield* generationAlarms(version, alarm);
+  yield* generationAlarms(register, version, alarm);
   if (unchecked === undefined && view.state === 'current' && !hasOpenedBackup(version))
     yield alarm(
       'never-proven',
@@ -255,11 +274,19 @@ type MakeAlarm = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity'], 
 const listHolders = (shares: readonly RegisteredShare[]): string =>
   shares.map(({ slot, custody }) => `${slot}${custody === null ? '' : ` (${custody.custodian})`}`).join(', ');
 
-function* generationAlarms(version: KeyVersion, alarm: MakeAlarm): Iterable<EscrowAlarm> {
-  for (const { shares, generation } of version.generations.filter(({ supersededAt }) => supersededAt !== null)) {
-    const all = [...shares.values()];
+function* generationAlarms(
+  register: EscrowRegisterState,
+  version: KeyVersion,
+  alarm: MakeAlarm,
+): Iterable<EscrowAlarm> {
+  for (const generation of version.generations.filter(({ supersededAt }) => supersededAt !== null)) {
+    const all = [...generation.shares.values()];
     const seen = all.filter(({ last }) => last?.result === 'superseded' || last?.result === 'destroyed');
-    const left = all.filter(isOutstanding);
+    const exposed = listExposedShares(register, generation);
+    // Nobody can destroy what a former custodian took away. It counts as exposed instead.
+    const left = all.filter((share) => isOutstanding(share) && !exposed.includes(share));
+    const isBelowThreshold = exposed.length > 0 && exposed.length < generation.enrolled.threshold;
+    const risk = isBelowThreshold ? `. Of that split, ${countExposedShares(exposed.length, generation)}` : '';
     if (seen.length > 0)
       yield alarm(
         'mixed-generations',
@@ -270,7 +297,7 @@ function* generationAlarms(version: KeyVersion, alarm: MakeAlarm): Iterable<Escr
       yield alarm(
         'not-destroyed',
         'warning',
-        `${pluralize(left.length, 'superseded share', 'superseded shares')} of version ${version.version}, generation ${generation} ${left.length === 1 ? 'is' : 'are'} not recorded as destroyed: ${listHolders(left)}`,
+        `${pluralize(left.length, 'superseded share', 'superseded shares')} of version ${version.version} (${nameShares(generation)}) ${left.length === 1 ? 'is' : 'are'} not recorded as destroyed: ${listHolders(left)}${risk}`,
       );
   }
 }

@@ -397,7 +397,7 @@ function escrow({ escrow: keys, data: d }: Report): ReportBlock[] {
       ['Verification level', key.level],
       ['Verification strength', key.strength],
       [
-        'Public hash',
+        'Fingerprint',
         key.commitment === null
           ? null
           : key.commitment === 'match'
@@ -416,7 +416,7 @@ function escrow({ escrow: keys, data: d }: Report): ReportBlock[] {
     ]),
     {
       kind: 'table',
-      head: ['Share', 'Custodian', 'Public hash', 'Seal before', 'Seal after'],
+      head: ['Share', 'Custodian', 'Fingerprint', 'Seal before', 'Seal after'],
       rows: key.shares.map((s) => [s.index, s.custodian, s.commitment, s.seal_before, s.seal_after]),
       none: 'No shares were opened.',
     },

@@ -39,7 +39,7 @@ export const KIT_PATHS = {
   /** The SSH host keys of the backup stores, in OpenSSH format. */
   knownHosts: 'known_hosts',
   escrow: 'escrow',
-  /** Keys, custodians and public hashes. It contains no secret. */
+  /** Keys, custodians and fingerprints. It contains no secret. */
   register: 'escrow/register.json',
   rebuild: 'rebuild',
   /** Tells the recovery scripts where the copied backups are. */

@@ -3,131 +3,25 @@ import { use } from 'react';
 import { HomeContext } from '../../app/home-context.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { Table } from '../../components/Table.tsx';
-import type { TriggeredExercise, ScheduledExercise, DrillResult } from '../../../../electron/contract/drill.ts';
+import { type DrillResult, sortByDueDate } from '../../../../electron/contract/drill.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button } from '../../components/Buttons.tsx';
-import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
+import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
-import { formatShortDay, formatEvery, systemName } from '../../wording.ts';
+import { formatShortDay, systemName } from '../../wording.ts';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { movesDueDate } from '../../../../electron/contract/tabletop/result.ts';
 import { Card } from '../../components/Card.tsx';
 import { OUTCOME_LABELS } from '../reports/texts.ts';
 import { DEMO_ID } from '../../../../electron/contract/demo.ts';
 import { startDemo, startPractice } from '../home/first-steps.ts';
+import { Calendar, OverdueNotice } from './Calendar.tsx';
 import { Results } from './Results.tsx';
-import { CALENDAR, EXERCISES, EXERCISE_KINDS, dueState, inDays, RESULTS, TABLETOPS, PRACTISE } from './texts.ts';
+import { EXERCISES, RESULTS, TABLETOPS, PRACTISE } from './texts.ts';
 import { TabletopPlanner } from './plan/TabletopPlanner.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import './drills.css';
-
-type Exercise = ScheduledExercise | TriggeredExercise;
-
-/** Returns a handler that opens the start form for a scheduled exercise, or the Keys screen for a key check. */
-function useBegin(): (drill: Exercise) => void {
-  const { go, start } = useNavigation();
-  return ({ runbook, kind }) => {
-    const { mode } = EXERCISE_KINDS[kind];
-    if (mode === null) go({ screen: 'escrow', id: null });
-    else start({ runbook, mode });
-  };
-}
-
-function ExerciseDescription({ drill }: { drill: Exercise }) {
-  const { objective = null, scope = null, duration_s = null, success = [] }: Partial<ScheduledExercise> = drill;
-  const kind = drill.rehearsal_emulates === undefined ? EXERCISE_KINDS[drill.kind].word : CALENDAR.realExercise;
-  const parts = [
-    objective === null ? null : CALENDAR.goal(objective),
-    scope === null ? null : CALENDAR.scope(scope),
-  ].flatMap((text) => (text === null ? [] : [text]));
-  return (
-    <>
-      <div className="med">{drill.title}</div>
-      <div className="sub wrap t2">{CALENDAR.drill(kind, drill.runbook_title, duration_s)}</div>
-      {drill.rehearsal_emulates !== undefined && (
-        <span className="emulation s12">{CALENDAR.emulation(drill.rehearsal_emulates)}</span>
-      )}
-      {parts.map((text) => (
-        <div key={text} className="sub wrap t2">
-          {text}
-        </div>
-      ))}
-      {success.length > 0 && (
-        <>
-          <div className="sub t2">{CALENDAR.passesWhen}</div>
-          <ul className="success s12 t2">
-            {success.map((text) => (
-              <li key={text}>{text}</li>
-            ))}
-          </ul>
-        </>
-      )}
-    </>
-  );
-}
-
-function Calendar({ drills, now }: { drills: readonly Exercise[]; now: number }) {
-  const begin = useBegin();
-  return (
-    <section className="card scroll-x" aria-label={CALENDAR.title}>
-      <Table className="drills" columns={CALENDAR.columns}>
-        {drills.map((drill) => (
-          <tr key={`${drill.runbook} ${drill.title} ${'after' in drill}`}>
-            <td className="nw">
-              <StatusWord state={dueState(drill, now)} />
-            </td>
-            {'after' in drill ? (
-              <td>{CALENDAR.afterEvent(drill.after)}</td>
-            ) : (
-              <td className="nw tn">
-                {formatShortDay(drill.at, now)}
-                <div className="sub">
-                  {drill.overdue_days > 0
-                    ? formatEvery(drill.every)
-                    : `${inDays(drill.at, now)}, ${formatEvery(drill.every)}`}
-                </div>
-              </td>
-            )}
-            <td>
-              <ExerciseDescription drill={drill} />
-            </td>
-            <td className="nw tn">
-              {drill.last === null ? <span className="t3">{CALENDAR.never}</span> : formatShortDay(drill.last, now)}
-            </td>
-            <td className="num">
-              <Button label={CALENDAR.startNamed(drill)} onPress={() => begin(drill)}>
-                {CALENDAR.start(drill)}
-              </Button>
-            </td>
-          </tr>
-        ))}
-      </Table>
-    </section>
-  );
-}
-
-/** Lists overdue exercises of the user's own systems. Exercises of the examples are never reported as overdue. */
-function LateExercises({
-  drills,
-  systems,
-}: {
-  drills: readonly ScheduledExercise[];
-  systems: readonly { id: string }[];
-}) {
-  const begin = useBegin();
-  const late = drills.filter(({ overdue_days, system }) => overdue_days > 0 && systems.some(({ id }) => id === system));
-  const [first] = late;
-  if (first === undefined) return null;
-  return (
-    <Notice tone="red">
-      <div className="row">
-        <span className="grow">{EXERCISES.late(late.length, first.title)}</span>
-        <Button onPress={() => begin(first)}>{EXERCISES.start(first)}</Button>
-      </div>
-    </Notice>
-  );
-}
 
 export function ExercisesScreen({ route }: ScreenProps<'drills'>) {
   const { result, error, reload } = useQuery('drill.calendar', {});
@@ -139,7 +33,8 @@ export function ExercisesScreen({ route }: ScreenProps<'drills'>) {
   const isPlannerLoaded = (list.result ?? list.error) !== null && (company.result ?? company.error) !== null;
   if (result === null || !isPlannerLoaded) return <LoadingPage texts={EXERCISES} error={fault} />;
   const tabletops = result.results.filter(({ tabletop }) => tabletop !== undefined);
-  const schedule = [...result.drills, ...result.after_events];
+  const dated = sortByDueDate(result.drills, result.ceremonies);
+  const schedule = [...dated, ...result.after_events];
   const reloadPlanner = (): void => {
     list.reload();
     company.reload();
@@ -156,12 +51,12 @@ export function ExercisesScreen({ route }: ScreenProps<'drills'>) {
           now={now}
           onChanged={reloadPlanner}
         >
-          <LateExercises drills={result.drills} systems={company.result.systems} />
+          <OverdueNotice entries={dated} systems={company.result.systems} />
         </TabletopPlanner>
       )}
       <ErrorMessage error={fault} />
       {tabletops.length > 0 && <EarlierTabletops results={tabletops} now={now} />}
-      {schedule.length > 0 && <Calendar drills={schedule} now={now} />}
+      {schedule.length > 0 && <Calendar rows={schedule} now={now} />}
       <Practise />
       <Results results={result.results.filter(({ mode }) => mode !== 'live')} now={now} />
       {result.drills.length === 0 && <p className="s13 t3 gap-top">{EXERCISES.howToPlan}</p>}

@@ -1,14 +1,18 @@
 /** UI strings for the Exercises screen. */
 import {
+  type CalendarEntry,
   describeEmulation,
   type DrillResult,
-  type ScheduledExercise,
   type TriggeredExercise,
 } from '../../../../electron/contract/drill.ts';
 import type { ExerciseKind, Mode } from '../../../../electron/contract/vocabulary.ts';
 import { DAY_MS, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
-import { MODE_LABELS } from '../../wording.ts';
+import { formatEvery, MODE_LABELS } from '../../wording.ts';
+
+export type CalendarRow = CalendarEntry | TriggeredExercise;
+
+const isEmulated = (row: CalendarRow): boolean => row.kind !== 'ceremony' && row.rehearsal_emulates !== undefined;
 
 export const EXERCISES = {
   title: 'Exercises',
@@ -16,8 +20,7 @@ export const EXERCISES = {
   howToPlan: 'To get reminders, set an exercise interval on a system’s Settings tab.',
   late: (count: number, title: string) =>
     `${pluralize(count, 'exercise is', 'exercises are')} overdue. The most overdue is “${title}”.`,
-  start: ({ rehearsal_emulates }: ScheduledExercise) =>
-    rehearsal_emulates === undefined ? 'Start overdue exercise…' : 'Rehearse anyway…',
+  start: (entry: CalendarEntry) => (isEmulated(entry) ? 'Rehearse anyway…' : 'Start overdue exercise…'),
 };
 
 export const PRACTISE = {
@@ -37,15 +40,21 @@ export const EXERCISE_KINDS: Readonly<Record<ExerciseKind, { word: string; mode:
   rehearsal: { word: 'Rehearsal', mode: 'rehearsal' },
   'restore-test': { word: 'Restore test', mode: 'rehearsal' },
   tabletop: { word: 'Tabletop', mode: 'tabletop' },
-  escrow: { word: 'Key check', mode: null }, // Verifies key shares without starting a run.
+  escrow: { word: 'Key ceremony', mode: null }, // Verifies key shares without starting a run.
 };
 
-export function inDays(at: string, now: number): string {
+function inDays(at: string, now: number): string {
   const days = Math.max(0, Math.ceil((Date.parse(at) - now) / DAY_MS));
   return days === 0 ? 'today' : `in ${pluralize(days, 'day', 'days')}`;
 }
 
-export function dueState(drill: ScheduledExercise | TriggeredExercise, now: number): StatusLabel {
+export function describeDueDate(entry: CalendarEntry, now: number): string {
+  const wait = entry.overdue_days > 0 ? [] : [inDays(entry.at, now)];
+  const interval = entry.kind === 'ceremony' ? [] : [formatEvery(entry.every)];
+  return [...wait, ...interval].join(', ');
+}
+
+export function dueState(drill: CalendarRow, now: number): StatusLabel {
   if ('after' in drill) return { word: 'Event-triggered', shape: 'pending', tone: 'grey' };
   const { overdue_days, at } = drill;
   if (overdue_days > 0)
@@ -58,6 +67,8 @@ export function dueState(drill: ScheduledExercise | TriggeredExercise, now: numb
 /** Scheduled and event-triggered exercises. */
 export const CALENDAR = {
   title: 'Exercise schedule',
+  export: 'Export calendar…',
+  saveTitle: 'Save the schedule as a calendar file',
   goal: (objective: string) => `Objective: ${objective}`,
   passesWhen: 'Success criteria:',
   scope: (scope: string) => `Scope: ${scope}`,
@@ -67,13 +78,9 @@ export const CALENDAR = {
   never: 'never',
   realExercise: 'Real-world test',
   emulation: describeEmulation,
-  startNamed: ({ title, rehearsal_emulates }: ScheduledExercise | TriggeredExercise) =>
-    `${rehearsal_emulates === undefined ? 'Start' : 'Rehearse anyway'}: ${title}`,
+  startNamed: (row: CalendarRow) => `${isEmulated(row) ? 'Rehearse anyway' : 'Start'}: ${row.title}`,
   afterEvent: (event: string) => `after ${event}`,
-  start: ({ kind, rehearsal_emulates }: ScheduledExercise | TriggeredExercise) => {
-    if (rehearsal_emulates !== undefined) return 'Rehearse anyway…';
-    return EXERCISE_KINDS[kind].mode === null ? 'Check…' : 'Start…';
-  },
+  start: (row: CalendarRow) => (isEmulated(row) ? 'Rehearse anyway…' : 'Start…'),
 };
 
 export const RESULTS = {

@@ -1,4 +1,4 @@
-/** The matrix of key versions and backup sets, which shows whether the escrowed keys decrypt the retained backups. */
+/** The matrix of key versions and backups, which shows whether the escrowed keys decrypt the retained backups. */
 import {
   type BackupSetView,
   type EscrowAlarm,

@@ -21,12 +21,12 @@ import {
 import { StartCeremonyDialog } from './dialogs/StartDialog.tsx';
 import { BackupSetDialog } from './dialogs/BackupSetDialog.tsx';
 import type { BackupSetAction } from './CoverageMatrix.tsx';
-import { type CeremonyGoal, LOST, REMOVE_SET, REVOKE } from './dialogs/texts.ts';
+import { LOST, REMOVE_SET, REVOKE } from './dialogs/texts.ts';
 import type { EscrowQuery } from './use-escrow.ts';
 
 export type EscrowDialog =
   | { kind: 'enrol'; as: EnrolmentKind }
-  | { kind: 'start'; goal: CeremonyGoal; version: number }
+  | { kind: 'start'; version: number }
   | { kind: 'share'; action: ShareAction; share: ShareRow }
   | { kind: 'destroyed'; generation: GenerationRow }
   | { kind: 'set'; action: BackupSetAction; set: BackupSetView | null }
@@ -78,7 +78,6 @@ export function EscrowDialogs({ open, view, version, escrow, onClose, onKey, onS
         <StartCeremonyDialog
           view={view}
           version={open.version}
-          goal={open.goal}
           onClose={onClose}
           onStarted={(ceremony) => {
             escrow.showCeremony(ceremony);

@@ -8,23 +8,20 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { MoreMenu, type MoreItem } from '../../components/MoreMenu.tsx';
 import { SavedNotice } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import type { CeremonyGoal } from './dialogs/texts.ts';
-import { isWholeKeyFormat } from '../../../../electron/contract/escrow.ts';
 import { ESCROW_HEAD, escrowHeadline } from './texts.ts';
 import { openCeremony } from './use-escrow.ts';
 import { isEscrowFinished } from '../../../../electron/contract/escrow-sheets.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import type { Navigation } from '../../app/route.ts';
 
-/** A ceremony tests the backups if the current key has any. Otherwise it reaches the level of the first due item. */
-export function ceremonyGoalFor({ has_backup_set, versions, due: [due] }: EscrowKeyView): CeremonyGoal {
-  const isReplaced = versions.some(({ version, state }) => version === due?.version && state !== 'current');
-  if (has_backup_set === true && !isReplaced) return 'L4';
-  return due?.level === 'L4' || due?.level === 'L3' ? due.level : 'L1';
-}
-
 /** KMS-wrapped keys cannot be verified offline, and retired keys no longer need to be. */
 const isVerifiable = ({ kms, state }: KeyVersionView): boolean => kms === null && state !== 'retired';
+
+/** A warning with a remedy is shown below the header, with its button. */
+function describeKey(key: EscrowKeyView | null): string {
+  if (key === null) return ESCROW_HEAD.noKey;
+  return key.alarms[0]?.remedy === undefined ? ESCROW_HEAD.status(key.title, key.why) : ESCROW_HEAD.selected(key.title);
+}
 
 interface HeadProps {
   view: EscrowView;
@@ -34,16 +31,15 @@ interface HeadProps {
 }
 
 export function EscrowHead({ view, shown, version, onOpen }: HeadProps) {
-  const { written, error, write } = useWrite();
-  const first = shown?.due[0];
+  const { written, error, write } = useFingerprintExport();
+  const overdue = shown?.due.find((due) => due.overdue)?.version;
   const ceremony = openCeremony(view);
   const { go } = useNavigation();
   const isUnfinished =
     version?.state === 'current' && version.sheets !== undefined && !isEscrowFinished(version.sheets);
-  const detail = shown === null ? ESCROW_HEAD.noKey : ESCROW_HEAD.status(shown.title, shown.why);
   return (
     <>
-      <PageHead title={escrowHeadline(view)} detail={detail}>
+      <PageHead title={escrowHeadline(view)} detail={describeKey(shown)}>
         {shown !== null && version !== null && (
           <MoreMenu
             below
@@ -52,17 +48,12 @@ export function EscrowHead({ view, shown, version, onOpen }: HeadProps) {
               {
                 id: 'commitments',
                 label: ESCROW_HEAD.publicCommitments,
-                run: () => write('commitments', `commitments-${shown.key}.json`, shown.key),
+                run: () => write(shown.key),
               },
               version.shares.length !== 0 && {
                 id: 'cards',
                 label: ESCROW_HEAD.custodianCards,
                 run: () => onOpen({ kind: 'cards' }),
-              },
-              {
-                id: 'calendar',
-                label: ESCROW_HEAD.calendar,
-                run: () => write('calendar', 'escrow.ics', undefined),
               },
             ]}
           />
@@ -80,13 +71,9 @@ export function EscrowHead({ view, shown, version, onOpen }: HeadProps) {
         )}
         {ceremony === null && shown !== null && version !== null && isVerifiable(version) && !isUnfinished && (
           <PrimaryButton
-            id={`verify ${shown.key} ${first?.version ?? version.version}`}
-            label={
-              first?.overdue === true ? ESCROW_HEAD.verifyOverdue : ESCROW_HEAD.verify(isWholeKeyFormat(version.scheme))
-            }
-            onPress={() =>
-              onOpen({ kind: 'start', goal: ceremonyGoalFor(shown), version: first?.version ?? version.version })
-            }
+            id={`verify ${shown.key} ${overdue ?? version.version}`}
+            label={ESCROW_HEAD.startCeremony}
+            onPress={() => onOpen({ kind: 'start', version: overdue ?? version.version })}
           />
         )}
         {ceremony === null && shown === null && (
@@ -142,12 +129,7 @@ function changes(
     make('new', ESCROW_HEAD.makeEscrow),
     version.kms === null && make('reshare', ESCROW_HEAD.splitAgain),
     make('rotate', ESCROW_HEAD.replaceKey),
-    isUnfinished &&
-      item('verify', ESCROW_HEAD.verify(isWholeKeyFormat(version.scheme)), {
-        kind: 'start',
-        goal: key.has_backup_set === true ? 'L4' : 'L3',
-        version: version.version,
-      }),
+    isUnfinished && item('verify', ESCROW_HEAD.startCeremony, { kind: 'start', version: version.version }),
     enrol,
     item('rotate', ESCROW_HEAD.rotateKey, { kind: 'enrol', as: 'rotate' }),
     item('reshare', ESCROW_HEAD.resplitKey, { kind: 'enrol', as: 'reshare' }),
@@ -159,17 +141,13 @@ function changes(
   ];
 }
 
-function useWrite() {
+function useFingerprintExport() {
   const { client, dialogs } = useEngine();
   const [written, setWritten] = useState<string | null>(null);
-  const action = useAction(async (what: 'commitments' | 'calendar', name: string, key: string | undefined) => {
-    const path = await dialogs.chooseSave({
-      title: ESCROW_HEAD.saveTitle(what === 'calendar'),
-      name,
-      kinds: [],
-    });
-    if (path !== null)
-      setWritten((await client.call('escrow.write', { what, ...(key === undefined ? {} : { key }), path })).path);
+  const action = useAction(async (key: string) => {
+    const name = `commitments-${key}.json`;
+    const path = await dialogs.chooseSave({ title: ESCROW_HEAD.saveTitle, name, kinds: [] });
+    if (path !== null) setWritten((await client.call('escrow.write', { what: 'commitments', key, path })).path);
   });
   return { written, error: action.error, write: action.run };
 }

@@ -7,6 +7,7 @@ import type { EscrowKeyView, EscrowView, KeyVersionView } from '../../../../elec
 import { SNAPSHOT_ESCROW } from '../../../../electron/contract/snapshot.ts';
 import { toSentence, formatBytes, capitalize } from '../../../../electron/contract/wording.ts';
 import { useNavigation } from '../../app/navigation.ts';
+import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { Card } from '../../components/Card.tsx';
@@ -17,24 +18,28 @@ import { CoverageMatrix } from './CoverageMatrix.tsx';
 import { findPlainSheets, VerifySheetButton } from './sheet/VerifySheetButton.tsx';
 import { useShareGuard } from './share-guard.ts';
 import { RefusedShare } from './RefusedShare.tsx';
-import { ESCROW, KEY_LABELS, KEY_SERVICE } from './texts.ts';
+import { ESCROW, KEY_LABELS, KEY_SERVICE, REMEDIES } from './texts.ts';
 import { useEscrow, type EscrowQuery, openCeremony } from './use-escrow.ts';
 import { EscrowDialogs, type EscrowDialog } from './EscrowDialogs.tsx';
 import { EscrowHead } from './EscrowHead.tsx';
 import './escrow.css';
 
-export function EscrowScreen({ route: { id } }: ScreenProps<'escrow'>) {
+export function EscrowScreen({ route }: ScreenProps<'escrow'>) {
   const escrow = useEscrow();
   if (escrow.view === null) return <LoadingPage texts={ESCROW} error={escrow.error} />;
-  return <Register escrow={escrow} view={escrow.view} chosen={id} />;
+  return <Register escrow={escrow} view={escrow.view} route={route} />;
 }
 
-function Register({ escrow, view, chosen }: { escrow: EscrowQuery; view: EscrowView; chosen: string | null }) {
+type RegisterProps = Pick<ScreenProps<'escrow'>, 'route'> & { escrow: EscrowQuery; view: EscrowView };
+
+function Register({ escrow, view, route: { id: chosen, ceremonyFor } }: RegisterProps) {
   const { go } = useNavigation();
   const [keyId, setKeyId] = useState(chosen);
-  const [versionNo, setVersionNo] = useState<number | null>(null);
-  const [open, setOpen] = useState<EscrowDialog | null>(null);
+  const [versionNo, setVersionNo] = useState(ceremonyFor ?? null);
   const ceremony = openCeremony(view);
+  const [open, setOpen] = useState<EscrowDialog | null>(
+    ceremonyFor === undefined || ceremony !== null ? null : { kind: 'start', version: ceremonyFor },
+  );
   const guard = useShareGuard();
   const key = view.keys.find((one) => one.key === keyId) ?? view.keys[0] ?? null;
   const version =
@@ -139,7 +144,8 @@ function Empty() {
 /** Shows only the alarms that are not already visible in the header, the matrix or the due list. */
 function Alarms({ view }: { view: EscrowKeyView }) {
   const said = view.alarms.filter(
-    ({ kind, words }) => kind !== 'silent-rotation' && kind !== 'overdue' && words !== view.why,
+    ({ kind, words, remedy }) =>
+      remedy !== undefined || (kind !== 'silent-rotation' && kind !== 'overdue' && words !== view.why),
   );
   if (said.length === 0) return null;
   return (
@@ -148,6 +154,9 @@ function Alarms({ view }: { view: EscrowKeyView }) {
         <li key={`${alarm.kind} ${alarm.words}`} className={`notice c-${alarm.severity === 'bad' ? 'red' : 'amber'}`}>
           <Glyph tone={alarm.severity === 'bad' ? 'red' : 'amber'} />
           <span className="grow">{toSentence(alarm.words)}</span>
+          {alarm.remedy !== undefined && (
+            <Button to={{ screen: 'make-escrow', key: view.key, as: alarm.remedy }}>{REMEDIES[alarm.remedy]}</Button>
+          )}
         </li>
       ))}
     </ul>

@@ -12,7 +12,7 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime } from '../../wording.ts';
-import { HISTORY, PURPOSE_LABELS, formatEscrowDueDate } from './texts.ts';
+import { HISTORY, formatEscrowDueDate } from './texts.ts';
 
 const SHOWN = 8;
 
@@ -80,9 +80,7 @@ export function History({
             <tr key={row.id}>
               <td className="nw tn">
                 {formatDayTime(row.at, now)}
-                <div className="sub">
-                  {PURPOSE_LABELS[row.purpose]}, v{row.version}
-                </div>
+                <div className="sub">v{row.version}</div>
               </td>
               <td>
                 <StatusWord state={HISTORY[judgeVerification(row)]} />

@@ -6,7 +6,7 @@ import type {
   QuorumView,
   SealState,
   ShareRow,
-  VerificationPurpose,
+  GoneShareState,
 } from '../../../../electron/contract/escrow-register.ts';
 import { KEY_ACTIONS } from '../../../../electron/contract/escrow-sheets.ts';
 import type { EscrowLevel } from '../../../../electron/contract/escrow.ts';
@@ -19,14 +19,13 @@ import { formatShortDay } from '../../wording.ts';
 export const ESCROW_HEAD = {
   noKey: 'Split a key into printed shares, or enroll shares that your custodians already hold.',
   status: (key: string, why: string) => `${key} (selected): ${toSentence(why)}`,
+  selected: (key: string) => `${key} (selected)`,
   export: 'Export',
-  publicCommitments: 'Public hashes for verifying shares…',
+  publicCommitments: 'Fingerprints for verifying shares…',
   custodianCards: 'Custodian cards…',
-  calendar: 'Due dates as calendar (.ics)…',
   change: 'Change',
   continueCeremony: 'Resume ceremony',
-  verifyOverdue: 'Run due verification',
-  verify: (isWholeKey: boolean) => (isWholeKey ? 'Verify key' : 'Verify shares'),
+  startCeremony: 'Start ceremony',
   enrolKey: 'Enroll a key…',
   enrolAnotherKey: 'Enroll another key…',
   makeEscrow: 'Set up key escrow',
@@ -39,7 +38,7 @@ export const ESCROW_HEAD = {
   correctEnrolment: 'Correct enrollment…',
   recordDestroyedShares: 'Record destroyed shares…',
   retire: (version: number) => `Retire v${version}…`,
-  saveTitle: (isCalendar: boolean) => (isCalendar ? 'Save due dates as a calendar' : 'Save public hashes'),
+  saveTitle: 'Save fingerprints',
 };
 
 /** Appends the names of the affected keys, because the line below the headline may refer to a different key. */
@@ -53,9 +52,9 @@ export const ESCROW = {
   title: 'Keys',
   loading: 'Loading the escrow register…',
   introduction:
-    'Blackstart never stores your keys, only public hashes for verifying a key and its shares. A share is one part of a split key, held by a custodian. Enroll the shares once, and you can verify them offline at any time.',
+    'Blackstart never stores your keys, only fingerprints for verifying a key and its shares. A share is one part of a split key, held by a custodian. Enroll the shares once, and you can verify them offline at any time.',
   enrolKey: 'Enroll a key',
-  addBackupSet: 'Add a backup set',
+  addBackupSet: 'Add a backup',
   ceremonyOpen: 'A key ceremony is in progress.',
   ceremonyKey: (key: string, version: number, next: string) => `Verifying ${key} v${version}. ${next}`,
   formats:
@@ -64,7 +63,9 @@ export const ESCROW = {
   keys: 'Keys',
 };
 
-/** Strings for the matrix of key versions and backup sets. */
+export const REMEDIES = { reshare: 'Re-split…', rotate: 'Rotate key…' };
+
+/** Strings for the matrix of key versions and backups. */
 export const COVERAGE = {
   title: 'Backup coverage by key version',
   period: (until: string | null, since: string, now: number) =>
@@ -73,15 +74,15 @@ export const COVERAGE = {
   version: (isRetired: boolean, period: string) => `${isRetired ? 'retired, ' : ''}${period}`,
   rotation: (isUnknown: boolean) => (isUnknown ? 'Unknown key' : 'Rotated'),
   enrolNewKey: 'Enroll new key…',
-  addBackupSet: 'Add backup set…',
+  addBackupSet: 'Add backup…',
   changeSet: (title: string) => `Edit ${title}…`,
   removeSet: (title: string) => `Remove ${title}…`,
   latestBackup: 'latest backup',
   asOf: (time: string) => `as of ${time} UTC`,
-  backupSets: 'Backup sets',
+  backupSets: 'Edit backups',
   keyVersion: 'Key version',
   backups: 'Backups',
-  noSet: 'no backup sets yet',
+  noSet: 'no backups yet',
   notTestable: 'This key cannot be tested on this laptop.',
   addSetHint:
     'Add the backups encrypted with this key. Verifications can then test the key against the oldest and latest ones.',
@@ -112,7 +113,7 @@ export const CUSTODIANS = {
   revokeCustodian: 'Revoke custodian…',
   label: (version: number) => `Custodians of version ${version}`,
   checkWordsHint: (words: string) => `These words identify the key without revealing it: ${words}`,
-  checkWords: (words: string) => `public hash: ${words}`,
+  checkWords: (words: string) => `fingerprint: ${words}`,
   columns: (hasBags: boolean) => [
     { numeric: 'Share' },
     'Custodian',
@@ -160,8 +161,8 @@ export const HISTORY = {
   count: (count: number) => (count === 0 ? 'none yet' : `${count} recorded`),
   columns: ['Date', 'Result', 'Signed by', { hidden: 'Actions' }],
   passed: { word: 'Passed', shape: 'sensed', tone: 'green' } as const,
-  failed: { word: 'Not all passed', shape: 'failed', tone: 'red' } as const,
-  inconclusive: { word: 'Key in doubt', shape: 'unknown', tone: 'amber' } as const,
+  failed: { word: 'Failed', shape: 'failed', tone: 'red' } as const,
+  inconclusive: { word: 'Not verified', shape: 'unknown', tone: 'amber' } as const,
   openRecord: (at: string) => `Open verification record from ${at}`,
   open: 'Open',
 };
@@ -183,18 +184,11 @@ export const REFUSED_SHARE = {
   shareInGroups: 'a share written in groups',
 };
 
-export const PURPOSE_LABELS: Readonly<Record<VerificationPurpose, string>> = {
-  routine: 'Routine verification',
-  drill: 'Exercise',
-  incident: 'Incident',
-  transfer: 'Transfer of custody',
-};
-
 /** The caveat to show for each strength of result. */
 export const WEAKNESS: Readonly<Record<ProofStrength, string | null>> = {
   authenticated: null,
   structural: 'structural check only',
-  none: 'inconclusive on its own',
+  none: 'does not verify the key on its own',
 };
 
 export const KEY_LABELS: Readonly<Record<EscrowKeyView['state'], StatusLabel>> = {
@@ -222,7 +216,7 @@ export function coverageLabel({
     case 'good':
       return { word: level === null ? 'Verified' : REACHED[level], shape: 'sensed', tone: 'green' };
     case 'warning':
-      return { word: level === null ? 'Not verified' : 'Partially verified', shape: 'needs', tone: 'amber' };
+      return { word: level === null ? 'Not verified' : 'Needs attention', shape: 'needs', tone: 'amber' };
     case 'bad':
       return samples.every(({ opens }) => opens !== false)
         ? { word: 'Test overdue', shape: 'stale', tone: 'red' }
@@ -245,6 +239,12 @@ export function describeCoverage(
   return [words, at === null ? null : formatShortDay(at, now), weakness].filter((part) => part !== null).join(', ');
 }
 
+export const GONE_LABELS: Readonly<Record<GoneShareState, StatusLabel>> = {
+  revoked: { word: 'Custodian left', shape: 'failed', tone: 'red' },
+  lost: { word: 'Lost', shape: 'failed', tone: 'red' },
+  destroyed: { word: 'Destroyed', shape: 'confirmed', tone: 'green' },
+};
+
 export function shareStatusLabel(
   { state, last, next_due }: Pick<ShareRow, 'state' | 'last' | 'next_due'>,
   now: number,
@@ -265,13 +265,11 @@ export function shareStatusLabel(
         ? { word: 'Never verified', shape: 'stale', tone: 'amber' }
         : { word: 'Not verified yet', shape: 'unknown', tone: 'amber' };
     case 'revoked':
-      return { word: 'Custodian revoked', shape: 'failed', tone: 'red' };
     case 'lost':
-      return { word: 'Lost', shape: 'failed', tone: 'red' };
     case 'destroyed':
-      return { word: 'Destroyed', shape: 'confirmed', tone: 'green' };
+      return GONE_LABELS[state];
     case 'uncommitted':
-      return { word: 'No public hash', shape: 'unknown', tone: 'amber' };
+      return { word: 'No fingerprint', shape: 'unknown', tone: 'amber' };
   }
 }
 

@@ -15,7 +15,7 @@ import { Glyph } from '../../components/Glyph.tsx';
 import { formatUtcDateTime } from '../../../../electron/contract/wording.ts';
 import { describeVerification, judgeVerification } from '../../../../electron/contract/escrow-register.ts';
 import { VerificationReportDialog } from '../escrow/dialogs/SheetDialog.tsx';
-import { HISTORY, PURPOSE_LABELS } from '../escrow/texts.ts';
+import { HISTORY } from '../escrow/texts.ts';
 import { formatMoment } from '../prove/texts.ts';
 import { AuditPackCard } from './AuditPackCard.tsx';
 import { OutagesTable } from './OutagesTable.tsx';
@@ -179,11 +179,11 @@ function KeyVerifications({ shown }: { shown: number }) {
     <>
       <ErrorMessage error={escrow.error} />
       <ListCard texts={KEY_VERIFICATIONS} items={escrow.result?.history ?? []} shown={shown}>
-        {({ id, key, version, purpose, at, ...outcome }) => (
+        {({ id, key, version, at, ...outcome }) => (
           <tr key={id}>
             <td>
               <span className="med">{key}</span>
-              <div className="t3 s12">{KEY_VERIFICATIONS.about(PURPOSE_LABELS[purpose], version)}</div>
+              <div className="t3 s12">{KEY_VERIFICATIONS.about(version)}</div>
             </td>
             <td>
               <StatusWord state={HISTORY[judgeVerification(outcome)]} />

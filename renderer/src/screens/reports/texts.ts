@@ -64,7 +64,7 @@ export const KEY_VERIFICATIONS = {
   title: 'Key ceremonies and verifications',
   columns: ['Key', 'Result', 'Details', { numeric: 'Verified, UTC' }, { hidden: 'Actions' }],
   more: 'Show older verifications',
-  about: (purpose: string, version: number) => `${purpose}, version ${version}`,
+  about: (version: number) => `Version ${version}`,
   record: 'Report',
   recordOf: (key: string, id: string) => `Report for verification ${id} of ${key}`,
 };

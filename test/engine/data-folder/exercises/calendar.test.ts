@@ -5,9 +5,9 @@ import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import {
   createExerciseCalendar,
-  listExerciseDates,
+  listCalendarDates,
 } from '../../../../electron/engine/data-folder/exercises/calendar.ts';
-import { renderExerciseCalendar } from '../../../../electron/engine/data-folder/exercises/calendar-file.ts';
+import { renderCalendarFile } from '../../../../electron/engine/data-folder/exercises/calendar-file.ts';
 import { stubRunbook, stubRunSummary } from '../../../support/paper-drills.ts';
 
 const NOW = Date.parse('2026-06-01T09:00:00Z');
@@ -65,10 +65,12 @@ describe('the exercise schedule', () => {
   });
 
   it('repeats up to the horizon, and moves an overdue exercise to today and the next a period later', () => {
-    const { drills } = createExerciseCalendar([book({ drills: [quarterly] })], [], NOW);
-    expect(listExerciseDates(drills, NOW, Date.parse('2026-12-31T00:00:00Z')).map(({ at }) => at.slice(0, 10))).toEqual(
-      ['2026-05-01', '2026-09-01', '2026-12-01'],
-    );
+    const calendar = createExerciseCalendar([book({ drills: [quarterly] })], [], NOW);
+    expect(listCalendarDates(calendar, NOW, 210).map(({ at }) => at.slice(0, 10))).toEqual([
+      '2026-05-01',
+      '2026-09-01',
+      '2026-12-01',
+    ]);
   });
 });
 
@@ -143,12 +145,8 @@ describe('an exercise result', () => {
 });
 
 describe('the calendar file', () => {
-  const dates = listExerciseDates(
-    createExerciseCalendar([book({ drills: [quarterly] })], [], NOW).drills,
-    NOW,
-    Date.parse('2026-10-01T00:00:00Z'),
-  );
-  const ics = renderExerciseCalendar(dates, NOW);
+  const dates = listCalendarDates(createExerciseCalendar([book({ drills: [quarterly] })], [], NOW), NOW, 120);
+  const ics = renderCalendarFile(dates, NOW);
 
   it('has an all-day event for each date, with what the exercise verifies', () => {
     expect(ics.match(/^BEGIN:VEVENT\r?$/gmu)).toHaveLength(2);
@@ -161,7 +159,7 @@ describe('the calendar file', () => {
   });
 
   it('is deterministic, so that a second import creates no duplicates', () => {
-    expect(renderExerciseCalendar(dates, NOW)).toBe(ics);
+    expect(renderCalendarFile(dates, NOW)).toBe(ics);
   });
 });
 

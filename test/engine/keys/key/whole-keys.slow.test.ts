@@ -141,7 +141,7 @@ describe('an openssl private key', () => {
     const same: number[] = [];
     for (let bit = 0; bit < der.length * 8; bit++) {
       const key = await open('pkcs8', flipped(der, bit));
-      // Any 32 bytes are a valid Ed25519 key, so a flipped bit gives a different key with a different public hash.
+      // Any 32 bytes are a valid Ed25519 key, so a flipped bit gives a different key with a different fingerprint.
       if (typeof key !== 'string' && key.material.equals(material)) same.push(bit);
     }
     expect(same).toEqual([32]); // This bit is the PKCS#8 version, and both versions are accepted.

@@ -240,7 +240,7 @@ describe('L1, a single custodian', () => {
     expect(found).toMatchObject({
       commitment: 'match',
       matched: 0,
-      fault: { code: 'mixed-set', detail: 'it belongs to generation 1, which was superseded by generation 2' },
+      fault: { code: 'mixed-set', detail: 'it was superseded when the key was re-split' },
     });
     expect((await examined(setOf('vault', vaults), { shareCommitments: both })).key.detail).toBe(
       'found 0 usable shares, but 3 are required',

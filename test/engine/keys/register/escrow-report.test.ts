@@ -78,11 +78,11 @@ function record(more: Partial<VerificationRecord>): VerificationRecord {
 
 describe('a verification report', () => {
   it.each<[string, Partial<VerificationRecord>, RegExp]>([
-    ['every share, the quorum and the backups', {}, /Verified.*A quorum rebuilds the key\./u],
+    ['every share, the quorum and the backups', {}, /Passed.*A quorum rebuilds the key\./u],
     [
       'a key that is rebuilt beside a wrong share',
       { ok: false, shares: [share(1, 'match'), share(2, 'no-match'), share(3, 'not-entered')] },
-      /Partially verified.*A quorum rebuilds the key\. The following failed and must be verified again: share 2\./u,
+      /Failed.*A quorum rebuilds the key\. The following failed and must be verified again: share 2\./u,
     ],
     ['a key that does not open a backup', { ok: false, proofs: [proof('refused')] }, /Failed/u],
     ['no quorum', { ok: false, quorum: null, proofs: [] }, /Not verified/u],

@@ -1,4 +1,4 @@
-/** Tests adding, changing and removing backup sets from the window, with the same events and messages as the CLI. */
+/** Tests adding, changing and removing backups from the window, with the same events and messages as the CLI. */
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -91,7 +91,7 @@ describe('choosing a key in the window', () => {
   });
 });
 
-describe('a backup set', () => {
+describe('a backup', () => {
   it('is created, updated, and removed with all its results', async () => {
     expect((await set()).keys[0]?.sets).toMatchObject([
       { id: 'daily', title: 'daily', definition: { samples: join(folder, '*.enc'), oldest: null } },

@@ -1,11 +1,12 @@
 /** Tests the register view over time: what is due, which quorums are reachable, and what raises an alarm. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { EscrowKeyView } from '../../../../electron/contract/escrow-register.ts';
+import { type EscrowKeyView, findSplitDetails } from '../../../../electron/contract/escrow-register.ts';
 import type { JournalEvent, NewEvent } from '../../../../electron/engine/audit-log/journal/journal.ts';
 import { toEscrowEvent } from '../../../../electron/engine/keys/register/register.ts';
 import type { EscrowRegisterState } from '../../../../electron/engine/keys/register/register-state.ts';
 import { emptyRegisterState, reduceRegisterEvents } from '../../../../electron/engine/keys/register/reduce-register.ts';
-import { escrowCalendar } from '../../../../electron/engine/keys/register/escrow-documents.ts';
+import { renderCalendarFile } from '../../../../electron/engine/data-folder/exercises/calendar-file.ts';
+import { listDueCeremonies } from '../../../../electron/engine/data-folder/exercises/due-ceremonies.ts';
 import { binomial } from '../../../../electron/engine/keys/register/quorum-view.ts';
 import { escrowView } from '../../../../electron/engine/keys/register/view-register.ts';
 import { TEXTS } from '../../../support/texts.ts';
@@ -211,7 +212,7 @@ describe('an unsplit key', () => {
     const view = ofWhole('2026-02-02T00:00:00Z');
     expect(view?.state).toBe('bad');
     expect(view?.alarms.filter(({ kind }) => kind === 'share-wrong' || kind === 'key-wrong')).toMatchObject([
-      { words: 'The whole key does not match its enrolled public hash' },
+      { words: 'The whole key does not match its enrolled fingerprint' },
     ]);
   });
 });
@@ -401,15 +402,69 @@ describe('generations', () => {
   });
 });
 
-describe('the list of due items', () => {
-  it('is exported as a calendar with one event per item and stable IDs', () => {
-    const { due } = viewAt('2026-02-01T00:00:00Z');
-    const now = Date.parse('2026-02-01T00:00:00Z');
-    const text = escrowCalendar(due, now);
-    expect(text.match(/BEGIN:VEVENT/gu)).toHaveLength(due.length);
-    expect(text).toContain('DTSTART;VALUE=DATE:20260710');
-    expect(text).toMatch(/\r\nEND:VCALENDAR\r\n$/u);
-    expect(text.match(/^UID:.*$/gmu)).toEqual(escrowCalendar(due, now + 1).match(/^UID:.*$/gmu));
+describe('the calendar', () => {
+  const ceremoniesAt = (wall: string) => listDueCeremonies({ keys: [viewAt(wall)], history: [] });
+
+  it('has one ceremony for each day on which verifications are due', () => {
+    const days = ceremoniesAt('2026-02-09T10:00:00Z').map(({ at, tasks, overdue_days }) => [
+      at.slice(0, 10),
+      tasks.length,
+      overdue_days,
+    ]);
+    expect(days).toEqual([
+      ['2026-02-09', 1, 1],
+      ['2026-07-10', 5, 0],
+      ['2027-01-10', 1, 0],
+    ]);
+  });
+
+  it('keeps the IDs of its events when a verification moves their dates', () => {
+    const before = renderCalendarFile(ceremoniesAt(BEGIN), 0);
+    expect(before).toContain('DTSTART;VALUE=DATE:20260710');
+    looked(
+      '2026-02-01T00:00:00Z',
+      'v1',
+      NAMES.map((_, index) => [index + 1, 'match']),
+    );
+    const after = renderCalendarFile(ceremoniesAt('2026-02-02T00:00:00Z'), 0);
+    expect(after).toContain('DTSTART;VALUE=DATE:20260801');
+    expect(after.match(/^UID:.*$/gmu)).toEqual(before.match(/^UID:.*$/gmu));
+    expect(new Set(after.match(/^UID:.*$/gmu)).size).toBe(3);
+  });
+});
+
+describe('a lost sheet and a leaver', () => {
+  const lose = (x: number) => say(BEGIN, toEscrowEvent('escrow.lost', { ...place, x, reason: 'moved', by: 'x' }));
+  const advice = () => viewAt(BEGIN).alarms.filter(({ remedy }) => remedy !== undefined);
+
+  beforeEach(() => {
+    lose(1);
+    say(BEGIN, toEscrowEvent('escrow.custodian-revoked', { custodian: 'Mei', reason: 'left', by: 'x' }));
+  });
+
+  it('are counted together, and call for a re-split below the threshold', () => {
+    expect(advice()).toMatchObject([{ severity: 'warning', remedy: 'reshare' }]);
+    expect(advice()[0]?.words).toContain('2 of 5 shares are outside your control, 1 short of the 3');
+  });
+
+  it('count once if the lost sheet is the leaver’s', () => {
+    lose(2);
+    expect(advice()).toMatchObject([{ remedy: 'reshare' }]);
+  });
+
+  it('call for a new key, and not for a re-split, at the threshold', () => {
+    lose(3);
+    expect(advice()).toMatchObject([{ severity: 'bad', remedy: 'rotate' }]);
+  });
+
+  it('are not among the shares to destroy after a re-split, but are still counted', () => {
+    enrol(BEGIN, { generation: 2, why: 'resharing' });
+    const words = viewAt(BEGIN).alarms.find(({ kind }) => kind === 'not-destroyed')?.words;
+    expect(words).toMatch(/: share 3 \(Olu\), share 4 \(Katrin\), share 5 \(David\)\. .*2 of 5 shares are outside/u);
+  });
+
+  it('leave only the leaver’s place open on the new sheets', () => {
+    expect(findSplitDetails(viewAt(BEGIN))).toMatchObject({ threshold: 3, people: NAMES.with(1, '') });
   });
 });
 

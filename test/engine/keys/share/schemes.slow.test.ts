@@ -407,7 +407,7 @@ describe('horcrux parts', () => {
       parts.map((part, at) => (at === position ? part.subarray(0, -70) : part));
     expect(await secretOf(horcrux, cut(0))).toContain('one is truncated');
     expect(await secretOf(horcrux, cut(2))).toContain('one is truncated');
-    // Truncating the part that holds the end of the file looks like a shorter file. Only the public hash can detect it.
+    // Truncating the part that holds the end of the file looks like a shorter file. Only the fingerprint can detect it.
     expect(
       Buffer.from(await secretOf(horcrux, cut(1)), 'hex').equals(horcruxFixture('letter.txt').subarray(0, -70)),
     ).toBe(true);

@@ -1,6 +1,6 @@
 // @needs ssss
 /**
- * Tests shares as users type, copy and scan them. An unchanged share must match its public hash, and a changed one must
+ * Tests shares as users type, copy and scan them. An unchanged share must match its fingerprint, and a changed one must
  * not.
  */
 import { randomBytes } from 'node:crypto';

@@ -98,6 +98,12 @@ function ceremony(part: Partial<CeremonyView>): CeremonyView {
 }
 
 describe('the ceremony state', () => {
+  it('does not wait for a lost sheet or a custodian who has left', () => {
+    const shares = [share(1, { gone: 'lost' }), share(2), share(3, { gone: 'revoked' })];
+    expect(initialPosition(ceremony({ shares }))).toEqual({ kind: 'share', x: 2 });
+    expect(nextShare(shares, 2)).toBeNull();
+  });
+
   it('goes from seal to share, verdict and new bag, and returns to the share only on request', () => {
     expect(stageOf(share(1), null, true)).toBe('seal');
     expect(stageOf(share(1, { state: 'bag' }), null, true)).toBe('share');

@@ -55,7 +55,6 @@ export function CeremonyDialog({ keyId, run, step, mode, onClose }: CeremonyDial
     <StartCeremonyDialog
       view={key}
       version={version.version}
-      goal="L3"
       purpose={mode === 'live' ? 'incident' : 'drill'}
       quorum
       onStarted={escrow.showCeremony}

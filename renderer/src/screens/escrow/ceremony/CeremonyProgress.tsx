@@ -60,6 +60,12 @@ function Stages({
   );
 }
 
+function noteOf(share: CeremonyShare): string {
+  if (share.in_at !== null) return formatHourMinute(share.in_at);
+  if (share.out_at !== null) return CEREMONY.open;
+  return share.state === 'waiting' && share.gone !== undefined ? ceremonyShareLabel(share).word : '';
+}
+
 export function CeremonyProgress({ ceremony, place, stage, typed, onGo }: TrackProps) {
   const over = ceremony.state === 'signing' || ceremony.state === 'finished';
   const atEnd = place.kind === 'end';
@@ -86,9 +92,7 @@ export function CeremonyProgress({ ceremony, place, stage, typed, onGo }: TrackP
               <span className="cut" title={share.custody?.custodian}>
                 {holderName(share)}
               </span>
-              <span className="tm">
-                {share.in_at !== null ? formatHourMinute(share.in_at) : share.out_at !== null ? CEREMONY.open : ''}
-              </span>
+              <span className="tm">{noteOf(share)}</span>
             </button>
             {here && stage !== null && stage !== 'over' && (
               <Stages stage={stage} typed={typed} ceremony={ceremony} share={share} />

@@ -9,7 +9,6 @@ import { Glyph } from '../../../components/Glyph.tsx';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { RefusedShare } from '../RefusedShare.tsx';
 import { useShareGuard } from '../share-guard.ts';
-import { PURPOSE_LABELS } from '../texts.ts';
 import { useEscrow, type EscrowQuery } from '../use-escrow.ts';
 import { AbortCeremonyDialog } from './AbortCeremonyDialog.tsx';
 import { CeremonyPanel } from './CeremonyPanel.tsx';
@@ -55,7 +54,7 @@ function Ceremony({ escrow, view, ceremony }: { escrow: EscrowQuery; view: Escro
       <TopBar>
         <Brand onPress={leave} />
         <span className="sep" />
-        <b className="semi nw">{PURPOSE_LABELS[ceremony.purpose]}</b>
+        <b className="semi nw">{CEREMONY.title}</b>
         <span className="t3 cut">
           {ceremony.title} v{ceremony.version}
         </span>

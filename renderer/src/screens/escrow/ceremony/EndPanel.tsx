@@ -1,14 +1,15 @@
 /** The final steps of a ceremony: the quorum result, the verification record and the signatures. */
 import { useState } from 'react';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
+import { useNavigation } from '../../../app/navigation.ts';
+import { HISTORY, REMEDIES } from '../texts.ts';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { TextField } from '../../../components/Fields.tsx';
 import { firstMissing } from '../../../components/FormDialog.tsx';
-import type { StatusLabel } from '../../../components/texts.ts';
 import { useAction, useEngine, useCall } from '../../../engine-context.ts';
 import { VerificationReportDialog } from '../dialogs/SheetDialog.tsx';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
-import type { CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
+import { type CeremonyView, judgeVerification } from '../../../../../electron/contract/escrow-register.ts';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { CeremonyFrame, BigVerdict, type CeremonyPanelProps } from './CeremonyFrame.tsx';
 import { CeremonySheets } from './CeremonySheets.tsx';
@@ -92,7 +93,7 @@ function WriteRecord({ ceremony, onView, onEnd, onGo }: EndProps) {
   const open = sharesToSeal(ceremony);
   const unvisited = unvisitedShares(ceremony);
   const left = ceremony.uses_bags || ceremony.witnesses_needed > 0 ? unvisited : [];
-  const touched = ceremony.shares.length - unvisited.length;
+  const isBegun = ceremony.shares.some((share) => share.state !== 'waiting');
   const hasEntry = takesAnySheet(ceremony) && ceremony.quorum?.state !== 'match';
   const write = useAction(async () => {
     for (const { x } of left)
@@ -107,7 +108,7 @@ function WriteRecord({ ceremony, onView, onEnd, onGo }: EndProps) {
   });
   const { title, state } = ceremonyVerdict(ceremony);
   const missing = firstMissing(
-    [touched !== 0, END.needCheck],
+    [isBegun, END.needCheck],
     [open.length <= 0, END.needBag(capitalize(open[0]?.slot ?? ''))],
     [left.length <= 0 || reason.trim() !== '', END.needReason(left.length)],
   );
@@ -152,6 +153,7 @@ function WriteRecord({ ceremony, onView, onEnd, onGo }: EndProps) {
 
 function Finished({ ceremony, history, onDone, deliver }: EndProps) {
   const { client } = useEngine();
+  const { go } = useNavigation();
   const [reading, setReading] = useState(false);
   const row = history.find(({ id }) => id === ceremony.verification);
   const done = useAction(async () => {
@@ -163,7 +165,13 @@ function Finished({ ceremony, history, onDone, deliver }: EndProps) {
       }),
     );
   });
-  const state: StatusLabel = row?.ok === false ? END.notAllPassed : ceremonyVerdict(ceremony).state;
+  const resplit = useAction(async () => {
+    await client.call('escrow.ceremony.abort', { ceremony: ceremony.id, reason: END.endReason });
+    go({ screen: 'make-escrow', key: ceremony.key, as: 'reshare' });
+  });
+  const mayResplit = deliver === undefined && !isWholeKeyFormat(ceremony.scheme) && hasBadShare(ceremony);
+  const outcome = row === undefined ? 'passed' : judgeVerification(row);
+  const state = outcome === 'passed' ? ceremonyVerdict(ceremony).state : HISTORY[outcome];
   const held = ceremony.goal !== 'L1' && !isWholeKeyFormat(ceremony.scheme);
   return (
     <CeremonyFrame
@@ -172,12 +180,13 @@ function Finished({ ceremony, history, onDone, deliver }: EndProps) {
           {END.recorded(row?.ok === false, row?.signatures.map(({ name }) => name) ?? [])}
         </BigVerdict>
       }
-      error={done.error}
+      error={done.error ?? resplit.error}
       onEnd={null}
       escape={CEREMONY.leave(held)}
       covered={reading}
       actions={
         <>
+          {mayResplit && <Button onPress={resplit.run}>{REMEDIES.reshare}</Button>}
           <Button onPress={() => setReading(true)}>{END.readRecord}</Button>
           <PrimaryButton
             id={`done ${ceremony.id}`}
@@ -214,6 +223,9 @@ function ShareResults({ ceremony }: { ceremony: CeremonyView }) {
   );
 }
 
+const hasBadShare = (ceremony: CeremonyView): boolean =>
+  failedShares(ceremony).some(({ result }) => result !== 'no-commitment');
+
 function CeremonyFindings({ ceremony }: { ceremony: CeremonyView }) {
   const { quorum } = ceremony;
   const failed = failedShares(ceremony);
@@ -230,9 +242,7 @@ function CeremonyFindings({ ceremony }: { ceremony: CeremonyView }) {
           </span>
         </p>
       ))}
-      {failed.some(({ result }) => result !== 'no-commitment') && (
-        <p className="s13 med">{FINDINGS.whatToDo(isWholeKeyFormat(ceremony.scheme))}</p>
-      )}
+      {hasBadShare(ceremony) && <p className="s13 med">{FINDINGS.whatToDo(isWholeKeyFormat(ceremony.scheme))}</p>}
       {agreement !== null && (
         <p className="s13 with-state">
           <StatusWord state={FINDINGS[agreement.state]} /> <span className="t2">{agreement.detail}</span>

@@ -2,7 +2,7 @@
  * Pure functions that compute the current and next step of a ceremony. They never skip a custodian, because that
  * requires a reason from the user.
  */
-import type { CeremonyShare, CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
+import { type CeremonyShare, type CeremonyView, isAwaited } from '../../../../../electron/contract/escrow-register.ts';
 import { STAGES } from './texts.ts';
 
 /** The current view: one custodian's share, or the final steps. */
@@ -52,14 +52,14 @@ export function initialPosition(ceremony: CeremonyView): CeremonyPosition {
   const { shares, state } = ceremony;
   if ((state !== 'open' && state !== 'proven') || takesAnySheet(ceremony)) return { kind: 'end' };
   const [begun] = sharesToSeal(ceremony);
-  const next = begun ?? (state === 'proven' ? undefined : shares.find((share) => share.state === 'waiting'));
+  const next = begun ?? (state === 'proven' ? undefined : shares.find(isAwaited));
   return next === undefined ? { kind: 'end' } : { kind: 'share', x: next.x };
 }
 
 /** Returns the next waiting share after `x`, wrapping around. */
 export function nextShare(shares: readonly CeremonyShare[], x: number): CeremonyShare | null {
   const at = shares.findIndex((share) => share.x === x);
-  return [...shares.slice(at + 1), ...shares.slice(0, at)].find(({ state }) => state === 'waiting') ?? null;
+  return [...shares.slice(at + 1), ...shares.slice(0, at)].find(isAwaited) ?? null;
 }
 
 /** Returns true if enough shares have matched to reconstruct the key. */
@@ -67,9 +67,9 @@ export function canProve({ goal, entered, threshold, state }: CeremonyView): boo
   return goal !== 'L1' && state === 'open' && entered >= threshold;
 }
 
-/** Returns the shares that have not been started. */
+/** Returns the shares that are expected and have not been started. */
 export function unvisitedShares({ shares }: Pick<CeremonyView, 'shares'>): CeremonyShare[] {
-  return shares.filter(({ state }) => state === 'waiting');
+  return shares.filter(isAwaited);
 }
 
 /** Returns the shares whose bags are open. */

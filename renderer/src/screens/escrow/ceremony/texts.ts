@@ -10,6 +10,7 @@ import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { pluralize, capitalize } from '../../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
 import { withoutRepeats } from '../../../../../electron/contract/tried-copies.ts';
+import { GONE_LABELS } from '../texts.ts';
 
 /** Strings for the ceremony layout and its step list. */
 export const CEREMONY = {
@@ -108,17 +109,17 @@ export function describeShareResult(result: ShareResult, name: string, whole = f
       };
     case 'no-commitment':
       return {
-        state: { word: 'No public hash', shape: 'unknown', tone: 'amber' },
+        state: { word: 'No fingerprint', shape: 'unknown', tone: 'amber' },
         title: `${name} cannot be verified`,
-        detail: 'The share was not enrolled, so there is no public hash to compare it with.',
+        detail: 'The share was not enrolled, so there is no fingerprint to compare it with.',
       };
   }
 }
 
-export function ceremonyShareLabel({ state, result }: CeremonyShare): StatusLabel {
+export function ceremonyShareLabel({ state, result, gone }: CeremonyShare): StatusLabel {
   switch (state) {
     case 'waiting':
-      return { word: 'Waiting', shape: 'pending', tone: 'grey' };
+      return gone === undefined ? { word: 'Waiting', shape: 'pending', tone: 'grey' } : GONE_LABELS[gone];
     case 'bag':
     case 'share':
       return { word: 'Bag open', shape: 'needs', tone: 'amber' };
@@ -166,7 +167,7 @@ export const SKIP_SHARE = {
 
 export function proofOf({ scheme, goal }: CeremonyView): string {
   if (!isWholeKeyFormat(scheme)) return VERDICT.shareUnchanged;
-  return goal === 'L4' ? 'The key matches the enrolled key and decrypts the backups' : VERDICT.enrolledKey;
+  return goal === 'L4' ? 'The key matches the enrolled key and decrypts the tested files' : VERDICT.enrolledKey;
 }
 
 /** Strings for stage 3, the result. */
@@ -206,7 +207,7 @@ export const NEW_BAG = {
 export const END = {
   notEntered: {
     title: 'Key not entered yet',
-    lead: 'Enter the key to compare it with the public hash from enrollment.',
+    lead: 'Enter the key to compare it with the fingerprint from enrollment.',
   },
   enterKey: 'Enter the key',
   sharesEntered: (missing: number, entered: number) =>
@@ -221,7 +222,6 @@ export const END = {
   whySkipped: (slots: string, count: number) => `Reason why ${slots} ${count === 1 ? 'was' : 'were'} not checked`,
   reasonExample: 'e.g. not needed today; due in March',
   endReason: 'Ceremony complete',
-  notAllPassed: { word: 'Not all passed', shape: 'needs', tone: 'amber' },
   recorded: (hasFailed: boolean, signers: readonly string[]) =>
     `${hasFailed ? 'Not all checks passed. ' : ''}Recorded${signers.length > 0 ? ` and signed by ${signers.join(' and ')}` : ''}`,
   readRecord: 'View verification record…',
@@ -242,9 +242,9 @@ export const FINDINGS = {
     isWholeKey
       ? 'Next step: find another copy of the key and verify it.'
       : 'Next step: verify each failed share again. If it still fails, re-split the key while enough valid shares remain.',
-  noSample: 'The key was not tested against a backup. Add a backup set under Keys.',
+  noSample: 'The key was not tested against a backup. Add a backup under Keys.',
   sample: (which: string, set: string | null, opens: boolean, strength: string | null) =>
-    `${which}${set === null ? '' : ` backup in set “${set}”`}${opens && strength !== null ? `; ${strength}` : ''}`,
+    `${which}${set === null ? '' : ` restore point of “${set}”`}${opens && strength !== null ? `; ${strength}` : ''}`,
 } as const;
 
 const QUORUM_VERDICTS: Readonly<Record<NonNullable<CeremonyView['quorum']>['state'], StatusLabel & { title: string }>> =

@@ -1,4 +1,4 @@
-/** Edits a backup set, which is either a location or a system's backup. The engine does the final validation. */
+/** Edits a backup, which is either a location or a system's backup. The engine does the final validation. */
 import { useState } from 'react';
 import type { BackupSetDefinition, BackupSetView } from '../../../../../electron/contract/escrow-register.ts';
 import { describeBackupInSet, POSITION_NAMES } from '../../../../../electron/contract/tried-copies.ts';

@@ -1,4 +1,4 @@
-/** Enrolls a key from shares that the custodians already hold. Only public hashes are stored. */
+/** Enrolls a key from shares that the custodians already hold. Only fingerprints are stored. */
 import { useRef, useState } from 'react';
 import type { EscrowKeyView, EscrowView } from '../../../../../electron/contract/escrow-register.ts';
 import {

@@ -155,7 +155,7 @@ interface ReasonDialogProps<M extends RegisterMethod>
   params(given: { reason: string; by: string }): MethodParams<M>;
 }
 
-/** Withdraws a custodian, a share, a key version or a backup set, and records who did it and why. */
+/** Withdraws a custodian, a share, a key version or a backup, and records who did it and why. */
 export function ReasonDialog<M extends RegisterMethod>({
   consequence,
   method,

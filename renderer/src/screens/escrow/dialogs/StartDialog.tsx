@@ -1,10 +1,10 @@
-/**
- * Starts a ceremony after collecting its verification level and participants and checking that the laptop is offline.
- */
-import type {
-  CeremonyView,
-  EscrowKeyView,
-  NetworkStatus,
+/** Says what a ceremony will test, collects its participants, and checks that the laptop is offline. */
+import {
+  type CeremonyGoal,
+  type CeremonyView,
+  type EscrowKeyView,
+  type NetworkStatus,
+  PURPOSE_LABELS,
   VerificationPurpose,
 } from '../../../../../electron/contract/escrow-register.ts';
 import type { Person } from '../../../../../electron/contract/record.ts';
@@ -14,14 +14,12 @@ import { FormDialog, useForm } from '../../../components/FormDialog.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
-import { PURPOSE_LABELS } from '../texts.ts';
-import { type CeremonyGoal, GOALS, START_CEREMONY, WHOLE_GOALS } from './texts.ts';
-
-const PURPOSES = ['routine', 'drill', 'incident', 'transfer'] as const;
+import { GOAL_LABELS, START_CEREMONY } from './texts.ts';
 
 interface Form {
   purpose: VerificationPurpose;
-  goal: CeremonyGoal;
+  /** Null selects the strongest test. */
+  goal: CeremonyGoal | null;
   operator: string;
   witnesses: readonly string[];
   why: string;
@@ -58,7 +56,7 @@ function Network({ look, onAgain }: { look: NetworkStatus | null; onAgain(): voi
     <Notice tone={look.off ? 'green' : 'amber'}>
       <b className="med">{START_CEREMONY.network(look.off)}</b> {!look.off && START_CEREMONY.unplug}
       <details className="s12 t2">
-        <summary>{START_CEREMONY.details}</summary>
+        <summary>{START_CEREMONY.howChecked}</summary>
         {START_CEREMONY.networkDetails(look.words, look.how)}
       </details>
       {!look.off && (
@@ -107,9 +105,8 @@ function WitnessFields({
 interface StartProps {
   view: EscrowKeyView;
   version: number;
-  goal: CeremonyGoal;
   purpose?: VerificationPurpose;
-  /** True if a run needs the key itself, which requires a quorum. */
+  /** True if a run needs the key itself, which requires a quorum but no test of the backups. */
   quorum?: boolean;
   onStarted(ceremony: CeremonyView): void;
   onClose(): void;
@@ -118,7 +115,6 @@ interface StartProps {
 export function StartCeremonyDialog({
   view,
   version,
-  goal,
   purpose = 'routine',
   quorum = false,
   onStarted,
@@ -128,23 +124,26 @@ export function StartCeremonyDialog({
   const network = useQuery('escrow.network', {});
   const people = useQuery('people.list', {});
   const whole = view.versions.some((one) => one.version === version && isWholeKeyFormat(one.scheme));
-  const goals = whole ? WHOLE_GOALS : GOALS.filter((one) => !quorum || one.value !== 'L1');
+  const plan = useQuery('escrow.ceremony.plan', { key: view.key, version });
+  const tests = (plan.result?.tests ?? []).filter(({ goal }) => !quorum || goal !== 'L1');
   const { form, put, field } = useForm<Form>({
     purpose,
-    goal: goals.some(({ value }) => value === goal) ? goal : 'L3',
+    goal: quorum ? 'L3' : null,
     operator: '',
     witnesses: [],
     why: '',
   });
+  const test = tests.find(({ goal }) => goal === (form.goal ?? plan.result?.goal));
   const active = (people.result?.people ?? []).filter(({ revoked_at }) => revoked_at === null);
   const eligible = eligibleWitnesses(active, view, version, form.operator);
   const chosen = form.witnesses.filter((id) => eligible.some((person) => person.id === id));
   const start = useAction(async () => {
+    if (test === undefined) return;
     const begun = await client.call('escrow.ceremony.start', {
       key: view.key,
       version,
       purpose: form.purpose,
-      goal: form.goal,
+      goal: test.goal,
       operator: form.operator === '' ? null : form.operator,
       witnesses: chosen,
     });
@@ -164,17 +163,15 @@ export function StartCeremonyDialog({
       onClose={onClose}
       id={`ceremony ${view.key} ${version}`}
       label={START_CEREMONY.submit}
-      missing={missingToStartCeremony({ ...form, witnesses: chosen }, view, network.result)}
+      missing={
+        test === undefined
+          ? START_CEREMONY.needPlan
+          : missingToStartCeremony({ ...form, witnesses: chosen }, view, network.result)
+      }
       submit={start}
-      error={network.error ?? people.error}
+      error={plan.error ?? network.error ?? people.error}
     >
-      <RadioField legend={START_CEREMONY.whatItProves} {...field('goal')} options={goals} autoFocus />
-      <RadioField
-        inline
-        legend={START_CEREMONY.occasion}
-        {...field('purpose')}
-        options={PURPOSES.map((value) => ({ value, label: PURPOSE_LABELS[value] }))}
-      />
+      <p className="med">{test?.description ?? START_CEREMONY.needPlan}</p>
       <SelectField
         label={START_CEREMONY.whoRunsIt}
         {...field('operator')}
@@ -194,6 +191,29 @@ export function StartCeremonyDialog({
       )}
       <Network look={network.result} onAgain={network.reload} />
       {network.result?.off === false && <TextField label={START_CEREMONY.whyOnline} {...field('why')} />}
+      {test !== undefined && (
+        <details className="folded">
+          <summary>{START_CEREMONY.details}</summary>
+          <div className="stack">
+            <RadioField
+              legend={START_CEREMONY.test}
+              value={test.goal}
+              options={tests.map(({ goal, description }) => ({
+                value: goal,
+                label: GOAL_LABELS[goal],
+                detail: description,
+              }))}
+              onChange={(goal) => put({ goal })}
+            />
+            <RadioField
+              inline
+              legend={START_CEREMONY.purpose}
+              {...field('purpose')}
+              options={VerificationPurpose.options.map((value) => ({ value, label: PURPOSE_LABELS[value] }))}
+            />
+          </div>
+        </details>
+      )}
     </FormDialog>
   );
 }

@@ -1,12 +1,12 @@
 /** UI strings for the dialogs on the Keys screen. */
-import { type CeremonyView, ONLINE_BECAUSE } from '../../../../../electron/contract/escrow-register.ts';
+import { type CeremonyGoal, ONLINE_BECAUSE } from '../../../../../electron/contract/escrow-register.ts';
 import { pluralize } from '../../../../../electron/contract/wording.ts';
 
 export const DATE_PLACEHOLDER = 'YYYY-MM-DD';
 
 export const ENROL_KEY = {
   introduction: (hasShares: boolean) =>
-    `${hasShares ? 'Blackstart reads the shares once, cross-checks them and wipes them from memory.' : 'Blackstart reads the key once in a separate process and wipes it from memory.'} It stores only public hashes, which are used to verify the shares and key later.`,
+    `${hasShares ? 'Blackstart reads the shares once, cross-checks them and wipes them from memory.' : 'Blackstart reads the key once in a separate process and wipes it from memory.'} It stores only fingerprints, which are used to verify the shares and key later.`,
   id: { label: 'Key ID (as used in runbooks)', placeholder: 'e.g. ampora-master' },
   displayName: { label: 'Display name (optional)', placeholder: 'e.g. Ampora master key' },
   purpose: { label: 'Purpose (optional)', placeholder: 'e.g. encrypts customer data' },
@@ -106,7 +106,7 @@ export const LOST = {
 };
 
 export const BACKUP_SET = {
-  addTitle: 'Add a backup set',
+  addTitle: 'Add a backup',
   changeTitle: (title: string) => `Edit ${title}`,
   whichBackups: 'Backup source',
   ownPlace: 'Custom location',
@@ -127,34 +127,36 @@ export const BACKUP_SET = {
   sample: (which: string) => `${which} backup (optional)`,
   displayName: { label: 'Display name (optional)', placeholder: 'e.g. Daily dumps' },
   needPlace: 'Enter the backup location.',
-  saveBackupSet: 'Save backup set',
+  saveBackupSet: 'Save backup',
 };
 
 export const REMOVE_SET = {
   title: (title: string) => `Remove ${title}`,
   consequence:
-    'Verifications will no longer test these backups. The set and its warnings are removed from this screen. Existing verification records are kept.',
-  label: 'Remove backup set',
+    'Verifications will no longer test these backups. They and their warnings are removed from this screen. Existing verification records are kept.',
+  label: 'Remove backup',
 };
 
 export const START_CEREMONY = {
-  title: (title: string, version: number) => `Verify ${title} v${version}`,
+  title: (title: string, version: number) => `Key ceremony: ${title} v${version}`,
   checkingNetwork: 'Checking that this laptop is offline. No traffic is sent.',
   network: (isOffline: boolean) => (isOffline ? 'This laptop is offline.' : 'This laptop is online.'),
   unplug: 'Unplug the network cable and turn off Wi-Fi.',
   details: 'Details',
+  howChecked: 'Network check',
   networkDetails: (words: string, how: string) => `${words} Checked: ${how}.`,
   checkAgain: 'Check again',
   witnesses: (needed: number) => `Signing witnesses (at least ${needed})`,
   tooFewWitnesses: (what: string) =>
-    `Not enough eligible witnesses. A witness cannot be the operator or hold ${what}. Enroll more people under Settings.`,
+    `Not enough eligible witnesses. A witness cannot be the operator or hold ${what}. Add more people under Settings.`,
   onlineDeviation: (why: string) => `${ONLINE_BECAUSE}${why}`,
-  whatItProves: 'In a key ceremony, custodians meet to enter what they hold. Select what to verify.',
-  occasion: 'Purpose',
+  test: 'Test',
+  purpose: 'Purpose',
   whoRunsIt: 'Operator',
-  choose: (count: number) => (count === 0 ? 'No people enrolled yet' : 'Select'),
+  choose: (count: number) => (count === 0 ? 'No people added yet' : 'Select'),
   held: (isWholeKey: boolean) => (isWholeKey ? 'the key' : 'a share'),
   whyOnline: 'Reason for continuing online (recorded)',
+  needPlan: 'Blackstart is looking for the backups of this key.',
   needNetwork: 'Blackstart is checking the network.',
   needOperator: 'Select an operator.',
   needWitnesses: (count: number) =>
@@ -163,33 +165,11 @@ export const START_CEREMONY = {
   submit: 'Start ceremony',
 };
 
-export type CeremonyGoal = CeremonyView['goal'];
-export const GOALS: readonly { value: CeremonyGoal; label: string; detail: string }[] = [
-  {
-    value: 'L1',
-    label: 'Each share is unchanged',
-    detail: 'Compares each share with its public hash from enrollment. The key is not reconstructed.',
-  },
-  {
-    value: 'L3',
-    label: 'The shares reconstruct the key',
-    detail: 'Compares the reconstructed key with its public hash from enrollment.',
-  },
-  {
-    value: 'L4',
-    label: 'The key decrypts the backups',
-    detail: 'Tests the key against the oldest and latest backups of each set.',
-  },
-];
-
-export const WHOLE_GOALS: typeof GOALS = [
-  {
-    value: 'L3',
-    label: 'The key matches the enrolled key',
-    detail: 'Compares the key with its public hash from enrollment.',
-  },
-  ...GOALS.filter(({ value }) => value === 'L4'),
-];
+export const GOAL_LABELS: Readonly<Record<CeremonyGoal, string>> = {
+  L4: 'Decrypt with the key',
+  L3: 'Verify the key',
+  L1: 'Verify each share',
+};
 
 export const RETIRE = {
   title: (version: number) => `Retire version ${version}`,

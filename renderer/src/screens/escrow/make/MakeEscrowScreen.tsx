@@ -1,6 +1,6 @@
 /** The escrow setup wizard: key, custodians, printing and read-back. The read-back can be completed later. */
 import { useEffect, useState } from 'react';
-import type { EscrowKeyView } from '../../../../../electron/contract/escrow-register.ts';
+import { type EscrowKeyView, findSplitDetails } from '../../../../../electron/contract/escrow-register.ts';
 import type { EscrowSetupView, NewKey } from '../../../../../electron/contract/sheet-methods.ts';
 import { SNAPSHOT_ESCROW } from '../../../../../electron/contract/snapshot.ts';
 import { LoadingPage, Page } from '../../../app/Page.tsx';
@@ -38,12 +38,14 @@ export function MakeEscrowScreen({ route }: ScreenProps<'make-escrow'>) {
   );
 }
 
-/** Prefills the plan with the current custodians, except those who were revoked. */
+const NEW_PLAN: Plan = { threshold: 2, total: 3, people: [], locations: [], organisation: '' };
+
+/** A key that was not split yet starts from the default numbers, but keeps its custodian. */
 function firstPlan(before: EscrowKeyView | null): Plan {
-  const version = before?.versions.find(({ state }) => state === 'current');
-  if (version === undefined || version.total === 1) return { threshold: 2, total: 3, people: [] };
-  const people = version.shares.map(({ custody, revoked }) => (revoked ? '' : (custody?.custodian ?? '')));
-  return { threshold: version.threshold, total: version.total, people };
+  const details = before === null ? null : findSplitDetails(before);
+  if (details === null) return NEW_PLAN;
+  const total = details.people.length;
+  return total === 1 ? { ...details, threshold: NEW_PLAN.threshold, total: NEW_PLAN.total } : { ...details, total };
 }
 
 function Steps({ route, keys }: Pick<ScreenProps<'make-escrow'>, 'route'> & { keys: readonly EscrowKeyView[] }) {

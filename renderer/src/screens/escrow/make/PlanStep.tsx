@@ -1,5 +1,5 @@
 /** The wizard step for choosing the threshold, the number of shares and the custodians. */
-import { useState } from 'react';
+import type { SplitDetails } from '../../../../../electron/contract/escrow-register.ts';
 import { MAX_SHEETS } from '../../../../../electron/contract/escrow-sheets.ts';
 import type { ChosenKeyView, EscrowSetupView } from '../../../../../electron/contract/sheet-methods.ts';
 import { SNAPSHOT_ESCROW } from '../../../../../electron/contract/snapshot.ts';
@@ -13,11 +13,8 @@ import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { MakeFrame, type WizardState } from './MakeFrame.tsx';
 import { PEOPLE } from './texts.ts';
 
-export interface Plan {
-  threshold: number;
+export interface Plan extends SplitDetails {
   total: number;
-  people: readonly string[];
-  locations?: readonly string[];
 }
 
 interface PlanProps {
@@ -49,14 +46,13 @@ function listWarnings({ threshold, total }: Plan, chosen: ChosenKeyView | null):
 
 export function PlanStep({ way, plan, chosen, onChange, onDone }: PlanProps) {
   const { client } = useEngine();
-  const { threshold, total } = plan;
+  const { threshold, total, organisation } = plan;
   const programs = useQuery('sheets.programs', {}).result;
   const problem = total === 1 ? null : (programs?.split_problem ?? null);
   const [by, setBy] = useYourName();
   const store = useCredentialFile(by);
-  const [organisation, setOrganisation] = useState('');
   const names = Array.from({ length: total }, (_, at) => plan.people[at] ?? '');
-  const locations = names.map((_, at) => plan.locations?.[at] ?? '');
+  const locations = names.map((_, at) => plan.locations[at] ?? '');
   const people = names.map((name) => name.trim());
   const setTotal = (count: number): void =>
     onChange({ ...plan, total: count, threshold: Math.min(Math.max(2, threshold), count) });
@@ -129,7 +125,11 @@ export function PlanStep({ way, plan, chosen, onChange, onDone }: PlanProps) {
           </div>
         ))}
         <div className="two-fields">
-          <TextField {...PEOPLE.organisation} value={organisation} onChange={setOrganisation} />
+          <TextField
+            {...PEOPLE.organisation}
+            value={organisation}
+            onChange={(typed) => onChange({ ...plan, organisation: typed })}
+          />
           <NameField value={by} onChange={setBy} />
         </div>
       </div>

@@ -23,6 +23,7 @@ import { useCall, useEngine } from '../../../engine-context.ts';
 import { type EnteredSheet, tryEach } from '../sheet/entered-sheets.ts';
 import { SheetEntry } from '../sheet/SheetEntry.tsx';
 import { SHEET } from '../sheet/texts.ts';
+import { REMEDIES } from '../texts.ts';
 import { MakeFrame, type WizardState } from './MakeFrame.tsx';
 import { CHOOSE_KEY, MAKE, PROVE, READ, PRINT } from './texts.ts';
 import { PrintChoice, usePrinting } from './PrintStep.tsx';
@@ -111,7 +112,12 @@ export function ReadBackStep({ way, view, version, sheets, making, onMaking }: P
             onSheets={(entered) => tryEach(entered, read)}
           />
         )}
-        {hasUnread && making.draft === null && <p className="s13 t2">{READ.cannotReprint}</p>}
+        {hasUnread && making.draft === null && (
+          <div className="row">
+            <p className="s13 t2 grow">{READ.cannotReprint}</p>
+            <Button to={{ screen: 'make-escrow', key: view.key, as: 'reshare' }}>{REMEDIES.reshare}</Button>
+          </div>
+        )}
         {needsPlace && <PathField folder label={CHOOSE_KEY.backups.label} value={backups} onChange={setBackups} />}
         {result}
       </div>

@@ -42,12 +42,12 @@ export const CHOOSE_KEY = {
     rotate: 'Select the replacement key',
     reshare: 'Re-split the key',
   },
-  lead: 'Blackstart holds the key in memory until the sheets are printed. It stores only public hashes.',
+  lead: 'Blackstart holds the key in memory until the sheets are printed. It stores only fingerprints.',
   backups: {
     label: 'Backup location',
     hint: 'A folder, repository or URL. It is printed on each sheet, along with the restore commands.',
   },
-  knownBackups: 'Leave empty to keep the existing backup sets of this key.',
+  knownBackups: 'Leave empty to keep the backups that this key already has.',
   id: { label: 'Key ID', hint: 'Letters, digits and hyphens, for example workshop.' },
   name: { label: 'Backup name on the sheets', hint: 'For example, “Workshop backups”.' },
   source: 'Key source',
@@ -125,7 +125,7 @@ export const READ = {
   reprint: 'Reprint…',
   reprintTitle: (number: number) => `Reprint sheet ${number}`,
   destroyBad: 'Destroy the misprinted share sheet. It contains the same key share as the reprint.',
-  cannotReprint: `Blackstart keeps no copy of the sheets. If one is illegible, select “${KEY_ACTIONS.reshare}” in Keys.`,
+  cannotReprint: 'Blackstart keeps no copy of the sheets. If one is illegible, re-split the key.',
 };
 
 export const PROVE = {

@@ -1,6 +1,6 @@
 /**
  * Accepts share sheets that are typed line by line, pasted, or read from photos and files. It never asks for a sheet's
- * number, which the engine finds from the public hashes.
+ * number, which the engine finds from the fingerprints.
  */
 import { type ClipboardEvent, type KeyboardEvent, useId, useRef, useEffect, useState } from 'react';
 import type { EscrowFormat } from '../../../../../electron/contract/escrow.ts';
