@@ -219,7 +219,7 @@ export const COMMANDS: readonly CommandRow[] = [
   {
     name: 'people',
     group: 'Settings:',
-    summary: 'manage the people enrolled on this laptop',
+    summary: 'manage the people registered on this laptop',
     load: async () => (await import('./commands/people.ts')).peopleCommand(),
   },
   {

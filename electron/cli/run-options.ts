@@ -45,7 +45,7 @@ export function withRunOptions(command: CliCommand, mode: Mode): CliCommand {
     )
     .option('--description <text>', 'incident description for the first page of the report')
     .option('--declared-at <time>', 'when your organisation declared the disaster, for the report')
-    .option('--operator <name>', 'operator name; must be enrolled for a live run');
+    .option('--operator <name>', 'operator name; must be registered for a live run');
   if (mode === 'live')
     command
       .repeatableOption(

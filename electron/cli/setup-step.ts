@@ -34,7 +34,7 @@ export function findSetupStep(
 ): NextStep | undefined {
   if (home.systems.length === 0) return undefined;
   if (!folder.people().some(({ revoked_at }) => revoked_at === null)) {
-    const why = 'A live recovery requires an enrolled operator, and nobody is enrolled. To enroll yourself';
+    const why = 'A live recovery requires a registered operator, and nobody is registered. To add yourself';
     return { why, commands: [['people', 'enroll', 'YOUR NAME', '--role', 'operator']] };
   }
   const { packed = null, imported = null } = home.kit_status ?? {};

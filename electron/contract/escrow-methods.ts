@@ -138,7 +138,7 @@ export const ESCROW_METHODS = {
   'escrow.system-backups': { params: none, result: z.array(BackupSetView) },
   'escrow.ceremony.plan': { params: z.strictObject({ key: EscrowKeyId, version: z.int() }), result: CeremonyPlan },
   /**
-   * Starts a key ceremony. Only one can be active at a time. `operator` and `witnesses` are ids of enrolled people. A
+   * Starts a key ceremony. Only one can be active at a time. `operator` and `witnesses` are ids of registered people. A
    * key under dual control requires a set number of witnesses, and a witness cannot be the operator or a custodian of
    * its shares.
    */

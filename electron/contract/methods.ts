@@ -182,13 +182,13 @@ export const METHODS = {
     params: none,
     result: z.object({ roles: z.array(z.object({ role: z.string(), systems: z.array(z.string()) })) }),
   },
-  /** Enrolls an operator whose passphrase also unlocks the credential file. An enrolled person gives their own. */
+  /** Enrolls an operator whose passphrase also unlocks the credential file. A registered person gives their own. */
   'people.set-up': { params: z.strictObject({ name: z.string(), passphrase: z.string() }), result: Person },
   'people.enroll': {
     params: z.strictObject({ name: z.string(), roles: z.array(z.string()), passphrase: z.string() }),
     result: Person,
   },
-  /** An already enrolled person endorses a new one, who can then give approvals. */
+  /** An already registered person endorses a new one, who can then give approvals. */
   'people.endorse': {
     params: z.strictObject({ id: z.string(), by: z.string(), passphrase: z.string() }),
     result: none,

@@ -101,6 +101,7 @@ const COMMON_WORDS = [
     pattern: /\b(?:share|mixed) generations?\b|(?:,|\bfrom) generation (?:\d|…)/iu,
     use: 'the shares of DATE, earlier shares',
   },
+  { pattern: /\benrolled (?:person|people|operator)\b|\benroll yourself\b/iu, use: 'registered, add' },
   { pattern: /\benrol(?:s|ments?)?\b/iu, use: 'enroll, enrollment' },
 ];
 

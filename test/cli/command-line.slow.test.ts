@@ -218,7 +218,7 @@ describe('an unattended run', () => {
     expect(stderr).toMatch(/--operator NAME.*--acknowledge-unsigned REASON/su);
   });
 
-  it('needs an enrolled operator when it is live', async () => {
+  it('needs a registered operator when it is live', async () => {
     const result = await run(
       'recover',
       write('good.runbook.md', GOOD),
@@ -230,7 +230,7 @@ describe('an unattended run', () => {
       'x',
     );
     expect([2, 4]).toContain(result.status);
-    expect(result.stderr).toContain('not enrolled');
+    expect(result.stderr).toContain('not registered');
   });
 });
 
@@ -460,7 +460,7 @@ describe('runbooks', () => {
 });
 
 describe('people', () => {
-  it('are enrolled with a passphrase from the environment, listed and revoked', async () => {
+  it('are registered with a passphrase from the environment, listed and revoked', async () => {
     expect((await run('people', 'enroll', 'Priya Raman', '--role', 'operator')).status).toBe(5);
     expect((await run('people', 'enroll', 'Priya Raman', '--passphrase-env', 'PASSPHRASE')).status).toBe(2);
     expect(

@@ -32,7 +32,7 @@ it('enrolls the first operator at the start of a recovery, and nobody after that
   expect(filesWith(cli.data, PASSPHRASE)).toEqual([]);
 
   const second = await start('resume', 'last', '--operator', 'Ruth').end();
-  expect(second.shown).toContain('Ruth is not enrolled');
+  expect(second.shown).toContain('Ruth is not registered');
   const listed = await cli.run('people', 'list', '--json');
   expect(listed.json()).toMatchObject({ people: [{ name: 'Kim', roles: ['operator'] }] });
 });

@@ -168,7 +168,7 @@ function cosignCommand(): CliCommand {
     .description('cosign another laptop’s checkpoint as a witness')
     .argument('<file>', 'checkpoint file from the other laptop')
     .requiredOption('-o, --output <file>', 'output file for the cosigned checkpoint')
-    .option('--as <person>', 'ID of the enrolled person to sign as (default: sign with the device key)')
+    .option('--as <person>', 'ID of the registered person to sign as (default: sign with the device key)')
     .option('--passphrase-env <variable>', 'read the signer’s passphrase from an environment variable')
     .repeatableOption(
       '--trust <vkey>',

@@ -111,7 +111,7 @@ async function open(session: Session, { by }: OpenOptions, brought: OpenRequest[
   terminal.line(
     `${terminal.paint('green', 'Opened')} kit ${opened.number}: ${joinWithAnd(opened.systems) || 'no systems'}, with ${pluralize(opened.secrets, 'secret', 'secrets')}. Its key is in the credential store.`,
     `To test the backups on this laptop, run: ${session.command(['prove', '--all'])}`,
-    `A live recovery needs an operator. To enroll yourself, run: ${session.command(['people', 'enroll', 'YOUR NAME', '--role', 'operator'])}`,
+    `A live recovery needs an operator. To add yourself, run: ${session.command(['people', 'enroll', 'YOUR NAME', '--role', 'operator'])}`,
     `To recover, run: ${session.command(['recover'])}`,
   );
   return opened;

@@ -36,7 +36,7 @@ interface Options extends OpenOptions {
 export function kitSetupCommand(): CliCommand {
   return new CliCommand('setup')
     .description(
-      'set up this laptop from a USB drive: import the kit, enroll its people, update Blackstart, and open the kit with key shares',
+      'set up this laptop from a USB drive: import the kit, add its people, update Blackstart, and open the kit with key shares',
     )
     .argument('<folder>', 'kit folder')
     .repeatableOption(...TRUST_OPTION)
@@ -126,9 +126,9 @@ function printSetup({ terminal }: Session, { people, servers, overridden }: KitS
   const say = (names: readonly string[] | undefined, what: string): void => {
     if (names !== undefined && names.length > 0) terminal.line(`${what}: ${names.join(', ')}.`);
   };
-  say(people?.enrolled, 'Enrolled with their existing passphrases');
+  say(people?.enrolled, 'Added with their existing passphrases');
   say(people?.revoked, 'Revoked, as on the laptop that created the kit');
-  say(people?.different, 'Skipped (revoked on this laptop, or enrolled with a different key)');
+  say(people?.different, 'Skipped (revoked on this laptop, or registered with a different key)');
   say(overridden, 'The kit overrides these runbooks of this laptop, whose files are unchanged');
   for (const { title, version } of servers) terminal.line(`Added ${title} ${version} for restores on this laptop.`);
 }

@@ -6,7 +6,7 @@ import { CliCommand } from '../cli-command.ts';
 
 export function peopleCommand(): CliCommand {
   return new CliCommand('people')
-    .description('manage the people enrolled on this laptop')
+    .description('manage the people registered on this laptop')
     .addCommand(enrollCommand())
     .addCommand(listCommand())
     .addCommand(endorseCommand())
@@ -15,7 +15,7 @@ export function peopleCommand(): CliCommand {
 
 function enrollCommand(): CliCommand {
   return new CliCommand('enroll')
-    .description('enroll a person and set their passphrase')
+    .description('add a person and set their passphrase')
     .argument('<name>', 'name, as shown in reports')
     .repeatableOption(
       '--role <role>',
@@ -32,7 +32,7 @@ function enrollCommand(): CliCommand {
         .writer()
         .people.enroll({ name, roles: role, passphrase: await readNewPassphrase(session, passphraseEnv) });
       session.terminal.document({ person });
-      session.terminal.line(`Enrolled ${person.name} as ${person.id}: ${person.roles.join(', ')}`);
+      session.terminal.line(`Added ${person.name} as ${person.id}: ${person.roles.join(', ')}`);
       const known = listKnownRoles(session.writer().library.runbooks());
       for (const unused of person.roles.filter((one) => !known.includes(one))) {
         const meant = closestWord(unused, known);
@@ -45,7 +45,7 @@ function enrollCommand(): CliCommand {
 
 function listCommand(): CliCommand {
   return new CliCommand('list')
-    .description('list enrolled people')
+    .description('list registered people')
     .example('blackstart people list --json')
     .handle(({ terminal, reader }) => {
       const people = reader().people();
@@ -54,15 +54,15 @@ function listCommand(): CliCommand {
         terminal.line(
           `${person.id.padEnd(24)} ${person.name}: ${person.roles.join(', ')}${person.revoked_at === null ? '' : ' (revoked)'}`,
         );
-      if (people.length === 0) terminal.line('No people enrolled yet.');
+      if (people.length === 0) terminal.line('No people registered yet.');
     });
 }
 
 function endorseCommand(): CliCommand {
   return new CliCommand('endorse')
-    .description('allow a person enrolled after the incident start to approve steps')
+    .description('allow a person registered after the incident start to approve steps')
     .argument('<person>', 'ID of the new person, from "people list"')
-    .requiredOption('--by <id>', 'ID of the endorser, who must have been enrolled before the incident')
+    .requiredOption('--by <id>', 'ID of the endorser, who must have been registered before the incident')
     .option('--passphrase-env <variable>', 'read the endorser’s passphrase from an environment variable')
     .example('blackstart people endorse new-colleague --by helena-brandt --passphrase-env PASSPHRASE')
     .handle(async (session, person: string, { by, passphraseEnv }: { by: string; passphraseEnv?: string }) => {
@@ -74,7 +74,7 @@ function endorseCommand(): CliCommand {
 
 function revokeCommand(): CliCommand {
   return new CliCommand('revoke')
-    .description('revoke a person’s enrollment, so they can no longer approve or sign')
+    .description('revoke a person, so they can no longer approve or sign')
     .argument('<person>', 'person ID, from "people list"')
     .example('blackstart people revoke priya-raman')
     .handle(async ({ terminal, writer }, person: string) => {

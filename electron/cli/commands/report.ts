@@ -157,7 +157,7 @@ function printStatus(terminal: Terminal, status: ReportStatus, asked: boolean): 
   );
   for (const { role, signed, may } of roles)
     terminal.line(
-      `  ${signed === null ? '○' : '✓'} ${role}: ${signed ?? (may.length === 0 ? 'no eligible signer is enrolled' : `eligible signers: ${may.map(({ id }) => id).join(', ')}`)}`,
+      `  ${signed === null ? '○' : '✓'} ${role}: ${signed ?? (may.length === 0 ? 'no eligible signer is registered' : `eligible signers: ${may.map(({ id }) => id).join(', ')}`)}`,
     );
   if (open.length > 0) {
     terminal.line(`Not recorded: ${open.join(', ')}`);
@@ -182,8 +182,8 @@ function signCommand(): CliCommand {
       const view = runs.view(runs.resolveId(run));
       if (view.finished_at === null) throw notEndedRefusal(view);
       if (options.role === undefined && people.find(options.as) === null)
-        throw new EngineError('refused', `"${options.as}" is not enrolled.`, {
-          hint: 'To list enrolled people and their IDs, run: blackstart people list',
+        throw new EngineError('refused', `"${options.as}" is not registered.`, {
+          hint: 'To list registered people and their IDs, run: blackstart people list',
         });
       const status = reports.status(view);
       const role = options.role ?? onlyRole(status, options.as);

@@ -21,7 +21,7 @@ export function takeoverCommand(): CliCommand {
   return new CliCommand('takeover')
     .description('take over a run from a failed laptop, using its evidence bundle')
     .argument('<run>', 'ID of an imported run, or an evidence bundle file')
-    .requiredOption('--operator <name>', 'new operator; must be enrolled on this laptop for a live run')
+    .requiredOption('--operator <name>', 'new operator; must be registered on this laptop for a live run')
     .requiredOption('--reason <text>', 'reason, recorded in the audit log')
     .option('--param <name=value>', 'override a parameter on this laptop (repeatable)', appendParam)
     .option(

@@ -71,7 +71,7 @@ export async function askReasons(draft: StartDraft): Promise<void> {
 function describeNotReady({ readiness, doubt, unchecked, short_of = [] }: RunPreparation): string {
   const few = short_of.map(
     ({ role, wanted, enrolled }) =>
-      `Not enough people with the role ${role}: ${wanted} required, ${enrolled} enrolled.`,
+      `Not enough people with the role ${role}: ${wanted} required, ${enrolled} registered.`,
   );
   const why = unchecked === undefined ? WHY_NOT_READY[readiness] : describeUnchecked(unchecked);
   return [why, doubt ?? '', ...few].filter((words) => words !== '').join(' ');

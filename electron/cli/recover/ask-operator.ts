@@ -8,7 +8,7 @@ import { askPassphrase } from '../run-in-terminal/terminal-prompt.ts';
 import type { Session } from '../session.ts';
 import { tryOnOwnerlessFile } from '../../engine/data-folder/open/one-passphrase.ts';
 
-const HOW_TO_ENROLL = 'To enroll yourself, run: blackstart people enroll "YOUR NAME" --role operator';
+const HOW_TO_ENROLL = 'To add yourself, run: blackstart people enroll "YOUR NAME" --role operator';
 
 /** @throws QuestionCancelled */
 export async function askLiveOperator(
@@ -26,7 +26,7 @@ export function askResumingOperator({ io }: Session, folder: DataFolder, named: 
 }
 
 async function enrollFirstOperator(questions: Questions, { people }: DataFolder, named: string | undefined) {
-  questions.say('Nobody is enrolled on this laptop yet, so you are enrolled as its first operator.');
+  questions.say('Nobody is registered on this laptop yet, so you are added as its first operator.');
   for (;;) {
     const name = named ?? (await questions.line('Your name: '));
     const passphrase = await questions.hidden('New passphrase: ');
@@ -49,7 +49,7 @@ async function askOperatorName(questions: Questions, folder: DataFolder): Promis
   if (people.length === 0)
     throw new EngineError(
       'usage',
-      'A live run requires an enrolled operator, but no people are enrolled on this laptop.',
+      'A live run requires a registered operator, but no people are registered on this laptop.',
       { hint: HOW_TO_ENROLL },
     );
   const [only, ...others] = people;
@@ -68,7 +68,7 @@ async function askOperatorName(questions: Questions, folder: DataFolder): Promis
 async function passphraseOf(questions: Questions, folder: DataFolder, named: string): Promise<string> {
   const person = folder.people.findNamed(named);
   if (person === null)
-    throw new EngineError('refused', `${named} is not enrolled on this laptop.`, {
+    throw new EngineError('refused', `${named} is not registered on this laptop.`, {
       hint: `Check the name with "blackstart people list". ${HOW_TO_ENROLL}`,
     });
   const passphrase = await askPassphrase({ folder, questions }, person);

@@ -47,9 +47,9 @@ export async function askApprover(
   const able = eligibleApprovers(folder.people.list(), step, view.operator?.id ?? null);
   if (able.length === 0) {
     const roles = step.approvals_needed?.by.join(' or ') ?? 'approver';
-    questions.say(`  No other person is enrolled as ${roles}.`);
+    questions.say(`  No other person is registered as ${roles}.`);
     questions.say(
-      '  Enroll an approver in the window or with "blackstart people enroll", or select another action for this step.',
+      '  Add an approver in the window or with "blackstart people enroll", or select another action for this step.',
     );
     await questions.line('Press Enter for more options: ', signal);
     return 'other-ways';

@@ -210,7 +210,7 @@ async function attest(at: TerminalPrompt, view: RunView, step: StepView): Promis
   if (who === '?') return 'other-ways';
   const person = who === '' ? null : folder.people.findNamed(who);
   if (who !== '' && person === null) {
-    questions.say(`  ${who} is not enrolled on this laptop.`);
+    questions.say(`  ${who} is not registered on this laptop.`);
     return 'again';
   }
   if (person !== null && person.id !== view.operator?.id && (await askPassphrase(at, person)) === null) return 'again';

@@ -17,7 +17,7 @@ export function missingApprovals({ approvals, approvals_needed }: Asked): number
 }
 
 /**
- * Returns the enrolled people who have a listed role and no current approval. The operator is excluded if the step
+ * Returns the registered people who have a listed role and no current approval. The operator is excluded if the step
  * requires that.
  */
 export function eligibleApprovers(people: readonly Person[], step: Asked, operator: string | null): Person[] {

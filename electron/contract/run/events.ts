@@ -104,7 +104,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
      */
     checked: Blob.optional(),
     /**
-     * Roles with fewer enrolled people than the runbook requires. The reason for accepting this is in
+     * Roles with fewer registered people than the runbook requires. The reason for accepting this is in
      * `proceeded_not_ready`.
      */
     short_of: z.array(z.object({ role: Id, wanted: z.int(), enrolled: z.int() })).optional(),

@@ -19,8 +19,8 @@ export function attestationRefusal(
   const roles = [...(isHere ? person.roles : []), ...also];
   if (wanted.some((one) => roles.includes(one) || (isHere && (one === person.id || one === person.name)))) return null;
   const asked = `Only ${wanted.join(' or ')} can attest this check`;
-  if (person === undefined) return `${asked}. ${who} is not enrolled on this laptop.`;
+  if (person === undefined) return `${asked}. ${who} is not registered on this laptop.`;
   return isHere
-    ? `${asked}. ${person.name} is enrolled as ${person.roles.join(', ')}.`
-    : `${asked}. The enrollment of ${person.name} was revoked.`;
+    ? `${asked}. ${person.name} is registered as ${person.roles.join(', ')}.`
+    : `${asked}. The registration of ${person.name} was revoked.`;
 }

@@ -37,7 +37,7 @@ const ROLE = /^[a-z][a-z0-9-]{0,63}$/u;
 /** A person, with fields that only the engine uses. */
 export interface EnrolledPerson extends Person {
   seal: SealedKey;
-  /** IDs of previously enrolled people who endorsed this enrollment. */
+  /** IDs of previously registered people who endorsed this enrollment. */
   endorsedBy: string[];
 }
 
@@ -173,8 +173,8 @@ export class People {
     const id = this.idOf(name);
     checkRoles(roles);
     if (this.find(id)?.revoked_at === null)
-      throw new EngineError('refused', `${name} is already enrolled as ${id}.`, {
-        hint: 'Revoke that enrollment first, or use a different name, for example with a middle name.',
+      throw new EngineError('refused', `${name} is already registered as ${id}.`, {
+        hint: 'Revoke that person first, or use a different name, for example with a middle name.',
       });
     const typed = normalizePassphrase(Buffer.from(passphrase), 'The passphrase').toString('utf8');
     if (typed.length < SHORTEST_PASSPHRASE)
@@ -228,7 +228,7 @@ export class People {
     const person = this.require(id);
     if (id === by)
       throw new EngineError('refused', 'You cannot confirm your own identity.', {
-        hint: 'Ask someone who was enrolled before the incident started.',
+        hint: 'Ask someone who was registered before the incident started.',
       });
     const signer = await this.unlock(by, passphrase);
     const note = signNote(endorsementText(person), [signer]);
@@ -239,8 +239,8 @@ export class People {
   require(id: string): EnrolledPerson {
     const person = this.find(id);
     if (person === null)
-      throw new EngineError('not-found', `"${id}" is not enrolled.`, {
-        hint: 'To list enrolled people, run: blackstart people list',
+      throw new EngineError('not-found', `"${id}" is not registered.`, {
+        hint: 'To list registered people, run: blackstart people list',
       });
     const refusal = revokedRefusal(person);
     if (refusal !== null) throw refusal;
@@ -252,8 +252,8 @@ export class People {
 export function revokedRefusal(person: EnrolledPerson | null): EngineError | null {
   return person === null || person.revoked_at === null
     ? null
-    : new EngineError('refused', `The enrollment of ${person.name} was revoked at ${person.revoked_at}.`, {
-        hint: 'Specify another person, or enroll this person again.',
+    : new EngineError('refused', `The registration of ${person.name} was revoked at ${person.revoked_at}.`, {
+        hint: 'Specify another person, or add this person again.',
       });
 }
 

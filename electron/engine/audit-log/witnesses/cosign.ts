@@ -34,7 +34,7 @@ export interface CosignRequest {
   note: string;
   /** Trusted keys for the other audit log: `trust/*.vkey` and any that the user specified. */
   trusted: readonly Verifier[];
-  /** The enrolled person who signs. If omitted, the device key signs. */
+  /** The registered person who signs. If omitted, the device key signs. */
   person?: { id: string; passphrase: string } | undefined;
 }
 
@@ -60,7 +60,7 @@ export async function cosignCheckpoint(
     });
   if (person === undefined && origin === journal.device.name)
     throw new EngineError('refused', 'This checkpoint is from this laptop, which cannot be its own witness.', {
-      hint: 'Sign it on a second laptop, or have an enrolled person sign it with --as.',
+      hint: 'Sign it on a second laptop, or have a registered person sign it with --as.',
     });
   const log =
     origin === journal.device.name

@@ -269,7 +269,7 @@ export class ReadinessChecks {
     const refusal = attestationRefusal(block.by, by, readPeople(this.#deps.journal));
     if (refusal !== null)
       throw new EngineError('refused', `Check ${id} was not confirmed. ${refusal}`, {
-        hint: 'To list enrolled people and their roles, run: blackstart people list',
+        hint: 'To list registered people and their roles, run: blackstart people list',
       });
     const note = block.evidence === undefined ? word.note : required(word.note, 'Evidence');
     this.#append(check, 'attestation', `person/${by}`, { by, note });

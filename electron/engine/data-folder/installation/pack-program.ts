@@ -1,4 +1,4 @@
-/** Adds Blackstart itself, the enrolled people and the public device key to a kit folder. */
+/** Adds Blackstart itself, the registered people and the public device key to a kit folder. */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -59,7 +59,7 @@ export async function packProgram(
   return { archive, script: name };
 }
 
-/** Returns the names of the enrolled people. */
+/** Returns the names of the registered people. */
 export function packPeople(folder: string, journal: Journal): string[] {
   const people = [...readPeople(journal).values()];
   writeFileDurably(join(folder, PEOPLE_FILE), formatPeopleFile(people), 0o644);

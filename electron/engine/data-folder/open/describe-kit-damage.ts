@@ -22,7 +22,7 @@ const EFFECTS: readonly [start: string, effect: string][] = [
   [KIT_PATHS.recipient, 'A recovery without Blackstart can fail'],
   [`${KIT_PATHS.tools}/`, 'A program must be installed from another source'],
   ['toolbox/', 'A program must be installed from another source'],
-  [PEOPLE_FILE, 'The kit’s people are not enrolled'],
+  [PEOPLE_FILE, 'The kit’s people are not registered'],
 ];
 
 /** Keyed by the hexadecimal digest of a blob. */

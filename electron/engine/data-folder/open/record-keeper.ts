@@ -32,7 +32,7 @@ export interface RecordReader {
 export interface RecordKeeper extends RecordReader {
   /** Writes a run's evidence bundle. */
   exportRun(run: string, file: string): Promise<{ path: string; sha256: string }>;
-  /** Cosigns a checkpoint of another audit log with the device key or an enrolled person's key. */
+  /** Cosigns a checkpoint of another audit log with the device key or a registered person's key. */
   cosign(
     note: string,
     options: { trust?: readonly string[]; person?: { id: string; passphrase: string } | undefined },

@@ -26,7 +26,7 @@ export function exposureAlarms(register: EscrowRegisterState, key: RegisteredKey
       const response = isQuorum ? respondToQuorum(key, version, now) : respondToShares(key, version, generation);
       if (response === null) return [];
       const { severity, remedy, advice } = response;
-      const conclusion = `${countExposedShares(exposed.length, generation)}: ${advice}`;
+      const conclusion = `At present, ${countExposedShares(exposed.length, generation)}: ${advice}`;
       const of = `of version ${version.version}${generation.supersededAt === null ? '' : ` (${nameShares(generation)})`}`;
       // One conclusion covers both causes, so only the first alarm states it.
       return listCauses(register, exposed, of).map(({ kind, words }, index): EscrowAlarm => {
@@ -43,9 +43,9 @@ export function listExposedShares(register: EscrowRegisterState, { shares }: Sha
   );
 }
 
-/** Returns a sentence without its full stop. */
+/** Returns the end of a sentence, without its full stop. */
 export function countExposedShares(count: number, { enrolled: { threshold, total } }: ShareGeneration): string {
-  if (total === 1) return 'The key is outside your control';
+  if (total === 1) return 'the key is outside your control';
   const outside = `${count} of ${total} shares ${count === 1 ? 'is' : 'are'} outside your control`;
   return count < threshold
     ? `${outside}, ${threshold - count} short of the ${threshold} that reconstruct the key`

@@ -5,7 +5,7 @@ import { type RegisteredKey, type KeyVersion, currentGeneration } from './regist
 import type { EscrowRegisterHost } from './register.ts';
 
 /**
- * Enforces dual control. There must be enough enrolled witnesses, and none may be the operator or a custodian of this
+ * Enforces dual control. There must be enough registered witnesses, and none may be the operator or a custodian of this
  * key.
  */
 export function requireDualControl(

@@ -187,8 +187,8 @@ function signRefusal(run: ReportedRun, person: EnrolledPerson | null, role: stri
       hint: `Valid roles: ${roles.join(', ')}.`,
     });
   if (person === null)
-    return new EngineError('not-found', 'No person is enrolled with that ID.', {
-      hint: 'To list enrolled people, run: blackstart people list',
+    return new EngineError('not-found', 'No person is registered with that ID.', {
+      hint: 'To list registered people, run: blackstart people list',
     });
   const revoked = revokedRefusal(person);
   if (revoked !== null) return revoked;
@@ -211,12 +211,12 @@ function roleRefusal(
   role: string,
 ): EngineError | null {
   const { executors } = readRunFacts(events, () => null);
-  // A rehearsal can start without a named operator. In that case, any enrolled operator can claim the role by signing.
+  // A rehearsal can start without a named operator. In that case, any registered operator can claim the role by signing.
   if (role === 'operator' && operators.length === 0)
     return roles.includes('operator')
       ? null
-      : new EngineError('refused', `${name} is not enrolled as an operator, and the audit log does not name one.`, {
-          hint: 'Enroll the operator, then have them sign.',
+      : new EngineError('refused', `${name} is not registered as an operator, and the audit log does not name one.`, {
+          hint: 'Add the operator, then have them sign.',
         });
   if (role === 'operator')
     return operators.includes(id)
@@ -229,8 +229,8 @@ function roleRefusal(
       hint: 'Ask another person to sign.',
     });
   if (roles.includes(role) || (ROLE_ALIASES[role] ?? []).some((other) => roles.includes(other))) return null;
-  return new EngineError('refused', `${name} is enrolled as ${roles.join(', ')}, not as ${role}.`, {
-    hint: `Ask a person who is enrolled as ${role}, or enroll a new person with that role.`,
+  return new EngineError('refused', `${name} is registered as ${roles.join(', ')}, not as ${role}.`, {
+    hint: `Ask a person who is registered as ${role}, or add a new person with that role.`,
   });
 }
 

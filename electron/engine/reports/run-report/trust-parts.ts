@@ -33,7 +33,7 @@ function signatureRow(
     name,
     formatReportDateTime(at),
     late
-      ? `${vkey} (enrolled ${formatReportDateTime(enrolled_at) ?? ''}, after the ${type === 'tabletop' ? 'exercise' : 'incident'} started)`
+      ? `${vkey} (registered ${formatReportDateTime(enrolled_at) ?? ''}, after the ${type === 'tabletop' ? 'exercise' : 'incident'} started)`
       : vkey,
   ];
 }

@@ -240,7 +240,7 @@ function judgeSignatures(
     if (enrolled.length > 0 && !enrolled.includes(signature.vkey))
       problems.push({
         kind: 'signature.other-key',
-        message: `The signature of ${who} uses a key that was never enrolled on this laptop for ${signature.person}.`,
+        message: `The signature of ${who} uses a key that was never registered on this laptop for ${signature.person}.`,
       });
     return {
       name: signature.name,

@@ -6,9 +6,9 @@ import { formatShortDay } from '../../wording.ts';
 export const PEOPLE = {
   title: 'People',
   enrolled: (count: number) =>
-    `${count === 0 ? 'Nobody is' : pluralize(count, 'person is', 'people are')} enrolled. An enrolled person can start a live recovery and sign reports. A second one is only needed for approvals and witnesses.`,
-  enrolPerson: 'Enroll person…',
-  aboutEndorsing: '“Confirm identity” is only required for approvers who were enrolled after an incident started.',
+    `${count === 0 ? 'Nobody is' : pluralize(count, 'person is', 'people are')} registered. A registered person can start a live recovery and sign reports. A second one is only needed for approvals and witnesses.`,
+  enrolPerson: 'Add person…',
+  aboutEndorsing: '“Confirm identity” is only required for approvers who were registered after an incident started.',
   endorsed: (name: string) => `Identity of ${name} confirmed. The audit log records who confirmed it.`,
   columns: ['Name', 'Roles', 'Status', 'Since', 'Public key', { hidden: 'Actions' }],
   period: (day: string, revokedAt: string | null, now: number) =>
@@ -19,7 +19,7 @@ export const PEOPLE = {
   revoke: 'Revoke…',
 };
 
-export const ENROLLED = { word: 'Enrolled', shape: 'confirmed', tone: 'green' } as const;
+export const ENROLLED = { word: 'Registered', shape: 'confirmed', tone: 'green' } as const;
 export const REVOKED = { word: 'Revoked', shape: 'out', tone: 'grey' } as const;
 
 export const CONTACTS = {
@@ -43,7 +43,7 @@ export const CONTACTS = {
 };
 
 export const ENROL = {
-  title: 'Enroll a person',
+  title: 'Add a person',
   name: 'Name',
   roles: 'Roles (control who can approve steps and sign reports)',
   role: (role: string, systems: readonly string[]) =>
@@ -57,14 +57,14 @@ export const ENROL = {
   enterName: 'Enter a name.',
   enterRole: 'Select a role.',
   typePassphraseTwice: 'Enter the passphrase twice.',
-  submit: (name: string) => (name === '' ? 'Enroll' : `Enroll ${name}`),
+  submit: (name: string) => (name === '' ? 'Add' : `Add ${name}`),
 };
 
 /** The "Confirm identity" dialog. */
 export const ENDORSE = {
   title: (name: string) => `Confirm the identity of ${name}`,
   introduction:
-    'A person enrolled after an incident started cannot approve steps in that recovery. To allow this, someone who was enrolled before the incident must confirm the person’s identity with their own passphrase.',
+    'A person registered after an incident started cannot approve steps in that recovery. To allow this, someone who was registered before the incident must confirm the person’s identity with their own passphrase.',
   whoEndorses: 'Confirmed by',
   chooseWhoEndorses: 'Select who is confirming.',
 };

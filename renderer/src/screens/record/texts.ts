@@ -291,10 +291,10 @@ export const REPORT = {
   signed: 'Signatures',
   notSigned: 'Not signed',
   emptyFields: (count: number) => `Optional: auditors may ask for ${pluralize(count, 'more detail', 'more details')}.`,
-  noSigner: 'No enrolled person can sign this report. Enroll the person who led the run first.',
-  facilitatorNotEnrolled: 'The facilitator must be enrolled to sign.',
+  noSigner: 'No registered person can sign this report. Add the person who led the run first.',
+  facilitatorNotEnrolled: 'The facilitator must be registered to sign.',
   sign: 'Sign…',
-  enrolToSign: 'Enroll to sign…',
+  enrolToSign: 'Add yourself to sign…',
   completeReport: 'Add audit details…',
   afterwards: 'Follow-up',
   noDebrief: 'No debrief recorded yet.',
@@ -363,7 +363,7 @@ export const SIGN_REPORT = {
     `You are signing revision ${revision}, the same revision as the other signers.`,
   role: 'Role',
   whoSigns: 'Signer',
-  noSigner: 'No enrolled person can sign in this role.',
+  noSigner: 'No registered person can sign in this role.',
   demoPassphrase: (passphrase: string) => `The demo passphrase is ${passphrase}.`,
 };
 

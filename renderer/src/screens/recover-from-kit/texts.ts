@@ -35,7 +35,7 @@ export const FROM_KIT = {
   kit: 'Kit',
   operator: 'Operator',
   passphraseHint:
-    'It signs your actions and unlocks this laptop. If you are already enrolled, enter your existing one.',
+    'It signs your actions and unlocks this laptop. If you are already registered, enter your existing one.',
   harmless: 'No server is changed until you start the recovery.',
   importOnly: 'Import only',
   leave: 'Show systems',

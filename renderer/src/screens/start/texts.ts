@@ -266,11 +266,11 @@ export const OPERATOR = {
   choose: 'Select',
   nobody: 'Not specified',
   someoneElse: 'Someone else…',
-  noneEnrolled: 'No operators are enrolled on this laptop.',
-  enrolPeople: 'Enroll people…',
-  enrolFirst: 'No one is enrolled yet. A live recovery requires your name and a passphrase.',
-  nameIsOptional: 'No one is enrolled yet. You can start without a name.',
-  enrolYourself: 'Enroll yourself…',
+  noneEnrolled: 'No operators are registered on this laptop.',
+  enrolPeople: 'Add people…',
+  enrolFirst: 'No one is registered yet. A live recovery requires your name and a passphrase.',
+  nameIsOptional: 'No one is registered yet. You can start without a name.',
+  enrolYourself: 'Add yourself…',
 };
 
 const VALUE_KINDS: Readonly<Record<string, string>> = {
@@ -336,10 +336,10 @@ export const WARNINGS = {
   untested: UNTESTED_WARNING,
   whyUnsigned: 'Reason for starting without a trusted signature',
   whyNotReady: 'Reason for starting a runbook that is not ready',
-  whyTooFew: 'Reason for starting with too few people enrolled',
+  whyTooFew: 'Reason for starting with too few people registered',
   recorded: 'Recorded with your name',
   tooFewPeople: (role: string, wanted: number, enrolled: number) =>
-    `The runbook requires ${pluralize(wanted, 'person', 'people')} with the role ${role}. Enrolled on this laptop: ${enrolled}.`,
+    `The runbook requires ${pluralize(wanted, 'person', 'people')} with the role ${role}. Registered on this laptop: ${enrolled}.`,
 };
 
 /** Validation messages of the start form. */
@@ -354,7 +354,7 @@ export const MISSING = {
   isolation: 'Confirm the rehearsal without isolation.',
   unsigned: 'Enter a reason for starting without a trusted signature.',
   notReady: 'Enter a reason for starting a runbook that is not ready.',
-  enrolment: 'Enroll yourself first.',
+  enrolment: 'Add yourself first.',
   operator: 'Select your name.',
   passphrase: 'Enter your passphrase.',
 };

@@ -137,7 +137,7 @@ describe('enrolment', () => {
     expect(people.list()).toEqual([]);
   });
 
-  it('is refused for somebody who is enrolled already, and possible again after a revocation', async () => {
+  it('is refused for somebody who is registered already, and possible again after a revocation', async () => {
     await people.enroll(helena);
     await expect(people.enroll(helena)).rejects.toThrow('already enrolled');
     await people.revoke('helena-brandt');
@@ -171,8 +171,8 @@ describe('a passphrase', () => {
   });
 
   it('for an unknown person gives a clear error', async () => {
-    await expect(people.unlock('nobody', 'whatever it is')).rejects.toThrow('"nobody" is not enrolled');
-    await expect(people.revoke('nobody')).rejects.toThrow('is not enrolled');
+    await expect(people.unlock('nobody', 'whatever it is')).rejects.toThrow('"nobody" is not registered');
+    await expect(people.revoke('nobody')).rejects.toThrow('is not registered');
   });
 });
 

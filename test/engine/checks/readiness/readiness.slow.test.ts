@@ -268,9 +268,9 @@ describe('an attestation', () => {
     );
     const word = { by: 'Ada', note: '' };
     expect(() => readiness.attest(asking, 'sealed', word)).toThrow(
-      'Only custodian can attest this check. Ada is enrolled as operator',
+      'Only custodian can attest this check. Ada is registered as operator',
     );
-    expect(() => readiness.attest(asking, 'sealed', { ...word, by: 'Kim' })).toThrow('Kim is not enrolled');
+    expect(() => readiness.attest(asking, 'sealed', { ...word, by: 'Kim' })).toThrow('Kim is not registered');
     expect(readiness.view(asking).checks[0]?.outcome).toBe('unknown');
     expect(readiness.attest(asking, 'sealed', { ...word, by: 'Robin Vale' }).checks[0]).toMatchObject({
       outcome: 'pass',

@@ -22,7 +22,7 @@ const drop = step(
 const gate = step('gate', 'kind: approve\nby: [vp]') + step('after', 'kind: run\nrun: ["true"]');
 const roles = 'roles:\n  operator: { min: 1 }\n  vp: { approves: true }\n  dba: { approves: true }';
 
-/** A data folder with four enrolled people. Encrypting their keys is slow by design, so it is only done once. */
+/** A data folder with four registered people. Encrypting their keys is slow by design, so it is only done once. */
 const staffed = mkdtempSync(join(tmpdir(), 'bs-staff-'));
 const copies: string[] = [];
 afterAll(() => [staffed, ...copies].forEach((folder) => rmSync(folder, { recursive: true, force: true })));
@@ -174,7 +174,7 @@ describe('an approval', () => {
     const lab = openStaffed();
     const earliest = lab.people.all().get('olga-operator')?.enrolled_at ?? '';
     await expect(veraApproves(lab, earliest)).rejects.toThrow('after the incident start');
-    // It must still be rejected after the incident start is moved to before anyone was enrolled.
+    // It must still be rejected after the incident start is moved to before anyone was registered.
     lab.runs.correctOutageTime({
       run: 'last',
       outage_at: '2020-01-01 00:00',
@@ -191,13 +191,13 @@ describe('an approval', () => {
     ).rejects.toThrow('after the incident start');
   });
 
-  it('counts if everybody was enrolled after the outage, and the audit log notes that', async () => {
+  it('counts if everybody was registered after the outage, and the audit log notes that', async () => {
     const lab = openStaffed();
     const live = await veraApproves(lab, '2020-01-01T00:00:00Z');
     await live.whenIdle();
     expect(live.state()).toBe('succeeded');
     expect(live.runState.lookout.join()).toContain(
-      'approved by Vera Vice, who was enrolled after the incident started',
+      'approved by Vera Vice, who was registered after the incident started',
     );
   });
 });
@@ -258,7 +258,7 @@ describe('a point of no return', () => {
 });
 
 describe('a live run', () => {
-  it('is not created without an enrolled operator, and a reason if it is unsigned or not ready', async () => {
+  it('is not created without a registered operator, and a reason if it is unsigned or not ready', async () => {
     const lab = openStaffed({ signature: 'unsigned', readiness: 'NOT_READY' });
     const path = lab.write(gate, roles);
     const start = (more: Record<string, string>): Promise<unknown> =>
@@ -270,7 +270,7 @@ describe('a live run', () => {
     });
     await expect(
       start({ operator: 'Mallory', acknowledge_unsigned: 'own copy', proceed_not_ready: 'no time' }),
-    ).rejects.toThrow('is not enrolled on this laptop');
+    ).rejects.toThrow('is not registered on this laptop');
     expect(lab.runs.list()).toEqual([]);
     await start({ operator: 'Olga Operator', acknowledge_unsigned: 'own copy', proceed_not_ready: 'no time' });
     expect(lab.runs.list()[0]?.lookout).toEqual([
@@ -312,7 +312,7 @@ describe('an attestation in a run', () => {
   it('is rejected from anybody else, in the window or from a file', async () => {
     const lab = openStaffed();
     const live = await waitingAt(lab, inline);
-    const refused = 'Step word: Only vp can attest this check. Olga Operator is enrolled as operator, dba.';
+    const refused = 'Step word: Only vp can attest this check. Olga Operator is registered as operator, dba.';
     await expect(lab.runs.executeCommand(live.id, { do: 'attest', step: 'word', note: 'I looked' })).rejects.toThrow(
       refused,
     );
@@ -321,7 +321,7 @@ describe('an attestation in a run', () => {
     );
     const done = await finish(lab, live, { attestations: { word: { by: 'Nils Nobody', note: 'I looked' } } });
     expect(done).toMatchObject({ exit: 5 });
-    expect(done.why).toContain('Only vp can attest this check. Nils Nobody is enrolled as operator.');
+    expect(done.why).toContain('Only vp can attest this check. Nils Nobody is registered as operator.');
     expect(
       await finish(lab, await lab.runs.resume(live.id, { pace: 'auto', operator: 'olga-operator' }), {
         attestations: { word: { by: 'Vera Vice', note: 'I looked' } },
@@ -336,7 +336,7 @@ describe('a live run that requires a minimum number of people in a role', () => 
   const wants = (min: string): string => `roles:\n  operator: { min: 1 }\n  dba: { min: ${min} }\n  vp: {}`;
   const live = { mode: 'live', params: {}, operator: 'nils-nobody' } as const;
 
-  it('starts without a reason if they are enrolled', async () => {
+  it('starts without a reason if they are registered', async () => {
     const lab = openStaffed();
     expect(await lab.drive(body, { ...live, front: wants('2') })).toMatchObject({ exit: 0 });
   });
@@ -346,7 +346,7 @@ describe('a live run that requires a minimum number of people in a role', () => 
     const id = lab.write(body, wants('3'));
     await expect(lab.runs.start({ ...live, id }, 'auto')).rejects.toMatchObject({
       code: 'waiting',
-      message: 'The runbook requires at least 3 people with the role dba, but only 2 are enrolled.',
+      message: 'The runbook requires at least 3 people with the role dba, but only 2 are registered.',
       hint: expect.stringContaining('--proceed-not-ready'),
     });
     expect(lab.runs.ids()).toEqual([]);
@@ -377,7 +377,7 @@ describe('a live run that requires a minimum number of people in a role', () => 
     const lab = openStaffed();
     await lab.people.revoke('dan-data');
     await expect(lab.runs.start({ ...live, id: lab.write(body, wants('2')) }, 'auto')).rejects.toThrow(
-      'only one is enrolled',
+      'only one is registered',
     );
     expect(
       await lab.drive(body, { ...live, operator: 'vera-vice', front: 'roles:\n  operator: { min: 3 }' }),

@@ -396,13 +396,13 @@ describe('who may sign', () => {
     await expect(officeOf(lab, run.id).sign('jonas-weidmann', 'operator')).rejects.toThrow('cannot be signed yet');
   });
 
-  it('an enrolled operator if the audit log names none, and nobody else as operator', async () => {
+  it('a registered operator if the audit log names none, and nobody else as operator', async () => {
     const lab = openLab();
     for (const [name, role] of PEOPLE) await lab.people.enroll({ name, roles: [role], passphrase: PASS });
     const { run } = await lab.drive(BOOK, {});
     const office = officeOf(lab, run.id);
     await expect(office.sign('ruth-adeyemi', 'operator')).rejects.toThrow(
-      'is not enrolled as an operator, and the audit log does not name one',
+      'is not registered as an operator, and the audit log does not name one',
     );
     await office.sign('jonas-weidmann', 'operator');
     expect(office.report().approval.signatures).toMatchObject([{ role: 'operator', name: 'Jonas Weidmann' }]);

@@ -146,7 +146,7 @@ export async function provision(folder: DataFolder, request: IncidentStart, work
   requireSigned(folder, due, request);
   const person = await authenticateOperator(folder.people, 'live', request);
   if (person === null)
-    throw new EngineError('usage', 'Provisioning requires an enrolled operator.', { hint: 'Add --operator NAME.' });
+    throw new EngineError('usage', 'Provisioning requires a registered operator.', { hint: 'Add --operator NAME.' });
   const by = describeOperator(Operator.parse(person));
   const joined = findIncidentFor(folder, request);
   const plan = { systems: selected, is_attack: request.is_attack === true };

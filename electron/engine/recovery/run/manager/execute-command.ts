@@ -243,8 +243,8 @@ async function authenticateApprover(
   const outage_at = firstOutageTime(live.runState.created.outage_at, live.runState.outageCorrections);
   const isLate = live.runState.mode === 'live' && !mayApprove(enrolled, id, outage_at);
   if (isLate && someoneEnrolledBefore(enrolled, outage_at)) {
-    throw new EngineError('refused', `${person.name} was enrolled after the incident start and cannot approve yet.`, {
-      hint: `A person who was enrolled earlier must confirm their identity, under Settings or with: blackstart people endorse ${id} --by THEIR-ID`,
+    throw new EngineError('refused', `${person.name} was registered after the incident start and cannot approve yet.`, {
+      hint: `A person who was registered earlier must confirm their identity, under Settings or with: blackstart people endorse ${id} --by THEIR-ID`,
     });
   }
   const step = stepFor(live, command.step);

@@ -76,8 +76,8 @@ function wordsOf(mask: (text: string) => string, { done, running, worries }: Han
 function whoIs(people: People, named: string): { id: string; name: string } {
   const person = people.findNamed(named);
   if (person === null)
-    throw new EngineError('not-found', `"${named}" is not enrolled.`, {
-      hint: 'To list enrolled people, run: blackstart people list',
+    throw new EngineError('not-found', `"${named}" is not registered.`, {
+      hint: 'To list registered people, run: blackstart people list',
     });
   return { id: person.id, name: person.name };
 }

@@ -153,10 +153,10 @@ function approvalNeed(
   const roles = (gate?.by ?? []).join(' or ');
   const missing = Math.max(1, missingApprovals(step));
   const able = eligibleApprovers(people, step, operator?.id ?? null);
-  const words = `requires ${missing === 1 ? 'an approval' : `${missing} approvals`} from people enrolled as ${roles}`;
+  const words = `requires ${missing === 1 ? 'an approval' : `${missing} approvals`} from people registered as ${roles}`;
   if (able.length < missing)
     return need(
-      `${words}, but ${able.length === 0 ? 'no enrolled person can approve' : `only ${able.length} can approve`}. To enroll an approver, run: blackstart people enroll "NAME" --role ${gate?.by[0] ?? 'approver'}.`,
+      `${words}, but ${able.length === 0 ? 'no registered person can approve' : `only ${able.length} can approve`}. To add an approver, run: blackstart people enroll "NAME" --role ${gate?.by[0] ?? 'approver'}.`,
       null,
     );
   if (mode === 'live' && gate?.not_self === true)

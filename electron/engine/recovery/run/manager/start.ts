@@ -47,7 +47,7 @@ export interface StartRequest {
   params: Readonly<Record<string, string>>;
   outage_at?: string | undefined;
   declared_at?: string | undefined;
-  /** The operator's ID or name. A live run requires an enrolled person. */
+  /** The operator's ID or name. A live run requires a registered person. */
   operator?: string | undefined;
   /** Authenticates the operator. It is always verified if present. */
   passphrase?: string | undefined;
@@ -85,7 +85,7 @@ export interface StartPreparation {
   signature: SignatureState;
   readiness: ReadinessState;
   operators: Person[];
-  /** Roles with fewer enrolled people than the runbook requires. Only checked for live runs. */
+  /** Roles with fewer registered people than the runbook requires. Only checked for live runs. */
   short_of: UnderstaffedRole[];
   needs: ('operator' | 'unsigned' | 'not-ready' | 'params' | 'outage')[];
 }
@@ -150,7 +150,7 @@ export function prepareStart(
   if (live) needs.push('operator', 'outage');
   if (live && signature.state !== 'signed') needs.push('unsigned');
   const here = sources.people.list().filter(({ revoked_at }) => revoked_at === null);
-  // Until an operator is specified, any enrolled person is a candidate.
+  // Until an operator is specified, any registered person is a candidate.
   const operator = here.find(({ id }) => request.operator === undefined || id === request.operator)?.id ?? null;
   const short_of = live ? findUnderstaffedRoles(runbook, here, operator) : [];
   if (live && (!isReadyToRun(readiness) || short_of.length > 0)) needs.push('not-ready');
@@ -218,8 +218,8 @@ export function runbookFolder(runbook: Runbook): string {
 export function notEnrolled(named: string, revoked: Person | null): EngineError {
   return new EngineError(
     'refused',
-    `${named} is ${revoked === null ? 'not' : 'no longer'} enrolled on this laptop. A live run requires an enrolled operator.`,
-    { hint: 'Enroll them with "blackstart people enroll", or specify a different operator.' },
+    `${named} is ${revoked === null ? 'not' : 'no longer'} registered on this laptop. A live run requires a registered operator.`,
+    { hint: 'Add them with "blackstart people enroll", or specify a different operator.' },
   );
 }
 

@@ -83,10 +83,10 @@ export function validateStart(
 const isGiven = (reason: string | undefined): boolean => (reason ?? '').trim() !== '';
 
 function noOperator(enrolled: readonly Person[]): EngineError {
-  return new EngineError('usage', 'A live run requires an operator who is enrolled on this laptop.', {
+  return new EngineError('usage', 'A live run requires an operator who is registered on this laptop.', {
     hint: enrolled.some(({ revoked_at }) => revoked_at === null)
       ? 'Add --operator NAME.'
-      : 'Enroll with "blackstart people enroll", then add --operator NAME.',
+      : 'Add yourself with "blackstart people enroll", then add --operator NAME.',
   });
 }
 
@@ -186,9 +186,9 @@ function understaffed(tooFew: UnderstaffedRole | undefined): EngineError | null 
   const there = enrolled === 0 ? 'none are' : enrolled === 1 ? 'only one is' : `only ${enrolled} are`;
   return new EngineError(
     'waiting',
-    `The runbook requires at least ${pluralize(wanted, 'person', 'people')} with the role ${role}, but ${there} enrolled.`,
+    `The runbook requires at least ${pluralize(wanted, 'person', 'people')} with the role ${role}, but ${there} registered.`,
     {
-      hint: 'Enroll more people with "blackstart people enroll", or add --proceed-not-ready REASON to start with fewer.',
+      hint: 'Add more people with "blackstart people enroll", or add --proceed-not-ready REASON to start with fewer.',
     },
   );
 }

@@ -11,7 +11,7 @@ export interface ApprovalProof {
   name: string;
   roles: readonly string[];
   unattended: boolean;
-  /** True if the approver was enrolled after the incident start, on a laptop that had no enrolled people before. */
+  /** True if the approver was enrolled after the incident start, on a laptop that had no registered people before. */
   isLate: boolean;
   statement: BlobReference | null;
   signature: BlobReference | null;

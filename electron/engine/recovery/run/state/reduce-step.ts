@@ -431,7 +431,7 @@ function approves(run: RunState, step: StepState, event: RunEvent & { type: 'ste
     run.lookout.push(`Step ${step.plan.number} (${step.plan.title}): approved unattended on behalf of ${name}`);
   if (enrolled_late === true)
     run.lookout.push(
-      `${stepLabel(step)}: approved by ${name}, who was enrolled after the incident started. No one was enrolled before it`,
+      `${stepLabel(step)}: approved by ${name}, who was registered after the incident started. No one was registered before it`,
     );
   const wanted = approvalRequirement(step);
   if (wanted === null || approvers(step).length < wanted.quorum) return;

@@ -13,7 +13,7 @@ export const APPROVAL = {
   whoApproves: 'Approver',
   person: 'Person',
   noApprover: (notSelf: boolean) =>
-    `No enrolled person${notSelf ? ' other than the operator' : ''} can approve this step. Enroll an approver under Settings > People.`,
+    `No registered person${notSelf ? ' other than the operator' : ''} can approve this step. Add an approver under Settings > People.`,
   reason: 'Reason for rejection',
   passphrase: 'Your Blackstart passphrase',
   cannotBeUndone: 'Irreversible',
@@ -41,8 +41,8 @@ export function enrolledTooLate(
   const isLate = ({ enrolled_at }: Person): boolean => outage !== null && Date.parse(enrolled_at) > Date.parse(outage);
   if (mode !== 'live' || !isLate(person)) return null;
   if (people.every(isLate))
-    return 'Everyone on this laptop was enrolled after the incident started. The approval is valid, and the report notes this.';
-  return `${person.name} was enrolled after the incident started. Someone who was enrolled earlier must first confirm their identity under Settings > People.`;
+    return 'Everyone on this laptop was registered after the incident started. The approval is valid, and the report notes this.';
+  return `${person.name} was registered after the incident started. Someone who was registered earlier must first confirm their identity under Settings > People.`;
 }
 
 /** Confirmation of an irreversible step. */

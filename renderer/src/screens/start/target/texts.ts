@@ -80,5 +80,5 @@ export const PREFLIGHT = {
   comparedBy: 'Compared by',
   acceptKey: 'The fingerprints match: accept the key',
   needName: (isAnyoneEnrolled: boolean) =>
-    `${isAnyoneEnrolled ? 'Select your name' : 'Enroll yourself below'} first. It is recorded with the key.`,
+    `${isAnyoneEnrolled ? 'Select your name' : 'Add yourself below'} first. It is recorded with the key.`,
 };

@@ -173,14 +173,14 @@ describe('an invalid handover', () => {
       { incoming: { ...RUTH, passphrase: 'wrong' } },
       /Incorrect passphrase for Ruth Adeyemi/u,
     ],
-    ['to a stranger', { incoming: { person: 'nobody', passphrase: 'x' } }, /"nobody" is not enrolled/u],
+    ['to a stranger', { incoming: { person: 'nobody', passphrase: 'x' } }, /"nobody" is not registered/u],
     ['without saying what to watch', { worries: '  ' }, /Describe the concerns/u],
   ];
   it('is rejected with a reason and not logged: wrong people, passphrases or text', async () => {
     const { lab, run, send, end } = await begin();
     for (const [name, change, why] of refused) await expect(send({ ...TURN, ...change }), name).rejects.toThrow(why);
     await lab.people.revoke(RUTH.person);
-    await expect(send(TURN)).rejects.toThrow(/The enrollment of Ruth Adeyemi was revoked/u);
+    await expect(send(TURN)).rejects.toThrow(/The registration of Ruth Adeyemi was revoked/u);
     expect(lab.events(run, 'run.handed-over')).toEqual([]);
     expect(lab.runs.view(run).operator?.id).toBe('jonas-weidmann');
     await end();

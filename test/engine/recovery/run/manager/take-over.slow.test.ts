@@ -324,7 +324,7 @@ describe('a takeover', () => {
     }
   });
 
-  it('needs a locally enrolled operator in live mode, and requests approvals again', async () => {
+  it('needs a locally registered operator in live mode, and requests approvals again', async () => {
     const body = step(
       'gate',
       'kind: run\nrun: [echo, gone]\nneeds: []\nbudget: 1m\napprove: { by: [operator], quorum: 1 }\nverify: [{ stdout: { equals: gone } }]',
@@ -361,7 +361,7 @@ describe('a takeover', () => {
     await second.imported.add(bundle);
     await expect(second.imported.takeOver(live.id, request())).rejects.toMatchObject({
       code: 'refused',
-      message: expect.stringContaining('not enrolled'),
+      message: expect.stringContaining('not registered'),
     });
     await second.people.enroll({ name: 'Jonas Weidmann', roles: ['operator'], passphrase });
     const taken = await second.imported.takeOver(live.id, request({ pace: 'step' }));
