@@ -1,6 +1,6 @@
 /**
  * Benchmarks share and key verification. Goals:
- * - Check 1,000 Vault shares against their public hashes in under 1 s, excluding child process startup.
+ * - Check 1,000 Vault shares against their fingerprints in under 1 s, excluding child process startup.
  * - Check a 5-of-10 share set for consistency (252 subsets) in under 1 s.
  * - Verify a canary in a 300 MB age or openssl file without reading the entire file.
  *

@@ -65,7 +65,7 @@ it('a typed sheet with typos gives only lines that were printed', () => {
     lines.map((line, at) => `${prefix}${at + 1} ${inPieces(line, 4).join(' ')} ${checkGroupOf(line)}`);
   const sample = Buffer.from(['Share number 2', ...type('', share), ...type('W', wrapped)].join('\n'));
   expect(readSheet(sample)).toMatchObject({ share: `2-${share.join('')}` });
-  // The check groups do not cover the sheet and line numbers. The public hash in the register covers those.
+  // The check groups do not cover the sheet and line numbers. The fingerprint in the register covers those.
   const printed = new RegExp(String.raw`^(?:\d+-)?(?:${[...share, ...wrapped].join('|')})*$`, 'u');
   return fuzz(damaged(sample, TYPOS), { rounds: 100 }, (bytes) => {
     const sheet = readSheet(bytes);
