@@ -17,7 +17,6 @@ export const EscrowKeyId = z
     /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/u,
     'a key id may only contain letters, digits, ".", "_" and "-", up to 64 characters',
   );
-export type EscrowKeyId = z.infer<typeof EscrowKeyId>;
 
 const Instant = z.string(); // RFC 3339 UTC
 const Blob = z.object({ sha256: z.string(), size: z.int() });
@@ -555,7 +554,6 @@ export const CombineRow = z.object({
   outcome: z.enum(['written', 'refused', 'unknown']),
   detail: z.string(),
 });
-export type CombineRow = z.infer<typeof CombineRow>;
 
 export const EscrowView = z.object({
   headline: z.string(),

@@ -17,7 +17,6 @@ export const UnprotectedItem = z.object({
   /** Why a person has decided that it needs no protection. */
   ignored: z.string().nullable(),
 });
-export type UnprotectedItem = z.infer<typeof UnprotectedItem>;
 
 export const ServerStatus = z.object({
   server: z.string(),

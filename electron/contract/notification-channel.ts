@@ -2,4 +2,3 @@
 import { z } from 'zod';
 
 export const ChannelName = z.enum(['phone', 'email', 'sms', 'chat', 'status-page']);
-export type ChannelName = z.infer<typeof ChannelName>;

@@ -41,7 +41,6 @@ export const KeptStep = z.object({
   tried: z.boolean(),
   took_ms: z.number().nullable(),
 });
-export type KeptStep = z.infer<typeof KeptStep>;
 
 export const KeptRunbook = z.object({
   id: z.string(),

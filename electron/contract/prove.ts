@@ -3,7 +3,7 @@
  * contain counts and dates, never rows.
  */
 import { z } from 'zod';
-import { BackupEngine } from './check.ts';
+import { BackupEngine, OtherSource } from './check.ts';
 import { KnownAnswer } from './known-answer.ts';
 import { Evidence } from './readiness.ts';
 import { CoveredRange } from './point-in-time.ts';
@@ -21,13 +21,9 @@ export type Units = z.infer<typeof Units>;
 
 /** The location of a backup and of its credentials. It contains no secrets, so it is safe to record. */
 export const BackupSource = z.object({
+  ...OtherSource.shape,
   /** An absolute path, a glob pattern, a URL, or the address of a restic or Borg repository. */
   at: z.string(),
-  endpoint: z.string().optional(),
-  region: z.string().optional(),
-  credentials: z.string().optional(),
-  ca: z.string().optional(),
-  wal: z.string().optional(),
   database: z.string().optional(),
   stanza: z.string().optional(),
   key_file: z.string().optional(),

@@ -44,4 +44,3 @@ export const VIEWER_ANSWER = 'viewer-ready:';
 
 /** The site's first page in a report. */
 export const SiteScreenshot = z.object({ url: z.string(), sha256: z.string(), jpeg: z.base64() });
-export type SiteScreenshot = z.infer<typeof SiteScreenshot>;

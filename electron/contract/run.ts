@@ -166,7 +166,6 @@ export const HandoverView = z.object({
   running: z.string(),
   worries: z.string(),
 });
-export type HandoverView = z.infer<typeof HandoverView>;
 
 /** A step as shown on the Run screen, with secrets masked. */
 export const StepView = RunStepDocument.extend({
@@ -416,7 +415,6 @@ export const PastedResult = z.object({
   output: z.string().max(MAX_PASTED_CHARACTERS, 'The pasted output exceeds 1 MiB. Attach it as a file instead.'),
   exit_code: z.int().min(0).max(255),
 });
-export type PastedResult = z.infer<typeof PastedResult>;
 
 const Words = z.string().max(4000);
 const HANDOVER_WORDS = { done: Words, running: Words, worries: Words };

@@ -27,7 +27,6 @@ export const EscrowDraftView = z.object({
   printed: z.object({ at: z.string(), to: SheetTarget }).nullable(),
   is_enrolled: z.boolean(),
 });
-export type EscrowDraftView = z.infer<typeof EscrowDraftView>;
 
 /** The setup state that is currently held in memory. */
 export const EscrowSetupView = z.object({

@@ -3,7 +3,6 @@ import { z } from 'zod';
 
 /** What the target receives: the password and keys of a repository. */
 export const FetchAccess = z.enum(['repository']);
-export type FetchAccess = z.infer<typeof FetchAccess>;
 
 /**
  * Only the run can tell whether the target has the program and reaches the store.

@@ -27,7 +27,6 @@ export const TeamScript = ScriptReference.extend({
 export type TeamScript = z.infer<typeof TeamScript>;
 
 export const TeamScripts = z.strictObject({ provision: TeamScript.optional(), dns: TeamScript.optional() });
-export type TeamScripts = z.infer<typeof TeamScripts>;
 
 export const listForms = (script: TeamScript | undefined): ScriptReference[] =>
   [script, script?.rehearsal].filter((form) => form !== undefined);

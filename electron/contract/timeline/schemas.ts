@@ -162,7 +162,6 @@ export const SelectedBackup = z.object({
   /** Differs from the point's own status if a WAL archive is replayed into a suspect period. */
   status: PointStatus,
 });
-export type SelectedBackup = z.infer<typeof SelectedBackup>;
 
 export const SystemSelection = z.object({
   system: z.string(),

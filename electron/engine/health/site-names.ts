@@ -39,7 +39,7 @@ export function mainAddressOf(snapshot: Deployment): string | undefined {
   return ipv4.find((address) => address === loginHostOf(snapshot)) ?? ipv4[0] ?? addresses[0];
 }
 
-const servesDns = ({ workloads }: Snapshot): boolean =>
+export const servesDns = ({ workloads }: Snapshot): boolean =>
   workloads.some(({ ports }) => ports.some(({ port, address }) => port === DNS_PORT && !isLoopback(address)));
 
 /** A server that asks itself stands for the clients that ask it. */

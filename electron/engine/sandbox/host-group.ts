@@ -11,7 +11,6 @@ export interface PlannedHost extends HostIdentity {
 
 /** Each function wraps a command of the sandbox's machine, and returns one for this laptop. */
 export interface SandboxClient {
-  address: string;
   /** Such as "this laptop". */
   machine: string;
   outside(argv: readonly string[]): string[];
@@ -105,7 +104,6 @@ export class HostGroup {
   #clientOf(host: ThrowawayHost, network: ThrowawayHost | undefined): SandboxClient | undefined {
     if (network === undefined || this.#clientAddress === undefined) return undefined;
     return {
-      address: this.#clientAddress,
       machine: this.#machine.name,
       outside: (argv) => this.#machine.inNetwork(network, argv),
       inside: (argv) => this.#machine.inNetwork(host, argv),

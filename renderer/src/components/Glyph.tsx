@@ -1,7 +1,7 @@
 /**
  * Status icons. Each shape has one meaning (see the README of the mockups), and `StatusWord` pairs it with its label.
  */
-import type { CSSProperties, ReactNode } from 'react';
+import type { ReactNode } from 'react';
 
 export type GlyphShape =
   | 'confirmed'
@@ -114,7 +114,7 @@ const SHAPES: Readonly<Record<GlyphShape, ReactNode>> = {
         r="6.75"
         strokeWidth="2.25"
         pathLength="100"
-        style={{ strokeDasharray: 'var(--p, 60) 100' }}
+        strokeDasharray="60 100"
         transform="rotate(-90 8 8)"
       />
       <path d="M6.3 4.9 11 8l-4.7 3.1z" fill="currentColor" />
@@ -173,16 +173,12 @@ interface GlyphProps {
   tone?: GlyphTone;
   /** Size in pixels at a root font size of 16. */
   size?: 12 | 16 | 24;
-  /** Progress of the ring, from 0 to 100. */
-  percent?: number;
 }
 
 /** A decorative icon, hidden from screen readers. The adjacent label conveys the status. */
-export function Glyph({ tone = 'grey', shape = DEFAULT_SHAPES[tone], size = 16, percent }: GlyphProps) {
-  const style: (CSSProperties & Record<'--p', string>) | undefined =
-    percent === undefined ? undefined : { '--p': String(percent) };
+export function Glyph({ tone = 'grey', shape = DEFAULT_SHAPES[tone], size = 16 }: GlyphProps) {
   return (
-    <svg className={`g${size === 16 ? '' : ` g-${size}`} c-${tone}`} style={style} aria-hidden="true">
+    <svg className={`g${size === 16 ? '' : ` g-${size}`} c-${tone}`} aria-hidden="true">
       <use href={`#s-${shape}`} />
     </svg>
   );

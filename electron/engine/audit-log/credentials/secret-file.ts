@@ -28,8 +28,6 @@ import { secretPaths } from '../../base/secrets/secret-paths.ts';
 export interface SecretFile {
   /** Absolute path. It reveals only the secret's name. */
   path: string;
-  /** False if the file is on disk, where it may be recoverable after deletion. */
-  inMemory: boolean;
   /** Overwrites and deletes the file. Idempotent. */
   remove(): void;
 }
@@ -40,7 +38,7 @@ const MEMORY_FILESYSTEMS = new Set([0x01021994 /* tmpfs */, 0x858458f6 /* ramfs 
 
 /** @param fallbackDir folder on disk, such as the run's folder, if no memory-backed folder exists */
 export function writeSecretFile(secret: SecretHandle, fallbackDir: string): SecretFile {
-  const { folder, inMemory } = deliveryFolder(fallbackDir);
+  const folder = deliveryFolder(fallbackDir);
   const own = makeOwnedFolder(folder, PREFIX);
   const path = join(own, secret.name);
   try {
@@ -54,7 +52,7 @@ export function writeSecretFile(secret: SecretHandle, fallbackDir: string): Secr
     secretPaths.delete(path);
     removeFolder(own);
   };
-  return { path, inMemory, remove };
+  return { path, remove };
 }
 
 /**
@@ -67,11 +65,11 @@ export function removeLeftoverSecretFiles(fallbackDir: string): number {
   return left.length;
 }
 
-function deliveryFolder(fallbackDir: string): { folder: string; inMemory: boolean } {
+function deliveryFolder(fallbackDir: string): string {
   const [memory] = memoryFolders();
-  if (memory !== undefined) return { folder: memory, inMemory: true };
+  if (memory !== undefined) return memory;
   mkdirSync(fallbackDir, { recursive: true, mode: 0o700 });
-  return { folder: fallbackDir, inMemory: false };
+  return fallbackDir;
 }
 
 function memoryFolders(): string[] {

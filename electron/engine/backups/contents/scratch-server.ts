@@ -34,7 +34,6 @@ export interface ScratchServerOptions {
 }
 
 export interface ScratchServer {
-  pid: number;
   /** Stops the server immediately, since its data is discarded anyway. */
   stop(): Promise<void>;
   /** Shuts down cleanly so that the server can be restarted. Throws InconclusiveError on timeout. */
@@ -61,7 +60,6 @@ export async function startScratchServer(start: ScratchServerOptions): Promise<S
   const hasEnded = (): boolean => child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
   const ending = { clock: start.clock, pid: child.pid, hasEnded, ended };
   const server: ScratchServer = {
-    pid: child.pid ?? 0,
     async stop() {
       await endServer(ending, start.stopWith, STOP_MS);
     },

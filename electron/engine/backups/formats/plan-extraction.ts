@@ -22,7 +22,6 @@ export type { ListedEntry };
 export interface Extraction {
   /** Each is extracted with everything below it. */
   roots: string[];
-  bytes: number;
   omitted: PackedList<RestoredFile>;
 }
 
@@ -34,11 +33,9 @@ export function planExtraction(entries: ReadonlyList<ListedEntry>, only: string)
   if (mayBeIncremental(entries, matches)) return null;
   const roots = new Set([...matches, ...findCompanions(entries, matches)]);
   if (roots.size > MAX_ROOTS || [...roots].some((root) => NOT_LITERAL.test(root))) return null;
-  const extraction: Extraction = { roots: [...roots], bytes: 0, omitted: new PackedList(FILE_PACKING) };
+  const extraction: Extraction = { roots: [...roots], omitted: new PackedList(FILE_PACKING) };
   for (const { name, type, size, mtimeMs = 0 } of entries) {
-    if (type !== 'file') continue;
-    if (isInRoots(name, extraction)) extraction.bytes += size;
-    else extraction.omitted.push({ name, size, mtimeMs });
+    if (type === 'file' && !isInRoots(name, extraction)) extraction.omitted.push({ name, size, mtimeMs });
   }
   return extraction.omitted.length === 0 ? null : extraction;
 }

@@ -1,6 +1,7 @@
 /** Finds the mounts whose files are not in a backup of a root file system. Most backup tools skip them silently. */
 import { posix } from 'node:path';
 import { withoutCredentials } from '../../base/secrets/without-credentials.ts';
+import { unescapeMountField } from '../../base/files/mount-table.ts';
 
 export interface AbsentMount {
   /** Absolute, without a trailing slash. */
@@ -18,11 +19,8 @@ const TYPES_WITHOUT_DATA =
   /^(?:swap|ignore|proc|devpts|mqueue|cgroup2?|bpf|pstore|binfmt_misc|nfsd|iso9660|udf|(?:tmp|ram|devtmp|sys|debug|trace|config|security|hugetlb|efivar|rpc_pipe)fs)(?:,|$)/u;
 const PATHS_WITHOUT_DATA = /^\/(?:$|(?:var\/)?tmp$|(?:boot|efi|dev|proc|sys)(?:\/|$)|media\/(?:cdrom|floppy)\d*$)/u;
 
-const unescape = (field: string): string =>
-  field.replace(/\\([0-7]{3})/gu, (_, octal: string) => String.fromCodePoint(Number.parseInt(octal, 8)));
-
 function parseEntry(line: string): (AbsentMount & { isBind: boolean })[] {
-  const [source = '', path = '', type = '', options = ''] = line.trim().split(/\s+/u).map(unescape);
+  const [source = '', path = '', type = '', options = ''] = line.trim().split(/\s+/u).map(unescapeMountField);
   if (source.startsWith('#') || path === '' || TYPES_WITHOUT_DATA.test(type)) return [];
   const isBind = /(?:^|,)r?bind(?:,|$)/u.test(options);
   if (isBind && /^\/(?:dev|proc|sys|run)(?:\/|$)/u.test(source)) return [];

@@ -3,7 +3,7 @@ import { lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { isFolder } from '../../base/files/file-access.ts';
-import { attempt } from '../../base/platform/attempt.ts';
+import { attempt, decodePercent } from '../../base/platform/attempt.ts';
 import { SQLITE } from '../formats/sqlite/dialect.ts';
 import type { RestoreTarget } from '../plan/opened-path.ts';
 import { POSTGRES } from '../contents/postgres/dialect.ts';
@@ -54,7 +54,7 @@ function parseAddress(text: string): RestoreTarget {
     throw new EngineError('usage', 'The address does not end with a valid database name.', {
       hint: 'End it with /NAME, using only letters, digits, _ and -.',
     });
-  const decode = (part = ''): string | null => (attempt(() => decodeURIComponent(part)) ?? part) || null;
+  const decode = (part = ''): string | null => decodePercent(part) || null;
   const address = { user: decode(login), host: decode(host.replace(/^\[|\]$/gu, '')), port: port ?? null };
   return { kind: 'server', at: text, dialect, address: { ...address, database: name, settings } };
 }

@@ -25,64 +25,48 @@ import { EnoughRead, type FileReader, readAgain } from './read-again.ts';
 
 const bytesOf = (files: readonly StreamedFile[]): number => files.reduce((sum, { stored }) => sum + stored, 0);
 
-/** Runs the checks in `file-types/` while a backup is streamed, to avoid a second pass. */
-class PassScans {
-  readonly results = new Map<string, FileScan>();
-  readonly #sample = new ScanSample();
-  #running: { name: string; scan: StreamScan } | null = null;
+/** Examines the content of files while a backup is streamed, to avoid a second pass. */
+class PassResults<Result> {
+  readonly results = new Map<string, Result>();
+  #running: { name: string; reader: { finish(): Result } } | null = null;
 
-  /** Returns the scan to feed the content to, or null if the entry is not scanned. */
-  begin(name: string, { type, size, target }: PassedEntry): StreamScan | null {
+  /**
+   * Returns the reader to feed the content to, or null if the entry is not examined.
+   * @param createReader Returns null for a file that is not selected.
+   */
+  begin<Reader extends { finish(): Result }>(
+    name: string,
+    { type, target }: PassedEntry,
+    createReader: () => Reader | null,
+  ): Reader | null {
     this.finish();
     const linked = type === 'link' ? this.results.get(plainPath(target) ?? '') : undefined;
     if (linked === undefined) this.results.delete(name);
     else this.results.set(name, linked);
-    if (type !== 'file' || !this.#sample.takes(name, size)) return null;
-    this.#running = { name, scan: new StreamScan(name, size) };
-    return this.#running.scan;
+    const reader = type === 'file' ? createReader() : null;
+    if (reader !== null) this.#running = { name, reader };
+    return reader;
   }
 
   /** Call this once all content of the current entry has been received. */
   finish(): void {
-    if (this.#running !== null) this.results.set(this.#running.name, this.#running.scan.finish());
+    if (this.#running !== null) this.results.set(this.#running.name, this.#running.reader.finish());
     this.#running = null;
   }
 }
 
-/** Computes the digests of selected files while a backup is streamed, to avoid a second pass. */
-class PassDigests {
-  readonly results = new Map<string, string>();
-  #running: { name: string; digest: ContentDigest } | null = null;
-
-  /** Returns the digest to feed the content to, or null if the entry is not selected. */
-  begin(
-    name: string,
-    { type, size, target }: PassedEntry,
-    { digestsFile, reads }: BackupContext,
-  ): ContentDigest | null {
-    if (digestsFile === undefined) return null;
-    this.finish();
-    const linked = type === 'link' ? this.results.get(plainPath(target) ?? '') : undefined;
-    if (linked === undefined) this.results.delete(name);
-    else this.results.set(name, linked);
-    // The other tests of a shared read have their own samples.
-    if (type !== 'file' || (reads === undefined && !digestsFile(name, size))) return null;
-    this.#running = { name, digest: new ContentDigest(size) };
-    return this.#running.digest;
-  }
-
-  /** Call this once all content of the current entry has been received. */
-  finish(): void {
-    if (this.#running !== null) this.results.set(this.#running.name, this.#running.digest.finish());
-    this.#running = null;
-  }
+/** The other tests of a shared read have their own samples. */
+function createDigest(name: string, size: number, { digestsFile, reads }: BackupContext): ContentDigest | null {
+  const isSelected = digestsFile !== undefined && (reads !== undefined || digestsFile(name, size));
+  return isSelected ? new ContentDigest(size) : null;
 }
 
 export class StreamedFiles implements RestoredFiles {
   list: ReadonlyList<StreamedFile> = [];
-  readonly #scans = new PassScans();
+  readonly #scanSample = new ScanSample();
+  readonly #scans = new PassResults<FileScan>();
   readonly scanned = this.#scans.results;
-  readonly #digests = new PassDigests();
+  readonly #digests = new PassResults<string>();
   readonly digests = this.#digests.results;
   /** The uptime before the first pass. */
   readonly startedAt: number;
@@ -198,8 +182,10 @@ export class StreamedFiles implements RestoredFiles {
     const name = this.tree.add(entry, place);
     if (name === null) return null;
     this.decompression.results.delete(name);
-    const scan = this.#scans.begin(name, entry);
-    const digest = this.#digests.begin(name, entry, context);
+    const scan = this.#scans.begin(name, entry, () =>
+      this.#scanSample.takes(name, entry.size) ? new StreamScan(name, entry.size) : null,
+    );
+    const digest = this.#digests.begin(name, entry, () => createDigest(name, entry.size, context));
     const foreseen = wantedFiles?.has(name) === true ? 'content' : predictPart(name);
     const write = this.kept.offer(name, entry, foreseen === 'content');
     if (entry.type !== 'file') return null;

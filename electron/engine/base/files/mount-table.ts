@@ -26,12 +26,12 @@ const MAX_LINKS = 40;
 
 /** Parses /proc/self/mountinfo. */
 export function parseMountTable(text: string): Mount[] {
-  const unescape = (field: string): string =>
-    field.replace(/\\([0-7]{3})/gu, (_, octal: string) => String.fromCodePoint(Number.parseInt(octal, 8)));
   return text.split('\n').flatMap((line) => {
     const [, device = '', point, type = '', source = ''] =
       /^\S+ \S+ (\S+) \S+ (\S+) .*? - (\S+) (\S*)/u.exec(line) ?? [];
-    return point === undefined ? [] : [{ point: unescape(point), device, type, source: unescape(source) }];
+    return point === undefined
+      ? []
+      : [{ point: unescapeMountField(point), device, type, source: unescapeMountField(source) }];
   });
 }
 
@@ -148,3 +148,7 @@ export function findStorage(pattern: string, mounts: readonly Mount[], home = ho
 }
 
 export const isOnLaptop = (path: string): boolean => findStorage(path, readMountTable())?.kind === 'laptop';
+
+/** The mount table and fstab write a space as \040. */
+export const unescapeMountField = (field: string): string =>
+  field.replace(/\\([0-7]{3})/gu, (_, octal: string) => String.fromCodePoint(Number.parseInt(octal, 8)));

@@ -24,3 +24,6 @@ export function parseJson(text: string): unknown {
 export function errorCode(thrown: unknown): string {
   return thrown instanceof Error && 'code' in thrown ? String(thrown.code) : '';
 }
+
+/** Text with a stray percent sign is returned unchanged. */
+export const decodePercent = (text: string): string => attempt(() => decodeURIComponent(text)) ?? text;

@@ -3,7 +3,7 @@
  * secret.
  */
 import { proxyAddresses } from '../platform/network-environment.ts';
-import { attempt } from '../platform/attempt.ts';
+import { decodePercent } from '../platform/attempt.ts';
 import { MIN_SECRET_BYTES } from './mask-forms.ts';
 import { createSecretStore } from './secret-store.ts';
 import type { SecretHandle } from './secret.ts';
@@ -22,13 +22,9 @@ export function proxyPasswordSecrets(env: Readonly<Record<string, string | undef
 function secretsOf(address: string): string[] {
   const written = /^(?:[a-z][a-z0-9+.-]*:\/\/)?([^/]+)@/iu.exec(address)?.[1];
   if (written === undefined) return [];
-  const both = [written, decoded(written)];
+  const both = [written, decodePercent(written)];
   const passwords = both.flatMap((text) => (text.includes(':') ? [text.slice(text.indexOf(':') + 1)] : []));
   const long = [...both, ...passwords].filter((text) => Buffer.byteLength(text) >= MIN_SECRET_BYTES);
   // A short pair could occur inside ordinary words, so it is masked together with its delimiters.
   return long.length > 0 ? long : [`//${written}@`].filter((text) => Buffer.byteLength(text) >= MIN_SECRET_BYTES);
-}
-
-function decoded(text: string): string {
-  return attempt(() => decodeURIComponent(text)) ?? text;
 }

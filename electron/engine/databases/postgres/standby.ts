@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { ADDRESSING } from '../../../contract/databases.ts';
 import type { DatabaseServer } from '../../../contract/snapshot.ts';
-import { attempt } from '../../base/platform/attempt.ts';
+import { decodePercent } from '../../base/platform/attempt.ts';
 import { formatAssignments } from '../../base/shell/assignments.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { DatabaseReading } from '../core/database-reading.ts';
@@ -29,7 +29,7 @@ function parseUri(url: URL): Map<string, string> {
     password: url.password,
   };
   const given = Object.entries(parts).filter(([, value]) => value !== '');
-  const decoded = given.map(([key, value]) => [key, attempt(() => decodeURIComponent(value)) ?? value] as const);
+  const decoded = given.map(([key, value]) => [key, decodePercent(value)] as const);
   return new Map([...decoded, ...url.searchParams]);
 }
 

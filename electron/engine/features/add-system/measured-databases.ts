@@ -2,7 +2,7 @@
 import type { SnapshotSettings } from '../../../contract/system.ts';
 import type { MeasuredProduction } from '../../baselines/baseline.ts';
 import { findUndeclared } from '../../snapshots/checks/comparison/undeclared-databases.ts';
-import { withDeclaredDatabases } from '../../snapshots/store/declared-databases.ts';
+import { withDeclaredDatabases, type DeclaredDatabases } from '../../snapshots/store/declared-databases.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 
 interface Measured {
@@ -17,6 +17,15 @@ export function withMeasuredDatabases<T extends Measured>(scan: T): T {
   if (found.length === 0) return scan;
   const databases = { ...('databases' in source.settings ? source.settings.databases : {}) };
   for (const { item, tables } of found) databases[item] = tables.length === 0 ? 'empty' : 'data';
+  return withDatabases(scan, databases);
+}
+
+/** Declares the databases both in the settings and in the reading. */
+export function withDatabases<T extends Pick<Measured, 'source' | 'reading'>>(
+  scan: T,
+  databases: DeclaredDatabases,
+): T {
+  const { source, reading } = scan;
   return {
     ...scan,
     source: { ...source, settings: { ...source.settings, databases } },

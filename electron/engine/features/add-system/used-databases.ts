@@ -4,13 +4,9 @@ import { engineOfServer } from '../../databases/registry.ts';
 import { serversBehind } from '../../snapshots/links/cluster-links.ts';
 import { isExcludedNeed, type LinkedSystem } from '../../snapshots/links/link-systems.ts';
 import { isProvidedBy } from '../../snapshots/links/provides.ts';
-import {
-  databaseId,
-  type DeclaredDatabases,
-  namedDatabases,
-  withDeclaredDatabases,
-} from '../../snapshots/store/declared-databases.ts';
+import { databaseId, type DeclaredDatabases, namedDatabases } from '../../snapshots/store/declared-databases.ts';
 import type { Scan } from './scan-production.ts';
+import { withDatabases } from './measured-databases.ts';
 
 export function withUsedDatabases<T extends Pick<Scan, 'source' | 'reading'>>(
   scan: T,
@@ -30,10 +26,5 @@ export function withUsedDatabases<T extends Pick<Scan, 'source' | 'reading'>>(
     for (const name of databases) if (!known.includes(name)) found[databaseId(server, name)] = 'data';
   }
   if (Object.keys(found).length === 0 || !('kubernetes' in source.settings)) return scan;
-  const databases = { ...found, ...source.settings.databases };
-  return {
-    ...scan,
-    source: { ...source, settings: { ...source.settings, databases } },
-    reading: { ...reading, deployment: withDeclaredDatabases(reading.deployment, databases) },
-  };
+  return withDatabases(scan, { ...found, ...source.settings.databases });
 }

@@ -1,7 +1,7 @@
 /** Finds the logins to a database in an application's settings, whatever their syntax. No side effects. */
 import { isScalar, parseDocument, visit } from 'yaml';
 import type { KnownAccount } from '../../databases/server-engine.ts';
-import { attempt } from '../../base/platform/attempt.ts';
+import { attempt, decodePercent } from '../../base/platform/attempt.ts';
 
 interface Setting {
   key: string;
@@ -23,8 +23,6 @@ const KEYS = {
 /** The settings of one connection are this close to each other. */
 const MAX_DISTANCE = 10;
 const MAX_LINE_LENGTH = 1_000;
-
-const decode = (text: string): string => attempt(() => decodeURIComponent(text)) ?? text;
 
 function parseLoosely(line: string): Omit<Setting, 'place'>[] {
   if (line.length >= MAX_LINE_LENGTH) return [];
@@ -76,7 +74,7 @@ export function guessAccounts(path: string, text: string, databases: readonly st
       databases: [database.value],
     }));
   const ofAddresses = [...lines.join('\n').matchAll(ADDRESS)].flatMap(([, user = '', password = '', name = '']) =>
-    databases.includes(name) ? { user: decode(user), password: decode(password), databases: [name] } : [],
+    databases.includes(name) ? { user: decodePercent(user), password: decodePercent(password), databases: [name] } : [],
   );
   // The administrator's own login must keep working, and a variable is no password.
   const isUsable = ({ user, password }: KnownAccount): boolean =>

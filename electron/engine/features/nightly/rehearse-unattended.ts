@@ -5,7 +5,7 @@ import type { ProbeResult } from '../../../contract/readiness.ts';
 import { measureCoverage, showsSystemFault } from '../../recovery/run/state/coverage.ts';
 import { listHealthReports } from '../../recovery/run/state/health-results.ts';
 import { comparisonOf, type RunState } from '../../recovery/run/state/state.ts';
-import type { Runbook, SignatureState, Step } from '../../../contract/runbook.ts';
+import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { endingWhenKilled } from '../../base/tool/end-when-killed.ts';
 import { SshTransport } from '../../base/tool/ssh/ssh-transport.ts';
@@ -35,7 +35,6 @@ import { purposeOfVerb } from '../../../contract/team-scripts.ts';
 
 export interface NightlyApplication {
   runbook: Runbook;
-  signature: SignatureState;
 }
 
 const UNASKED = { approve: undefined, point_of_no_return: undefined, on_fail: undefined, alternate: undefined };
@@ -52,8 +51,8 @@ export function listNightlyApplications(folder: DataFolder): NightlyApplication[
     startsApplication(runbook)
       ? 1 + placesIn(runbook.steps.map(asRehearsed).filter((one) => !isOfApplication(one))).size
       : 0;
-  const asking = listOwnEntries(folder).flatMap(({ runbook, signature }) =>
-    runbook?.system?.nightly === true ? [{ runbook, signature }] : [],
+  const asking = listOwnEntries(folder).flatMap(({ runbook }) =>
+    runbook?.system?.nightly === true ? [{ runbook }] : [],
   );
   const systems = Map.groupBy(asking, ({ runbook }) => join(runbookFolder(runbook), runbook.front.system));
   return [...systems.values()].flatMap((all) => all.toSorted((a, b) => rank(b) - rank(a)).slice(0, 1));

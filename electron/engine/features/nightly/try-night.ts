@@ -1,7 +1,7 @@
 /**
  * Dry-runs the scheduled command before installing the schedule, in the same restricted environment as the nightly run.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { networkVariablesOf } from '../../base/platform/network-environment.ts';
@@ -16,6 +16,7 @@ import type { Timer } from '../../data-folder/open/read-timer.ts';
 import type { TimerHost } from './timer.ts';
 import { guessSelfHostedService } from './webhook-services.ts';
 import { readWebhook } from './webhook.ts';
+import { programNameOfProcess } from '../../base/tool/find-survivors.ts';
 
 /** Temporary paths used by a running AppImage, by npx and by macOS App Translocation. */
 const TEMPORARY_PATH = /[/\\](?:\.mount_[^/]+|appimage_extracted_\w+|_npx|AppTranslocation)[/\\]/u;
@@ -94,6 +95,6 @@ function warnOfWebhook({ webhookFile, webhookService }: ResultChannels): string[
 
 /** Also returns false if other users' processes are hidden. */
 function isCronStopped(): boolean {
-  const nameOf = (pid: string): string | null => attempt(() => readFileSync(`/proc/${pid}/comm`, 'utf8').trim());
-  return nameOf('1') !== null && !readdirSync('/proc').some((pid) => /crond?$/u.test(nameOf(pid) ?? ''));
+  if (programNameOfProcess(1) === null) return false;
+  return !readdirSync('/proc').some((pid) => /crond?$/u.test(programNameOfProcess(Number(pid)) ?? ''));
 }

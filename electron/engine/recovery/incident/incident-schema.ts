@@ -151,4 +151,3 @@ export const IncidentReport = z.object({
   incident: IncidentView,
   summary: IncidentSummary.optional(), // absent in files from earlier versions
 });
-export type IncidentReport = z.infer<typeof IncidentReport>;

@@ -259,6 +259,8 @@ function clock(
 }
 
 /** Returns the speed before the pause, at which the clock resumes. */
+const unknownInject = (id: string): CommandDecision => reject(`Inject "${id}" not found in this exercise.`);
+
 function lastSpeed({ changes }: ExerciseState): number {
   return changes.findLast(({ speed }) => speed > 0)?.speed ?? 1000;
 }
@@ -274,7 +276,7 @@ export function createJumpEvents(runState: RunState, exercise: ExerciseState, to
 
 function fire({ runState, exercise, h_ms, by }: ActContext, id: string): CommandDecision {
   const one = findInject(exercise, id);
-  if (one === undefined) return reject(`Inject "${id}" not found in this exercise.`);
+  if (one === undefined) return unknownInject(id);
   if (one.fired !== null) return reject(`Inject "${id}" was already announced at ${formatElapsed(one.fired.h_ms)}.`);
   if (one.withdrawn !== null)
     return reject(
@@ -294,7 +296,7 @@ function add({ exercise, h_ms, by, runState }: ActContext, inject: ExerciseInjec
 
 function edit({ exercise, h_ms, by, runState }: ActContext, inject: ExerciseInject): CommandDecision {
   const one = findInject(exercise, inject.id);
-  if (one === undefined) return reject(`Inject "${inject.id}" not found in this exercise.`);
+  if (one === undefined) return unknownInject(inject.id);
   if (one.fired !== null)
     return reject(
       `Inject "${inject.id}" was already announced at ${formatElapsed(one.fired.h_ms)}.`,
@@ -330,7 +332,7 @@ function move(
   reason: string | null,
 ): CommandDecision {
   const one = findInject(exercise, id);
-  if (one === undefined) return reject(`Inject "${id}" not found in this exercise.`);
+  if (one === undefined) return unknownInject(id);
   if (one.fired !== null) return reject(`Inject "${id}" was already announced at ${formatElapsed(one.fired.h_ms)}.`);
   if (to_ms !== null && to_ms < h_ms)
     return reject(
@@ -342,7 +344,7 @@ function move(
 
 function withdraw({ exercise, h_ms, by }: ActContext, id: string, reason: string): CommandDecision {
   const one = findInject(exercise, id);
-  if (one === undefined) return reject(`Inject "${id}" not found in this exercise.`);
+  if (one === undefined) return unknownInject(id);
   if (one.withdrawn !== null) return reject(`Inject "${id}" was already withdrawn.`);
   if (reason.trim() === '')
     return reject('A reason is required to withdraw an inject. It is recorded in the audit log.');
@@ -351,7 +353,7 @@ function withdraw({ exercise, h_ms, by }: ActContext, id: string, reason: string
 
 function score({ exercise, h_ms, by }: ActContext, act: Extract<ResolvedAct, { act: 'score' }>): CommandDecision {
   const one = findInject(exercise, act.inject);
-  if (one === undefined) return reject(`Inject "${act.inject}" not found in this exercise.`);
+  if (one === undefined) return unknownInject(act.inject);
   if (one.withdrawn !== null) return reject(`Inject "${act.inject}" was withdrawn and cannot be scored.`);
   if (one.fired === null) return reject(`Inject "${act.inject}" cannot be scored before it is announced.`);
   if (act.expectation >= expectationsOf(one.inject).length)
@@ -378,8 +380,7 @@ function note(
   act: Extract<ResolvedAct, { act: 'note' }>,
 ): CommandDecision {
   if (act.text.trim() === '') return reject('The text is empty.');
-  if (act.inject !== undefined && findInject(exercise, act.inject) === undefined)
-    return reject(`Inject "${act.inject}" not found in this exercise.`);
+  if (act.inject !== undefined && findInject(exercise, act.inject) === undefined) return unknownInject(act.inject);
   if (act.step !== undefined && !runState.steps.has(act.step))
     return reject(`Step "${act.step}" not found in this run.`);
   return accept({

@@ -4,7 +4,7 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { parseDotenv } from '../../base/files/env-file.ts';
 import { parseSettings } from '../../base/files/read-settings.ts';
-import { attempt } from '../../base/platform/attempt.ts';
+import { decodePercent } from '../../base/platform/attempt.ts';
 import { isSecretVariable } from '../inventory/recognise.ts';
 import type { PrivateValues } from '../store/source.ts';
 import type { TextFile } from './certificates.ts';
@@ -65,9 +65,7 @@ export function secretsAmong(variables: Iterable<readonly [string, string]>): { 
     if (/^(?:|true|false|yes|no|on|off|null)$/iu.test(value) || name.length > 200) return [];
     if (!isSecretVariable(name, value.slice(0, MAX_LINE_LENGTH))) return [];
     const password = /^[\w+:-]{1,40}:\/\/[^\s/:]*:(\S+)@/u.exec(value)?.[1];
-    return [
-      { name, value: password === undefined ? value : (attempt(() => decodeURIComponent(password)) ?? password) },
-    ];
+    return [{ name, value: password === undefined ? value : decodePercent(password) }];
   });
 }
 

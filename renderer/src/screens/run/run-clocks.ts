@@ -12,7 +12,6 @@ export interface RunClocks {
   since: number | null;
   left_s: number | null;
   until: number | null;
-  running: boolean;
   tool_s: number;
   human_s: number;
   blocked_s: number;
@@ -42,7 +41,6 @@ export function runClocks(view: RunView, received: number, now: number): RunCloc
     since,
     left_s: target === null || elapsed === null ? null : target - elapsed,
     until: target === null || since === null ? null : since + target * 1000,
-    running: ended === null,
     tool_s: clock('tool_s'),
     human_s: clock('human_s'),
     blocked_s: clock('blocked_s'),

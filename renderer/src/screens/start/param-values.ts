@@ -56,8 +56,6 @@ export function useTypedParams(mode: Mode) {
   return { of, typedOf, judgedOf, judgeAll, withTyped, forget };
 }
 
-export type TypedParams = ReturnType<typeof useTypedParams>;
-
 /** Prefills a new attempt with the values of the last start, plus any changes made since. */
 export function recallValues(runbook: string, mode: Mode, changed: ParamValues): void {
   const key = `${mode} ${runbook}`;

@@ -41,7 +41,7 @@ describe('a secret as a file', () => {
     expect(readFileSync(delivered.path, 'utf8')).toBe(VALUE);
     expect(statSync(delivered.path).mode & 0o777).toBe(0o600);
     expect(statSync(dirname(delivered.path)).mode & 0o777).toBe(0o700);
-    expect(delivered.inMemory).toBe(existsSync('/dev/shm'));
+    expect(dirname(dirname(delivered.path)) === folder).toBe(!existsSync('/dev/shm'));
     delivered.remove();
     delivered.remove();
     expect(existsSync(dirname(delivered.path))).toBe(false);

@@ -277,7 +277,7 @@ describe('an incident rejects', () => {
     await expect(start('dns', { incident: id, outage_at: '2026-01-01T00:00:00Z' })).rejects.toMatchObject({
       code: 'usage',
     });
-    expect(data.runs.ids()).toEqual([]);
+    expect(data.runs.summaries()).toEqual([]);
   });
 
   it('removing a started runbook; removing another needs a reason and unblocks its dependents', async () => {

@@ -349,7 +349,7 @@ describe('a live run that requires a minimum number of people in a role', () => 
       message: 'The runbook requires at least 3 people with the role dba, but only 2 are registered.',
       hint: expect.stringContaining('--proceed-not-ready'),
     });
-    expect(lab.runs.ids()).toEqual([]);
+    expect(lab.runs.summaries()).toEqual([]);
     expect(await lab.runs.prepare({ ...live, id })).toMatchObject({
       short_of: [{ role: 'dba', wanted: 3, enrolled: 2 }],
       needs: ['operator', 'outage', 'not-ready'],

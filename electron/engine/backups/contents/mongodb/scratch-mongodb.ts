@@ -1,12 +1,12 @@
 /** Runs a temporary MongoDB server for a restore, with an empty data folder, a private socket and no TCP. */
 import { copyFile } from 'node:fs/promises';
-import { chmodSync, existsSync } from 'node:fs';
+import { chmodSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { readAddedImage } from '../../servers/added-images.ts';
 import { mongoDbAdvice } from '../../servers/install-advice.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import type { ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
-import { makeFolderFor, serverAccount, type SystemAccount } from '../postgres/account.ts';
+import { makeFolderFor, serverAccount, type SystemAccount, ensureFolderFor } from '../postgres/account.ts';
 import {
   makeScratchFolder,
   pinSocket,
@@ -114,15 +114,10 @@ async function copyDump(
 ): Promise<string> {
   const parent = makeFolderFor(account, join(dirname(dataDir), 'dump'));
   const copy = join(parent, basename(dump));
-  const makeFolder = (path: string): void => {
-    if (existsSync(path)) return;
-    makeFolder(dirname(path));
-    makeFolderFor(account, path);
-  };
   for (const { path } of listFiles(dump)) {
     signal.throwIfAborted();
     const file = join(copy, relative(dump, path));
-    makeFolder(dirname(file));
+    ensureFolderFor(account, dirname(file));
     await copyFile(path, file);
     chmodSync(file, 0o444); // Safe, because the parent folder is private.
   }

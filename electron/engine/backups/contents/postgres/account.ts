@@ -1,5 +1,6 @@
 /** Database servers refuse to run as root, so a root process starts them under an unprivileged account. */
 import { existsSync, readFileSync, mkdirSync, chownSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 
 export interface SystemAccount {
@@ -67,4 +68,11 @@ export function makeFolderFor(account: SystemAccount | null, path: string): stri
   mkdirSync(path, { mode: 0o700 });
   if (account !== null) chownSync(path, account.uid, account.gid);
   return path;
+}
+
+/** Also creates the missing parents for the account. */
+export function ensureFolderFor(account: SystemAccount | null, path: string): void {
+  if (existsSync(path)) return;
+  ensureFolderFor(account, dirname(path));
+  makeFolderFor(account, path);
 }

@@ -103,7 +103,6 @@ function findPieces(backup: BarmanBackup): DataPiece[] {
 
 export interface BarmanWal {
   files: WalPaths;
-  segments: string[];
   /** The latest segment that exists on disk or is listed in xlog.db. */
   newest: string | null;
 }
@@ -113,5 +112,5 @@ export function listWal(server: string): BarmanWal {
   const files = listWalFolder(folder);
   const segments = [...files.keys()].filter((name) => segmentOf(name) !== null).toSorted();
   const listed = tryReadText(join(folder, 'xlog.db'))?.match(/^[0-9A-F]{24}(?=\s)/gmu) ?? [];
-  return { files, segments, newest: [...segments, ...listed].toSorted().at(-1) ?? null };
+  return { files, newest: [...segments, ...listed].toSorted().at(-1) ?? null };
 }

@@ -1,11 +1,11 @@
 /** Reads the files and metadata of a mariabackup backup from a directory or a stream. */
-import { chownSync, constants, existsSync, openSync, writeSync } from 'node:fs';
+import { chownSync, constants, openSync, writeSync } from 'node:fs';
 import { copyFile, chmod } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { isFolder, listFiles, namesInFolder, tryReadText, withFile } from '../../../base/files/file-access.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { type MysqlServer, parseServerVersion } from '../../contents/mariadb/mysql-server.ts';
-import { makeFolderFor, type SystemAccount } from '../../contents/postgres/account.ts';
+import { type SystemAccount, ensureFolderFor } from '../../contents/postgres/account.ts';
 import { FaultError } from '../../core/fault.ts';
 import { readXbstream } from './read-xbstream.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
@@ -72,22 +72,17 @@ export async function writeFiles(
   { dataDir, account }: { dataDir: string; account: SystemAccount | null },
   context: BackupContext,
 ): Promise<void> {
-  const makeFolder = (folder: string): void => {
-    if (existsSync(folder)) return;
-    makeFolder(dirname(folder));
-    makeFolderFor(account, folder);
-  };
   if (isFolder(path))
     for (const file of listFiles(path)) {
       context.signal.throwIfAborted();
       const to = join(dataDir, relative(path, file.path));
-      makeFolder(dirname(to));
+      ensureFolderFor(account, dirname(to));
       await copyFile(file.path, to, constants.COPYFILE_FICLONE);
       await chmod(to, 0o600);
     }
   else
     await readXbstream(path, context, (name, offset, bytes) => {
-      makeFolder(dirname(join(dataDir, name)));
+      ensureFolderFor(account, dirname(join(dataDir, name)));
       withFile(openSync(join(dataDir, name), constants.O_WRONLY | constants.O_CREAT, 0o600), (file) => {
         for (let done = 0; done < bytes.length;)
           done += writeSync(file, bytes, done, bytes.length - done, offset + done);

@@ -12,13 +12,13 @@ import {
   ImageFault,
   OtherImageFormat,
   parseImageJson,
-  matchesPlatform,
   formatPlatform,
   matchesTag,
   type FoundImage,
   type ImageReading,
   type WantedImage,
   forEachTarEntry,
+  selectPlatform,
 } from './image.ts';
 import type { ProbeContext } from '../probe.ts';
 
@@ -57,9 +57,7 @@ export async function readDockerArchive(
     tag === undefined ? saved : saved.filter((one) => one.RepoTags?.some((name) => matchesTag(name, tag)) === true);
   if (tagged.length === 0) throw new ImageFault(`no image with tag ${tag ?? ''} was found`);
   const images = tagged.map((one) => judgeImage(entries, one));
-  const fitting = images.filter(({ platform }) => matchesPlatform(platform, wanted.platform));
-  if (fitting.length === 0)
-    throw new ImageFault(`expected platform ${wanted.platform ?? ''} but found ${images[0]?.platform ?? ''}`);
+  const fitting = selectPlatform(images, wanted.platform);
   return {
     images: fitting,
     blobs: fitting.reduce((sum, { layers, absent }) => sum + layers - absent + 1, 0),

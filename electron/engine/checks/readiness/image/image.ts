@@ -181,3 +181,10 @@ function throwFirstFault(results: readonly PromiseSettledResult<unknown>[]): voi
         : 'the archive is corrupt, truncated or not a tar archive',
     );
 }
+
+/** @throws ImageFault if no image has the platform */
+export function selectPlatform(images: readonly FoundImage[], wanted: string | undefined): FoundImage[] {
+  const fitting = images.filter(({ platform }) => matchesPlatform(platform, wanted));
+  if (fitting.length > 0) return fitting;
+  throw new ImageFault(`expected platform ${wanted ?? ''} but found ${images[0]?.platform ?? ''}`);
+}

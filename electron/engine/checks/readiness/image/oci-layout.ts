@@ -33,6 +33,7 @@ import {
   type ImageReading,
   type WantedImage,
   forEachTarEntry,
+  selectPlatform,
 } from './image.ts';
 import { listSkopeoImages } from './skopeo-folder.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
@@ -64,15 +65,6 @@ const IMAGE_CONFIGS: ReadonlySet<string> = new Set([
 type Blobs = ReadonlyMap<string, string>;
 type ReadContext = Pick<ProbeContext, 'progress' | 'signal'>;
 
-interface LayoutImage extends FoundImage {
-  /** The verified files, lowest layer first. */
-  layerPaths: string[];
-}
-
-interface LayoutReading extends ImageReading {
-  images: readonly LayoutImage[];
-}
-
 /** @throws ImageFault if the image is corrupt, does not match the request or is not an OCI layout. */
 export async function readOciImage(path: string, wanted: WantedImage, context: ProbeContext): Promise<ImageReading> {
   if (statSync(path).isDirectory()) {
@@ -86,7 +78,7 @@ export async function readOciImage(path: string, wanted: WantedImage, context: P
 }
 
 /** @throws ImageFault */
-export async function readOciLayout(folder: string, wanted: WantedImage, context: ReadContext): Promise<LayoutReading> {
+export async function readOciLayout(folder: string, wanted: WantedImage, context: ReadContext): Promise<ImageReading> {
   return readImages(listLayout(folder), wanted, context);
 }
 
@@ -114,16 +106,13 @@ async function readImages(
   { manifests, files }: ImageFiles,
   wanted: WantedImage,
   context: ReadContext,
-): Promise<LayoutReading> {
+): Promise<ImageReading> {
   await checkBlobs(files, context);
   const blobs = new Map(files.map(({ digest, path }) => [digest, path]));
-  const images: LayoutImage[] = [];
+  const images: FoundImage[] = [];
   for (const chosen of chooseManifests(blobs, manifests, wanted)) images.push(await judgeImage(blobs, chosen, context));
-  const fitting = images.filter(({ platform }) => matchesPlatform(platform, wanted.platform));
-  if (fitting.length === 0)
-    throw new ImageFault(`expected platform ${wanted.platform ?? ''} but found ${images[0]?.platform ?? ''}`);
   return {
-    images: fitting,
+    images: selectPlatform(images, wanted.platform),
     blobs: files.length,
     tags: [...new Set(manifests.flatMap((one) => one.annotations?.[NAMES[0] ?? ''] ?? []))],
   };
@@ -202,7 +191,7 @@ async function judgeImage(
   blobs: Blobs,
   { digest, indexes, manifest }: ChosenManifest,
   context: ReadContext,
-): Promise<LayoutImage> {
+): Promise<FoundImage> {
   const config = parseImageJson(readBlob(blobs, manifest.config), ImageConfig, 'the config');
   const contents = config.rootfs.diff_ids;
   if (contents.length !== manifest.layers.length)
@@ -219,7 +208,6 @@ async function judgeImage(
     platform: formatPlatform(config),
     layers: manifest.layers.length,
     absent,
-    layerPaths: manifest.layers.flatMap((layer) => blobs.get(layer.digest) ?? []),
   };
 }
 

@@ -7,7 +7,7 @@ import { listNames } from '../../../snapshots/links/describe-need.ts';
 import { isSameHost } from '../../../snapshots/links/provides.ts';
 import { isPrivate } from '../../../base/platform/socket-address.ts';
 import { addressesOf } from './join-site.ts';
-import { servesDns } from './dns/search-servers.ts';
+import { servesDns } from '../../../health/site-names.ts';
 
 const MAX_FILES = 3;
 

@@ -96,12 +96,6 @@ export class RunIndex {
     return runState;
   }
 
-  /** Returns the summary of a finished run, or null for any other run. */
-  summary(run: string): RunSummary | null {
-    this.#catchUp();
-    return this.#runs.get(run)?.over ?? null;
-  }
-
   /**
    * Returns the summaries of all readable runs, oldest first.
    * @param summariseOpen Summarises an unfinished run.

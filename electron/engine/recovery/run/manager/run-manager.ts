@@ -425,11 +425,6 @@ export class RunManager {
     return engine.pid === process.pid && this.#liveRuns.has(run);
   }
 
-  /** Returns all run IDs, oldest first. */
-  ids(): string[] {
-    return [...this.#index.ids()];
-  }
-
   /** Returns true if a run with this exact ID exists. This is a cheap lookup. */
   has(run: string): boolean {
     return this.#liveRuns.has(run) || this.#index.has(run);

@@ -331,10 +331,7 @@ function applyIntent(run: RunState, step: StepState, data: RunEventOf<'step.inte
   step.effect = {
     attempt: data.attempt,
     purpose: data.purpose,
-    what: data.what,
     since: at,
-    marker: data.marker,
-    alternate: data.alternate,
     processes: [],
   };
   open(run, step, 'tool', at);

@@ -35,10 +35,7 @@ export interface TimeInterval {
 export interface ActiveExecution {
   attempt: number;
   purpose: ExecutionPurpose;
-  what: string;
   since: ClockReading;
-  marker: string;
-  alternate: boolean;
   processes: { stage: number; pid: number; startTime: string | null }[];
 }
 export interface StepApproval {

@@ -1,5 +1,5 @@
 /** Parses the connection strings of PostgreSQL and MySQL. */
-import { attempt } from '../../../base/platform/attempt.ts';
+import { decodePercent } from '../../../base/platform/attempt.ts';
 
 /** A part that the address does not have is null or empty. */
 export interface DatabaseAddress {
@@ -39,14 +39,13 @@ export function parseDatabaseAddress(text: string): DatabaseAddress | null {
   const url = URL.parse(`db://${text.slice(scheme.length)}`);
   // A slash or a hash sign in the password ends the host name early.
   if (url === null || `${url.pathname}${url.hash}`.includes('@')) return null;
-  const decode = (part: string): string => attempt(() => decodeURIComponent(part)) ?? part;
   return {
     family: postgres === undefined ? 'MySQL' : 'PostgreSQL',
     host: url.hostname || null,
     port: parsePort(url.port),
-    database: decode(url.pathname.slice(1)),
-    user: url.searchParams.get('user') ?? decode(url.username),
-    password: url.searchParams.get('password') ?? decode(url.password),
+    database: decodePercent(url.pathname.slice(1)),
+    user: url.searchParams.get('user') ?? decodePercent(url.username),
+    password: url.searchParams.get('password') ?? decodePercent(url.password),
   };
 }
 

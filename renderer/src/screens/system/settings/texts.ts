@@ -262,5 +262,4 @@ export const EDIT = {
   needReason: 'Enter a reason.',
   unchanged: 'No changes to save.',
   save: 'Save changes',
-  saving: 'Saving',
 };

@@ -57,8 +57,8 @@ describe('the run cache', () => {
     const steady = ({ forecast_finish: _moves, ...rest }: RunSummary) => rest; // The forecast depends on the current time.
     expect(lab.runs.summaries().map(steady)).toEqual(lab.runs.list().map(toRunSummary).map(steady));
     const again = new RunIndex(lab.journal);
-    expect(again.summary(first.run.id)).toEqual(lab.runs.summaries()[1]);
-    expect(again.summary(waiting.run.id)).toBeNull();
+    const open = toRunSummary(lab.runs.view(waiting.run.id));
+    expect(again.summaries(() => open)).toEqual([lab.runs.summaries()[1], open]);
     expect(again.runState(first.run.id).steps.get('a')).toMatchObject({ state: 'succeeded', attempts: 1 });
     expect(Object.values(again.measuredDurations())).toEqual([expect.any(Number)]);
   });
@@ -71,7 +71,7 @@ describe('the run cache', () => {
     const { run } = await lab.drive(body);
     expect(shelf.runState(run.id).parked).toBe('waiting');
     await finish(lab, await lab.runs.resume(run.id, { pace: 'auto' }), { decisions: { b: 'left' } });
-    expect(shelf.summary(run.id)).toMatchObject({ state: 'succeeded' });
+    expect(shelf.summaries(() => expect.fail('The run is open.'))).toMatchObject([{ state: 'succeeded' }]);
     expect([shelf.has(run.id), shelf.has('other'), shelf.resolveId('last')]).toEqual([true, false, run.id]);
   });
 

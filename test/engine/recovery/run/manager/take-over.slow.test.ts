@@ -296,7 +296,7 @@ describe('a takeover', () => {
     await expect(second.imported.takeOver('20200101-000000-abcdef', request())).rejects.toMatchObject({
       code: 'not-found',
     });
-    expect(second.runs.ids()).toEqual([]);
+    expect(second.runs.summaries()).toEqual([]);
   });
 
   it('needs the same runbook locally, or confirmation to use the one in the bundle', async () => {

@@ -1,6 +1,5 @@
 /** Asks the DNS servers of a rebuilt host which of their records have an old address. */
 import { DNS_PROGRAMS } from '../../../../../contract/dns-correction.ts';
-import { DNS_PORT } from '../../../../../contract/links.ts';
 import { shellCommand } from '../../../../../contract/quoting.ts';
 import type { DnsRecord, SiteHandover } from '../../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../../contract/snapshot.ts';
@@ -13,6 +12,7 @@ import { addressesOf } from '../join-site.ts';
 import { writeCorrection } from './correction-commands.ts';
 import { type DnsAnswer, type DnsServer, isAddressRecord, parseZones, ZONE_VERBS } from './read-zones.ts';
 import { findStaleRecords, listReusedAddresses, type Moves, type StaleRecord } from './stale-records.ts';
+import { servesDns } from '../../../../health/site-names.ts';
 
 export const SHELL_SETTINGS = 'export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"';
 const ANSWER_MS = 120_000;
@@ -30,9 +30,6 @@ interface Search {
   moves: Moves;
   servers: SearchedServer[];
 }
-
-export const servesDns = ({ workloads }: Snapshot): boolean =>
-  workloads.some(({ ports }) => ports.some(({ port, address }) => port === DNS_PORT && !isLoopback(address)));
 
 /** A rehearsal only has the addresses of its table. */
 const mapAddresses = (context: TaskContext, hostAddresses: string[]): Moves['addresses'] => ({
