@@ -18,14 +18,14 @@ export const TextTest = z
     'at least one of equals, contains, matches, not_matches or version is required',
   );
 
-export const NumberTest = z
+const NumberTest = z
   .strictObject({ min: z.number().optional(), max: z.number().optional(), equals: z.number().optional() })
   .refine((test) => Object.keys(test).length > 0, 'at least one of min, max or equals is required');
 
 const label = { title: z.string().optional() };
 
-export const StdoutAssertion = z.strictObject({ stdout: TextTest, ...label });
-export const StderrAssertion = z.strictObject({ stderr: TextTest, ...label });
+const StdoutAssertion = z.strictObject({ stdout: TextTest, ...label });
+const StderrAssertion = z.strictObject({ stderr: TextTest, ...label });
 export const JsonAssertion = z
   .strictObject({
     json: z.string(), // RFC 6901 pointer; '' is the whole document
@@ -75,7 +75,7 @@ export const OutputAssertion = z.union([
 export type OutputAssertion = z.infer<typeof OutputAssertion>;
 
 export const Argv = z.array(z.string()).min(1).max(1024);
-export const OutputAssertions = z.union([OutputAssertion, z.array(OutputAssertion).min(1)]);
+const OutputAssertions = z.union([OutputAssertion, z.array(OutputAssertion).min(1)]);
 
 export const RunAssertion = z.strictObject({ run: Argv, expect: OutputAssertions.optional(), ...label });
 export const Assertion = z.union([

@@ -67,7 +67,7 @@ export const keeping = {
  * Encryption of the whole backup file, which the backup engine reads after decryption. restic has its own encryption,
  * so for restic `secret` is the repository password and `answer` is omitted.
  */
-export const BackupCipher = z.strictObject({ secret: Name, answer: KnownAnswer.optional() });
+const BackupCipher = z.strictObject({ secret: Name, answer: KnownAnswer.optional() });
 
 const common = {
   id: Id,

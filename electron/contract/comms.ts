@@ -69,7 +69,7 @@ export const OutgoingMessage = z.strictObject({
 export type OutgoingMessage = z.infer<typeof OutgoingMessage>;
 
 /** Strips separators from a phone number. Returns null if the result is not dialable. */
-export function dialableNumber(number: string): string | null {
+function dialableNumber(number: string): string | null {
   const digits = number.replace(/[\s()./-]/gu, '').replace(/^00/u, '+');
   return /^\+?\d{3,15}$/u.test(digits) ? digits : null;
 }

@@ -32,7 +32,7 @@ export function describeQuery(assertion: QueryAssertion): string {
   return parts.length === 0 ? 'the query succeeds' : parts.join(', and ');
 }
 
-export function describeText(subject: string, test: TextRule): string {
+function describeText(subject: string, test: TextRule): string {
   const parts: string[] = [];
   if (test.equals !== undefined) parts.push(`is ${quote(test.equals)}`);
   if (test.contains !== undefined) parts.push(`contains ${quote(test.contains)}`);
@@ -42,7 +42,7 @@ export function describeText(subject: string, test: TextRule): string {
   return `${subject} ${parts.join(' and ')}`;
 }
 
-export function describeNumber(test: NumberRule): string {
+function describeNumber(test: NumberRule): string {
   const parts: string[] = [];
   if (test.equals !== undefined) parts.push(`is ${test.equals}`);
   if (test.min !== undefined) parts.push(`is at least ${test.min}`);

@@ -544,7 +544,7 @@ export const CeremonyView = z.object({
 export type CeremonyView = z.infer<typeof CeremonyView>;
 
 /** An emergency export of a key to a file. `unknown` means that it started but no result was recorded. */
-export const CombineRow = z.object({
+const CombineRow = z.object({
   id: z.string(),
   at: Instant,
   key: z.string().nullable(),

@@ -9,7 +9,7 @@ export const MAX_REASON_LENGTH = 500;
 export const FindingLevel = z.enum(['not-ready', 'at-risk', 'not-checked', 'data-only', 'not-rehearsed', 'note']);
 export type FindingLevel = z.infer<typeof FindingLevel>;
 
-export const LEVEL_LABELS: Readonly<Record<FindingLevel, string>> = { ...VERDICT_LABELS, note: 'Note' };
+const LEVEL_LABELS: Readonly<Record<FindingLevel, string>> = { ...VERDICT_LABELS, note: 'Note' };
 
 /** What is wrong with one backup. Another restore point may be sound. */
 const OF_BACKUP = [

@@ -3,7 +3,7 @@ import { z } from 'zod';
 
 export const NOT_PROTECTED = 'Not protected';
 
-export const UnprotectedItem = z.object({
+const UnprotectedItem = z.object({
   /** HOST, HOST:PORT unless SSH uses port 22, or kubernetes://CONTEXT. */
   server: z.string(),
   /** Stable between scans, such as project:wiki, service:agent.service or port:9000. */

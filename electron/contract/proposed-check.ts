@@ -32,7 +32,7 @@ export const KnownSecret = z.object({
 });
 export type KnownSecret = z.infer<typeof KnownSecret>;
 
-export const KeptStep = z.object({
+const KeptStep = z.object({
   id: z.string(),
   title: z.string(),
   /** Contains the runbook's unresolved `{{templates}}`. */

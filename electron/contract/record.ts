@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { RunSummary } from './run/summary.ts';
 
-export const VerificationProblem = z.object({ seq: z.int().nullable(), kind: z.string(), message: z.string() });
+const VerificationProblem = z.object({ seq: z.int().nullable(), kind: z.string(), message: z.string() });
 export const RecordVerification = z.object({
   ok: z.boolean(),
   entries: z.int(),

@@ -10,8 +10,8 @@ import { TypedDay } from './typed-time.ts';
 import { WrittenCheck, WrittenStep } from './written-step.ts';
 import { SystemFile } from './system.ts';
 
-export const PhaseBlock = z.strictObject({ budget: Duration.optional() });
-export const SymptomsBlock = z
+const PhaseBlock = z.strictObject({ budget: Duration.optional() });
+const SymptomsBlock = z
   .array(
     z.strictObject({
       id: Id,
@@ -76,7 +76,7 @@ export function expectationsOf({ expect }: Pick<Inject, 'expect'>): InjectExpect
   return expect === undefined ? [] : Array.isArray(expect) ? expect : [expect];
 }
 
-export const FindingsBlock = z
+const FindingsBlock = z
   .array(
     z.strictObject({
       id: Id,

@@ -6,7 +6,7 @@ import { DAY_S } from './wording.ts';
 export const FORBIDDEN_KEYS: ReadonlySet<string> = new Set(['__proto__', 'constructor', 'prototype']);
 
 /** Keywords of `when` expressions, and built-in template variables. */
-export const RESERVED_NAMES: ReadonlySet<string> = new Set([
+const RESERVED_NAMES: ReadonlySet<string> = new Set([
   'as',
   'break',
   'const',

@@ -21,7 +21,7 @@ export const ChosenKeyView = z.object({
 });
 export type ChosenKeyView = z.infer<typeof ChosenKeyView>;
 
-export const EscrowDraftView = z.object({
+const EscrowDraftView = z.object({
   threshold: z.int(),
   people: z.array(z.string()),
   printed: z.object({ at: z.string(), to: SheetTarget }).nullable(),

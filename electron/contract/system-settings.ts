@@ -18,7 +18,7 @@ import { TeamScripts } from './team-scripts.ts';
 const Text = z.string().trim().max(200);
 const Names = z.array(z.string());
 /** An empty reason withdraws the earlier one. */
-export const ExemptionReason = z.string().trim().max(500);
+const ExemptionReason = z.string().trim().max(500);
 
 /** What the system file and the latest snapshot say, apart from what `SystemView` has. */
 export const SystemSettings = z.object({

@@ -64,7 +64,7 @@ export const isLinkTooSlow = ({ speed, required_bits_per_s: required }: Transfer
 /** Any link has 1 Mbit/s, so a lower requirement is not worth stating. */
 export const isDemanding = (required: number | null | undefined): required is number => (required ?? 0) >= 1e6;
 
-export const SLOW_LINK_REMEDY =
+const SLOW_LINK_REMEDY =
   'Use a faster link, or let the target read a restic or Borg repository directly (--fetch-on-target).';
 
 /** Returns text such as `19.7 GB. Meeting the RTO requires at least 12 Mbit/s.` */

@@ -24,7 +24,7 @@ export function describeWrongClock({ offsetMs, host }: WrongClock): string {
   return `This laptop's clock may be wrong: ${evidence}.`;
 }
 
-export const adviseOnClock = ({ host }: WrongClock): string =>
+const adviseOnClock = ({ host }: WrongClock): string =>
   `Check the date and time${host === null ? '' : ' on both'}, because backup ages, data loss and recorded times depend on them.`;
 
 export const warnOfClock = (clock: WrongClock): string => `${describeWrongClock(clock)} ${adviseOnClock(clock)}`;

@@ -28,7 +28,7 @@ function pieceOf(part: string): CommandPiece {
 }
 
 /** Splits an argument into text and placeholder segments, and adds quotes if a shell would need them. */
-export function argumentPieces(argument: string): CommandPiece[] {
+function argumentPieces(argument: string): CommandPiece[] {
   const parts = argument.split(PLACEHOLDER_PATTERN).filter((part) => part !== '');
   const literal = parts.filter((part) => !PLACEHOLDER_PATTERN.test(part)).join('');
   const pieces = parts.map(pieceOf);

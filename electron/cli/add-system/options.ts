@@ -443,7 +443,7 @@ export function accessOptionsOf(options: AddOptions): string[] {
   return options.sudo === true ? [...given, '--sudo'] : given;
 }
 
-export const flagOf = (field: keyof AddOptions): string => `--${field.replace(/[A-Z]/gu, '-$&').toLowerCase()}`;
+const flagOf = (field: keyof AddOptions): string => `--${field.replace(/[A-Z]/gu, '-$&').toLowerCase()}`;
 
 /** Returns the options that repeat every setting that differs from the proposal. */
 export function optionsOf({ settings: proposed, data }: SystemProposal, settings: AddSettings): string[] {

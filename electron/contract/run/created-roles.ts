@@ -48,7 +48,7 @@ function decodeName(hex: string): string {
 }
 
 /** Returns SQL to run as an ad-hoc command. `$PASSWORD` is substituted from the hidden password field. */
-export function roleFixCommand({ name, how }: CreatedRole): string {
+function roleFixCommand({ name, how }: CreatedRole): string {
   if (how === 'locked') return `ALTER USER ${name} IDENTIFIED BY '$PASSWORD' ACCOUNT UNLOCK`;
   return `ALTER ROLE ${sqlName(name)} LOGIN PASSWORD '$PASSWORD'`;
 }

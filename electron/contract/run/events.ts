@@ -51,7 +51,7 @@ export type RunPace = z.infer<typeof RunPace>;
 export const ExecutionPurpose = z.enum(['work', 'verify', 'undo']);
 export type ExecutionPurpose = z.infer<typeof ExecutionPurpose>;
 /** How an execution ended: the program's outcome, or `refused` if it was never attempted. */
-export const ExecutionOutcome = z.enum(['exited', 'timed-out', 'killed', 'not-started', 'judged', 'refused']);
+const ExecutionOutcome = z.enum(['exited', 'timed-out', 'killed', 'not-started', 'judged', 'refused']);
 
 const AssertionTexts = z.array(AssertionResult);
 const CommandTexts = z.array(z.array(z.string()));

@@ -112,7 +112,7 @@ export const ValueView = z.object({
 });
 export type ValueView = z.infer<typeof ValueView>;
 
-export const MAX_COMMAND_LENGTH = 3000;
+const MAX_COMMAND_LENGTH = 3000;
 
 /**
  * Returns the pseudo step path that carries an ad-hoc terminal's input and output. It cannot collide with a real step.

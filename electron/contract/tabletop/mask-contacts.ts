@@ -28,7 +28,7 @@ export function markTabletopDraft(draft: string): string {
  * Checks for the exercise banners, which outgoing exercise messages must have even if the user deleted them from the
  * draft.
  */
-export function isMarkedAsExercise(text: string): boolean {
+function isMarkedAsExercise(text: string): boolean {
   return text.startsWith(BANNER) && text.trimEnd().endsWith(BANNER);
 }
 

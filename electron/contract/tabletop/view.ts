@@ -52,7 +52,7 @@ export const InjectView = z.object({
 });
 export type InjectView = z.infer<typeof InjectView>;
 
-export const PersonView = z.object({
+const PersonView = z.object({
   id: z.string(),
   name: z.string(),
   role: z.string(),
@@ -73,7 +73,7 @@ export const ExerciseNoteView = z.object({
   corrected: z.boolean().optional(),
 });
 export type ExerciseNoteView = z.infer<typeof ExerciseNoteView>;
-export const ObjectiveView = z.object({
+const ObjectiveView = z.object({
   id: Id,
   text: z.string(),
   rating: Rating.nullable(),

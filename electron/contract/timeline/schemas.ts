@@ -155,7 +155,7 @@ export const RestoreWarning = z.object({
 });
 export type RestoreWarning = z.infer<typeof RestoreWarning>;
 
-export const SelectedBackup = z.object({
+const SelectedBackup = z.object({
   /** The title of its track. */
   title: z.string(),
   point: TimelinePoint,

@@ -8,7 +8,7 @@ import type { RunManager } from '../recovery/run/manager/run-manager.ts';
 
 type ResumableRuns = Pick<RunManager, 'view' | 'live' | 'resume' | 'isActiveElsewhere' | 'executeCommand'>;
 
-export function isResumable(
+function isResumable(
   runs: Pick<RunManager, 'live'>,
   { id, finished_at }: Pick<RunView, 'id' | 'finished_at'>,
 ): boolean {

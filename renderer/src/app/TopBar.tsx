@@ -25,7 +25,7 @@ function useOnline(): boolean {
   );
 }
 
-export function UtcClock() {
+function UtcClock() {
   const now = useNow();
   const zone = timeZoneName(now);
   const local = zone === null ? null : formatLocalTime(now, zone);

@@ -6,7 +6,7 @@ import type { Route } from '../app/route.ts';
 import { usePrimaryShortcut } from '../shortcuts/use-shortcuts.tsx';
 import { CONTROLS } from './texts.ts';
 
-export function EnterKey() {
+function EnterKey() {
   return (
     <kbd aria-label={CONTROLS.enter}>
       <CornerDownLeft size={11} strokeWidth={3} aria-hidden="true" />

@@ -18,13 +18,13 @@ export const CREDENTIAL_STORE_CHOSEN = 'credentials.placed';
 export const CREDENTIAL_OWNER_SET = 'credentials.owned';
 
 /** The intent, which is journaled before the keyring or credential file is modified. */
-export const CredentialChange = z.object({
+const CredentialChange = z.object({
   name: CredentialName,
   action: z.enum(['set', 'remove']),
   place: CredentialStore,
 });
 /** The result of a change. An intent without a result was interrupted. */
-export const CredentialChangeResult = CredentialChange.extend({
+const CredentialChangeResult = CredentialChange.extend({
   outcome: z.enum(['done', 'nothing', 'failed']),
   why: z.string().nullable(),
 });

@@ -2,7 +2,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { EventValue } from './journal.ts';
 
-export const MAX_ENTRY_BYTES = 16 * 1024;
+const MAX_ENTRY_BYTES = 16 * 1024;
 const MAX_DEPTH = 32;
 
 /** Throws a plain Error for unsupported values, because they indicate a bug in the caller, not a user error. */

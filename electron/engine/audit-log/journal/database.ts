@@ -3,7 +3,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import Database from 'better-sqlite3';
 import { z } from 'zod';
 
-export const CREATE_ENTRY_TABLE = 'CREATE TABLE entry(seq INTEGER PRIMARY KEY, bytes BLOB NOT NULL) STRICT';
+const CREATE_ENTRY_TABLE = 'CREATE TABLE entry(seq INTEGER PRIMARY KEY, bytes BLOB NOT NULL) STRICT';
 /** `BSJ1` in ASCII, which identifies the database in `file` output or a hex editor. */
 const APPLICATION_ID = 0x42534a31;
 

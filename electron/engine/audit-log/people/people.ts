@@ -48,7 +48,7 @@ export interface Enrolment {
 }
 
 /** @param people existing state to update, so repeated calls process only new events */
-export function reducePeople(
+function reducePeople(
   events: Iterable<JournalEvent>,
   people = new Map<string, EnrolledPerson>(),
 ): Map<string, EnrolledPerson> {
@@ -116,7 +116,7 @@ export function someoneEnrolledBefore(people: ReadonlyMap<string, EnrolledPerson
   return outageAt === null || [...people.values()].some((person) => !isEnrolledAfter(person, outageAt));
 }
 
-export function isEnrolledAfter(person: Person, outageAt: string): boolean {
+function isEnrolledAfter(person: Person, outageAt: string): boolean {
   return Date.parse(person.enrolled_at) > Date.parse(outageAt);
 }
 

@@ -2,7 +2,7 @@
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import type { PrintedInput } from './stock-command.ts';
 
-export const gpgUnlock = (file: string): string[] => ['--pinentry-mode=loopback', `--passphrase-file=${file}`];
+const gpgUnlock = (file: string): string[] => ['--pinentry-mode=loopback', `--passphrase-file=${file}`];
 
 /** @param flag arguments that precede the file name */
 export function through<T extends PrintedInput>(input: T, argv: string[], ...flag: string[]): T {

@@ -141,7 +141,7 @@ function signalQuietly(pid: number, signal: NodeJS.Signals): void {
 }
 
 /** Returns the last FATAL, PANIC or ERROR line of the server log, or else its last line. */
-export function lastServerError(log: string): string {
+function lastServerError(log: string): string {
   const lines = readServerLog(log)
     .split('\n')
     .filter((line) => line.trim() !== '');

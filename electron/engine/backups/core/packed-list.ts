@@ -29,7 +29,7 @@ interface Block<Item> {
 const BLOCK_ITEMS = 1024;
 const FASTEST = { [constants.ZSTD_c_compressionLevel]: 1 };
 
-export class FieldReader {
+class FieldReader {
   readonly #texts: readonly unknown[];
   readonly #numbers: DataView;
   #nextText = 0;

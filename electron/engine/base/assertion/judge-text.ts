@@ -98,7 +98,7 @@ function linesAt(text: string, index: number, match: string): string {
 }
 
 /** Uses the first version in the text: `pg_restore (PostgreSQL) 15.8 (Debian …)` is 15.8.0. */
-export function judgeVersionRange(range: string, text: string): TestVerdict {
+function judgeVersionRange(range: string, text: string): TestVerdict {
   if (semver.validRange(range) === null) return fails(`no result (invalid version range ${quote(range)})`);
   const dotted = /\d+\.\d+(?:\.\d+)?/u.exec(text)?.[0];
   const version = semver.coerce(dotted ?? text);
@@ -111,7 +111,7 @@ export function removeLastNewline(text: string): string {
   return text.replace(/\r?\n$/u, '');
 }
 
-export function outputTooLarge(output: CapturedText): TestVerdict {
+function outputTooLarge(output: CapturedText): TestVerdict {
   return fails(`output that is too large (more than ${Math.floor(output.text.length / MEBIBYTE)} MiB)`);
 }
 

@@ -11,7 +11,7 @@ export interface SecretRedactor extends Redactor {
 }
 
 /** Returns the placeholder that replaces a secret. */
-export function maskOf(name: string): string {
+function maskOf(name: string): string {
   return `‹masked:${name}›`;
 }
 

@@ -75,7 +75,7 @@ function refuse(message: string, hint = 'Get an unmodified copy of the file.'): 
 }
 
 /** Returns true if `name` is a valid key name: no whitespace, `+` or invisible characters. */
-export function isKeyName(name: string): boolean {
+function isKeyName(name: string): boolean {
   return name.length > 0 && !/[\s+\p{Cc}\p{Cf}\p{Cs}]/u.test(name);
 }
 

@@ -19,7 +19,7 @@ export interface KitProgram extends Pick<KitFile, 'path' | 'sha256'> {
 export const archivePath = (version: string): string => `program/blackstart-${version}-${THIS_SYSTEM}.tar.gz`;
 
 /** Returns the latest version for this platform. A kit may contain builds for several platforms. */
-export function findKitProgram(files: readonly KitFile[], system = THIS_SYSTEM): KitProgram | null {
+function findKitProgram(files: readonly KitFile[], system = THIS_SYSTEM): KitProgram | null {
   const programs = files.flatMap(({ path, sha256 }) => {
     const [, version = '', builtFor] = NAME.exec(path) ?? [];
     return builtFor === system && valid(version) !== null ? [{ path, sha256, version }] : [];

@@ -106,7 +106,7 @@ export const unlessTooMany = (objects: MeasuredObject[]): MeasuredObject[] | und
   objects.length > DATABASE_LIMITS.objects ? undefined : objects;
 
 /** A script sets `is_plain` for a value that cannot be a secret, such as one of a numeric type. */
-export const SettingLine = z.object({
+const SettingLine = z.object({
   setting: z.string(),
   value: z.string(),
   is_plain: z.coerce.boolean().optional(),

@@ -11,7 +11,7 @@ export const DATABASE_LIMITS = {
   logins: 20,
 } as const;
 
-export const MeasuredName = z.string().max(DATABASE_LIMITS.name);
+const MeasuredName = z.string().max(DATABASE_LIMITS.name);
 const Count = z.number().min(0);
 const Time = z.number();
 const Marks = z.array(z.string().max(16)).max(DATABASE_LIMITS.marks);

@@ -45,7 +45,7 @@ export interface AuditorPick {
 }
 
 /** Returns a number from 1 to `count`. Twelve hex digits are small enough for shell and spreadsheet arithmetic. */
-export function drawNumber(text: string, count: number): number {
+function drawNumber(text: string, count: number): number {
   return (Number.parseInt(hash('sha256', text).slice(0, 12), 16) % count) + 1;
 }
 

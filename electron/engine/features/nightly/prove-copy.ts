@@ -206,7 +206,7 @@ const CLOCK =
   /'(?:[^']|'')*'|"[^"]*"|\b(?:(?:now|sysdate|curdate)\(\d?\)|(?:current_timestamp|localtimestamp|utc_timestamp|current_date)\b(?:\(\d?\))?)/giu;
 const SECONDS_NOW = /\b(unix_timestamp|unixepoch)\(\)/giu;
 
-export function withClockAt(assertion: QueryAssertion, engine: BackupEngine, instant: string): QueryAssertion {
+function withClockAt(assertion: QueryAssertion, engine: BackupEngine, instant: string): QueryAssertion {
   // `max_age` is already measured from the backup time.
   if (FORMATS[engine].content.dialect === undefined || assertion.max_age !== undefined) return assertion;
   const isSqlite = FORMATS[engine].content.dialect === SQLITE;

@@ -13,7 +13,7 @@ export function pathMatcher(patterns: readonly string[]): (path: string) => stri
   return (path) => expression.exec(path)?.[0] ?? '';
 }
 
-export function nameMatcher(patterns: readonly string[], suffix = ''): (name: string) => boolean {
+function nameMatcher(patterns: readonly string[], suffix = ''): (name: string) => boolean {
   const expression = new RegExp(`^(?:${sourceOf(patterns)})${suffix}$`, 'u');
   return (name) => expression.test(name);
 }

@@ -12,7 +12,7 @@ const MACHINE_ID = '/etc/machine-id';
 const matchHardware = pathMatcher(['/etc/{adjtime,crypttab,fstab,iscsi,lvm,mdadm,multipath*,nvme,resolv.conf,zfs}']);
 const GENERATED = /^#.*(?:generated|cloud-init|curtin|subiquity)/imu;
 
-export const isHostKey = ({ path }: { path: string }): boolean => /^\/etc\/ssh\/ssh_host_[\w.-]+$/u.test(path);
+const isHostKey = ({ path }: { path: string }): boolean => /^\/etc\/ssh\/ssh_host_[\w.-]+$/u.test(path);
 
 /** The machine id dates the first boot. What is older came with the provider's image. */
 export function selectOwnFiles(entries: readonly DiskEntry[]): DiskEntry[] {

@@ -53,7 +53,7 @@ export function readAudienceContacts(
   };
 }
 
-export function createContactCard(person: Contact, days: number, now: number): ContactCard {
+function createContactCard(person: Contact, days: number, now: number): ContactCard {
   const age =
     person.verified === undefined ? null : Math.floor((now - Date.parse(`${person.verified}T00:00:00Z`)) / DAY_MS);
   return ContactCard.parse({

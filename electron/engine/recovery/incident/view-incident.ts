@@ -24,9 +24,7 @@ interface MemberProgress {
  * Returns when the run restored service, in wall-clock milliseconds. Falls back to the end of the run if no step marks
  * that point.
  */
-export function findRestoredAt(
-  run: Pick<RunView, 'restored_at' | 'state' | 'finished_at' | 'coverage'>,
-): number | null {
+function findRestoredAt(run: Pick<RunView, 'restored_at' | 'state' | 'finished_at' | 'coverage'>): number | null {
   const at = hasBroughtBack(run) ? (run.restored_at ?? run.finished_at) : null;
   return at === null ? null : Date.parse(at);
 }

@@ -218,7 +218,7 @@ function isOwn(inject: ExerciseInject): boolean {
 }
 
 /** The ID prefix for injects written by a facilitator. */
-export const OWN_INJECT_PREFIX = 'own-';
+const OWN_INJECT_PREFIX = 'own-';
 
 function person({ h_ms, by, exercise }: ActContext, act: Extract<ResolvedAct, { act: 'person' }>): CommandDecision {
   const name = parsePersonName(act.name);

@@ -26,7 +26,7 @@ import { mapInParallel, verifyCopy } from './verify-copy.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 
 /** The default retention is kept short, because a COMPLIANCE lock cannot be removed. */
-export const DEFAULT_RETENTION = '1y';
+const DEFAULT_RETENTION = '1y';
 /** Maximum number of problems to record, because events are limited to 16 KiB. */
 const PROBLEMS = 40;
 

@@ -273,7 +273,7 @@ function recordFacts(record: ReportRecord, events: readonly JournalEvent[]): Rec
 }
 
 /** Returns the latest checkpoint signed by this device, or null if there is none. */
-export function latestCheckpoint(folder: string, device: string | null): Report['integrity']['checkpoint'] {
+function latestCheckpoint(folder: string, device: string | null): Report['integrity']['checkpoint'] {
   if (device === null || !existsSync(folder)) return null;
   const sizes = readdirSync(folder)
     .flatMap((name) => /^([1-9]\d{0,14})\.note$/u.exec(name)?.[1] ?? [])

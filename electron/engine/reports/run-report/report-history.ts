@@ -12,13 +12,13 @@ import type { JournalEvent } from '../../audit-log/journal/journal.ts';
 
 const Blob = z.object({ sha256: z.string(), size: z.int() });
 /** `facts` references a blob that contains `ReportFacts` as JSON. */
-export const ReportCompletedEvent = z.object({ by: z.string(), facts: Blob, reason: z.string().nullable() });
+const ReportCompletedEvent = z.object({ by: z.string(), facts: Blob, reason: z.string().nullable() });
 /** `report` references the canonical JSON of the revision, so the blob's SHA-256 is the signed digest. */
-export const ReportIssuedEvent = z.object({ number: z.int(), at: z.string(), report: Blob });
+const ReportIssuedEvent = z.object({ number: z.int(), at: z.string(), report: Blob });
 /** The report in each format, including all signatures up to the one that this event adds. */
 const ReportFiles = z.object({ html: Blob, json: Blob, md: Blob, csv: Blob });
 export type ReportFiles = z.infer<typeof ReportFiles>;
-export const ReportSignedEvent = z.object({
+const ReportSignedEvent = z.object({
   number: z.int(),
   person: z.string(),
   name: z.string(),

@@ -19,7 +19,7 @@ import {
 import { formatMeasured } from '../../../contract/wording.ts';
 import { describeTransfer } from '../../../contract/transfer-forecast.ts';
 
-export function targetMark(met: boolean | null): StatusMark {
+function targetMark(met: boolean | null): StatusMark {
   return met === null
     ? statusMark('quiet', '– not assessed')
     : met

@@ -16,7 +16,7 @@ export class BsonFault extends FaultError {
 export type BsonValue = string | bigint | boolean | null;
 
 /** Throws BsonFault if the length is truncated or invalid. */
-export function documentLength(bytes: Buffer, at = 0): number {
+function documentLength(bytes: Buffer, at = 0): number {
   if (bytes.length < at + 4) throw new BsonFault('a document is truncated', 'cut-off');
   const length = bytes.readInt32LE(at);
   if (length < MIN_BYTES || length > MAX_BYTES) throw new BsonFault(`invalid document length (${length} bytes)`);

@@ -8,7 +8,7 @@ import { dataFileNames, parseMongoMetadata } from './mongo-metadata.ts';
 import { OPLOG } from './oplog.ts';
 import { BsonFault, DocumentStream, readDocument, type BsonValue } from './bson.ts';
 
-export const ARCHIVE_MAGIC = 0x8199e26d;
+const ARCHIVE_MAGIC = 0x8199e26d;
 const TERMINATOR = -1;
 
 export interface CollectionReading {

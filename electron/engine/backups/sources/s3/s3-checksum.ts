@@ -25,7 +25,7 @@ export async function prepareComparison(head: ObjectHead, store: S3Store): Promi
   };
 }
 
-export function judgeDigests(head: ObjectHead, digests: Digests, certain: boolean): LevelResult {
+function judgeDigests(head: ObjectHead, digests: Digests, certain: boolean): LevelResult {
   const [first] = head.checksums;
   if (first !== undefined) {
     const wrong = head.checksums.find(({ algorithm, value }) => digests.whole[algorithm] !== value);

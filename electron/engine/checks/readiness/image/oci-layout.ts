@@ -78,7 +78,7 @@ export async function readOciImage(path: string, wanted: WantedImage, context: P
 }
 
 /** @throws ImageFault */
-export async function readOciLayout(folder: string, wanted: WantedImage, context: ReadContext): Promise<ImageReading> {
+async function readOciLayout(folder: string, wanted: WantedImage, context: ReadContext): Promise<ImageReading> {
   return readImages(listLayout(folder), wanted, context);
 }
 

@@ -18,7 +18,7 @@ const ENGINE_HELPER = /^buildx_buildkit_|^[0-9a-f]{12}-(?:infra|service)$/u;
 export const containerName = ({ Name }: Pick<Labelled, 'Name'>): string => Name.replace(/^\//u, '');
 
 /** The suffix and the digest keep it apart from a real project, and from a container with a similar name. */
-export function projectOfContainer(name: string): string {
+function projectOfContainer(name: string): string {
   const plain = projectName(name);
   return plain === name ? `${name}-container` : `${plain}-${hash('sha256', name).slice(0, 6)}-container`;
 }

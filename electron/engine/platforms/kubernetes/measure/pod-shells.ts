@@ -10,7 +10,7 @@ import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import type { Subject } from '../../../snapshots/sources/script/read-script.ts';
 import { isForbidden, type MeasuredNamespace, NOT_ENABLED, NOT_GRANTED } from './namespace.ts';
 
-export const POD_SUBJECT: Subject = {
+const POD_SUBJECT: Subject = {
   verbs: `${DATABASE_VERBS}\n${CHECK_VERBS}\n\n${scriptFile(new URL('./verbs.sh', import.meta.url))}`,
   variables: {},
 };

@@ -44,7 +44,7 @@ export async function findPresence<T extends Pick<Entry, 'id' | 'namespace'>>(
 export const idsIn = (all: readonly Presence<{ id: string }>[], state: Presence<unknown>['state']): string[] =>
   all.flatMap((one) => (one.state === state ? one.entry.id : []));
 
-export function withoutDefaultMark(content: Fields): Fields {
+function withoutDefaultMark(content: Fields): Fields {
   const copy = structuredClone(content);
   const annotations = valueAt(copy, 'metadata', 'annotations');
   removeFields(copy, 'globalDefault');

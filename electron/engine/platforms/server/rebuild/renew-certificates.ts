@@ -42,7 +42,7 @@ function listRunnable(snapshot: Pick<Snapshot, 'runtime'>): Runnable[] {
 }
 
 /** A job that merely uses the certificate, such as a client, is not one. */
-export function findRenewalJob(
+function findRenewalJob(
   snapshot: Pick<Snapshot, 'runtime'>,
   { path, key_path: keyPath }: Pick<SnapshotCertificate, 'path' | 'key_path'>,
 ): Runnable | undefined {

@@ -64,7 +64,7 @@ async function adaptCompiledFiles(context: TaskContext): Promise<void> {
 }
 
 /** A provider's resolver may only answer in its own network, so the new server then keeps the one that it has. */
-export function usesOwnDns({ links }: Snapshot, site: readonly Snapshot[]): boolean {
+function usesOwnDns({ links }: Snapshot, site: readonly Snapshot[]): boolean {
   const addresses = site.flatMap(reachedAddresses);
   return links?.resolver?.servers.some((server) => isLoopback(server) || addresses.includes(server)) === true;
 }

@@ -87,7 +87,7 @@ export function decideCommand(runState: RunState, command: ResolvedCommand, acto
   }
 }
 
-export function ifStepExists(runState: RunState, path: string | null, then: () => CommandDecision): CommandDecision {
+function ifStepExists(runState: RunState, path: string | null, then: () => CommandDecision): CommandDecision {
   return path === null || runState.steps.has(path) ? then() : reject(`Step "${path}" not found in this run.`);
 }
 

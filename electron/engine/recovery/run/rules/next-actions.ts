@@ -51,7 +51,7 @@ export interface NextActions {
 const NOTHING: NextActions = { events: [], launch: [] };
 
 /** Returns true if the step has ended in a state that lets its dependents start. */
-export function unblocksDependents(step: StepState): boolean {
+function unblocksDependents(step: StepState): boolean {
   return step.state === 'succeeded' || step.state === 'skipped' || step.state === 'overridden' || step.bypassed;
 }
 

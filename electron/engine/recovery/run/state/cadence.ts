@@ -27,7 +27,7 @@ function begunAt(run: RunState): number {
 }
 
 /** Returns when the message after `last` is due, counting from `begun`. Returns null if none is scheduled. */
-export function nextMessageDue(
+function nextMessageDue(
   { every, within, after }: { every?: string | undefined; within?: string | undefined; after?: string | undefined },
   begun: number,
   last: number | null,

@@ -33,7 +33,7 @@ const CLOCK_OF: Readonly<Record<TimeInterval['what'], ClockName>> = {
 };
 
 /** Returns the length of an interval. An open interval is measured up to `now`. */
-export function intervalMs(stretch: TimeInterval, now: ClockReading): number {
+function intervalMs(stretch: TimeInterval, now: ClockReading): number {
   return elapsedMs(stretch.from, stretch.to ?? now);
 }
 

@@ -23,7 +23,7 @@ export function goesByLines(run: RunState): boolean {
   return hasAttendedLines(run) && !run.stepByStep;
 }
 
-export function lineIdOf({ plan }: StepState): string {
+function lineIdOf({ plan }: StepState): string {
   return plan.block.teardown === true ? CLEANUP_LINE : plan.phase;
 }
 

@@ -38,7 +38,7 @@ export function discardOutput(): OutputSink {
 }
 
 /** SHA-256 of empty input. */
-export const EMPTY_SHA256 = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
+const EMPTY_SHA256 = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 
 /**
  * Stores a command's output in a blob. The blob is opened lazily, because many commands print nothing and can share the

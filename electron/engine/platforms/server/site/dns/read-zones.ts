@@ -42,7 +42,7 @@ export interface DnsAnswer {
 export const isAddressRecord = ({ type }: Pick<ZoneRecord, 'type'>): boolean => type === 'A' || type === 'AAAA';
 
 /** Samba writes an IPv6 address in full. */
-export const normaliseAddress = (text: string): string =>
+const normaliseAddress = (text: string): string =>
   isIP(text) === 6 ? new SocketAddress({ address: text, family: 'ipv6' }).address : text;
 
 /** A single name counts as part of its parent domain. */

@@ -39,7 +39,7 @@ export function selectInstance(
 }
 
 /** A UDP client looks like a listener, so a UDP port only counts if it is published or privileged. */
-export function listeningPorts(instance: Instance, { workloads }: Deployment): ListeningPort[] | null {
+function listeningPorts(instance: Instance, { workloads }: Deployment): ListeningPort[] | null {
   const { listeners, addresses, status } = instance;
   if (listeners === null) return null;
   const published = addresses === null ? [] : (workloads.find(({ name }) => name === status.name)?.ports ?? []);
