@@ -139,7 +139,7 @@ describe('enrolment', () => {
 
   it('is refused for somebody who is registered already, and possible again after a revocation', async () => {
     await people.enroll(helena);
-    await expect(people.enroll(helena)).rejects.toThrow('already enrolled');
+    await expect(people.enroll(helena)).rejects.toThrow('already registered');
     await people.revoke('helena-brandt');
     await expect(people.enroll(helena)).resolves.toMatchObject({ revoked_at: null });
   });
