@@ -58,7 +58,7 @@ interface CreatedEscrow {
 export function escrowCreateCommand(): CliCommand {
   return new CliCommand('create')
     .description('split a key among custodians and print share sheets that also work without Blackstart')
-    .option('--key <id>', 'short key ID')
+    .option('--key <id>', 'short name for the key, by which later commands refer to it')
     .option('--backups <place>', 'folder, repository or URL of the backups encrypted with the key')
     .option('--people <name...>', 'custodians; a single custodian gets a sealed copy of the full key')
     .option('--threshold <k>', 'number of shares required to reconstruct the key', wholeNumber(1, MAX_SHEETS))

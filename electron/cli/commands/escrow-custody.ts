@@ -40,16 +40,16 @@ interface CustodianOptions {
 function setCustodianCommand(): CliCommand {
   return new CliCommand('set')
     .description('assign a custodian to a share; omitted options keep their values')
-    .requiredOption('--key <id>', 'key ID')
-    .requiredOption('--share <x>', 'share number', wholeNumber())
+    .requiredOption('--key <id>', 'ID of the key, from "keys status"')
+    .requiredOption('--share <x>', 'number of the share, as printed on its sheet', wholeNumber())
     .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
-    .option('--name <name>', 'custodian name')
-    .option('--role <text>', 'custodian role')
+    .option('--name <name>', 'name of the person who holds the share')
+    .option('--role <text>', 'their position in your organisation')
     .option('--acknowledged <day>', 'date the custodian accepted the role in writing')
-    .option('--deputy <name>', 'deputy name')
+    .option('--deputy <name>', 'person who stands in for them')
     .option('--location <text>', 'storage location of the share')
     .option('--bag <number>', 'tamper-evident bag number')
-    .option('--seal <number>', 'seal number')
+    .option('--seal <number>', 'number of the seal on the share’s envelope or bag')
     .option(...BY_OPTION)
     .example(
       'blackstart keys custodian set --key ampora-master --share 2 --name "Mei Tanaka" --location "Munich, bank deposit" --bag B-20418',
@@ -92,7 +92,7 @@ function setCustodianCommand(): CliCommand {
 function revokeCommand(): CliCommand {
   return new CliCommand('revoke')
     .description('revoke a custodian who has left; their shares no longer count towards the quorum')
-    .argument('<name>', 'custodian name')
+    .argument('<name>', 'name of the person who holds the share')
     .requiredOption('--reason <text>', 'reason, recorded in the audit log')
     .option(...BY_OPTION)
     .example('blackstart keys custodian revoke "David Moreau" --reason "left the company"')
@@ -110,7 +110,7 @@ function revokeCommand(): CliCommand {
 export function escrowAwayCommand(): CliCommand {
   return new CliCommand('mark-away')
     .description('mark a custodian as away or back')
-    .argument('<name>', 'custodian name')
+    .argument('<name>', 'name of the person who holds the share')
     .option('--until <day>', 'last day of absence')
     .option('--back', 'mark the custodian as back')
     .option(...BY_OPTION)
@@ -141,8 +141,8 @@ interface LostOptions {
 export function escrowLostCommand(): CliCommand {
   return new CliCommand('mark-lost')
     .description('mark a share as lost; it no longer counts towards the quorum')
-    .requiredOption('--key <id>', 'key ID')
-    .requiredOption('--share <x>', 'share number', wholeNumber())
+    .requiredOption('--key <id>', 'ID of the key, from "keys status"')
+    .requiredOption('--share <x>', 'number of the share, as printed on its sheet', wholeNumber())
     .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
     .option(
       '--generation <n>',
@@ -174,7 +174,7 @@ interface DestroyedOptions {
 export function escrowDestroyedCommand(): CliCommand {
   return new CliCommand('mark-destroyed')
     .description('record the destruction of old shares')
-    .requiredOption('--key <id>', 'key ID')
+    .requiredOption('--key <id>', 'ID of the key, from "keys status"')
     .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
     .requiredOption('--generation <n>', '1 for the original shares, 2 after the first re-split', wholeNumber())
     .requiredOption('--share <x...>', 'numbers of the destroyed shares', (x, all: number[] = []) => [
@@ -182,7 +182,7 @@ export function escrowDestroyedCommand(): CliCommand {
       wholeNumber()(x),
     ])
     .requiredOption('--how <text>', 'destruction method and evidence')
-    .option('--witness <name>', 'witness name')
+    .option('--witness <name>', 'person who watched the destruction')
     .option(...BY_OPTION)
     .example(
       'blackstart keys mark-destroyed --key ampora-master --generation 1 --share 1 2 3 --how "shredded, DIN 66399 P-7" --witness "Ruth Adeyemi"',
@@ -203,8 +203,12 @@ export function escrowDestroyedCommand(): CliCommand {
 export function escrowRetireCommand(): CliCommand {
   return new CliCommand('retire')
     .description('retire a key version that is no longer needed for any backup')
-    .requiredOption('--key <id>', 'key ID')
-    .requiredOption('--key-version <n>', 'key version', wholeNumber())
+    .requiredOption('--key <id>', 'ID of the key, from "keys status"')
+    .requiredOption(
+      '--key-version <n>',
+      'version of the key, from "keys status"; each replacement adds one',
+      wholeNumber(),
+    )
     .requiredOption('--reason <text>', 'reason, recorded in the audit log')
     .option(...BY_OPTION)
     .example('blackstart keys retire --key ampora-master --key-version 2 --reason "its last backup was deleted"')
@@ -224,7 +228,7 @@ export function escrowObserveCommand(): CliCommand {
   return new CliCommand('record-fingerprint')
     .description('record which key encrypted the latest backup, to detect key rotation')
     .requiredOption('--key <id>', 'ID of the escrowed key')
-    .requiredOption('--set <id>', 'backup ID')
+    .requiredOption('--set <id>', 'ID of the backup, from "keys status"')
     .requiredOption('--fingerprint <text>', 'key ID, recipient or fingerprint found in the backup')
     .option(...BY_OPTION)
     .example('blackstart keys record-fingerprint --key ampora-master --set daily --fingerprint sha256:9f86…')
@@ -243,7 +247,7 @@ export function escrowObserveCommand(): CliCommand {
 export function escrowPlaceCommand(): CliCommand {
   return new CliCommand('share-folder')
     .description("set the folder that runs search for share files, such as the custodians' USB drive")
-    .requiredOption('--key <id>', 'key ID')
+    .requiredOption('--key <id>', 'ID of the key, from "keys status"')
     .option('--folder <dir>', 'folder to search; omit to clear the setting')
     .option(...BY_OPTION)
     .example('blackstart keys share-folder --key ampora-master --folder /media/custodians')

@@ -177,7 +177,7 @@ export function escrowExportCommand(): CliCommand {
     .description(
       'export the fingerprints of the shares to a signed file that custodians can use to verify their shares',
     )
-    .requiredOption('--key <id>', 'key ID')
+    .requiredOption('--key <id>', 'ID of the key, from "keys status"')
     .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
     .requiredOption('-o, --output <file>', 'output file; - writes to standard output')
     .example('blackstart keys export --key ampora-master -o ampora-master.commitments')
@@ -189,8 +189,8 @@ export function escrowCardCommand(): CliCommand {
     .description(
       'export printable custodian cards with share details, verification steps and due dates; no secrets included',
     )
-    .requiredOption('--key <id>', 'key ID')
-    .option('--key-version <n>', 'key version', wholeNumber())
+    .requiredOption('--key <id>', 'ID of the key, from "keys status"')
+    .option('--key-version <n>', 'version of the key, from "keys status"; each replacement adds one', wholeNumber())
     .option('--share <x>', 'export only this share; default: all shares', wholeNumber())
     .requiredOption('-o, --output <file>', 'HTML output file; - writes to standard output')
     .example('blackstart keys card --key ampora-master --share 2 -o card.html')

@@ -32,7 +32,7 @@ export function escrowKeptCommand(): CliCommand {
   return new CliCommand('secret-location')
     .description('record where a recovery secret is stored; omit the location to mark it as unknown')
     .requiredOption('--system <id>', 'system that needs the secret for recovery')
-    .requiredOption('--secret <name>', 'secret name')
+    .requiredOption('--secret <name>', 'name of the secret, as in the system’s runbook')
     .repeatableOption('--in <system>', 'system or password manager that stores the secret')
     .repeatableOption('--with <person>', 'person who knows the secret or has a printed copy')
     .repeatableOption('--at <place>', 'location of a printed copy or USB drive')

@@ -76,7 +76,7 @@ export function escrowEnrollCommand(): CliCommand {
       'environment variable with the passphrase for the SLIP-39 shares or key file',
     )
     .option('--title <text>', 'display name of the key')
-    .option('--purpose <text>', 'purpose of the key')
+    .option('--purpose <text>', 'what the key protects')
     .option('--algorithm <text>', 'key algorithm, for example AES-256')
     .option('--fingerprint <text>', 'public fingerprint, compared with the fingerprint found in backups')
     .option('--witnesses <n>', 'number of witnesses required for each verification (dual control)', wholeNumber())
@@ -291,7 +291,7 @@ export function escrowCombineCommand(): CliCommand {
     .requiredOption('-o, --output <file>', 'output file for the key; must not exist')
     .option('--i-understand', 'confirm that the key will be written to the file unencrypted')
     .option('--key <id>', 'ID of the enrolled key; default: detected from the shares')
-    .option('--key-version <n>', 'key version', wholeNumber())
+    .option('--key-version <n>', 'version of the key, from "keys status"; each replacement adds one', wholeNumber())
     .option(
       '--threshold <t>',
       'number of shares required, for a key that is not enrolled; default: all shares provided',

@@ -44,7 +44,7 @@ export function escrowReadBackCommand(): CliCommand {
     .description(
       'finish escrow setup: read back the printed share sheets and decrypt a backup with the reconstructed key',
     )
-    .requiredOption('--key <id>', 'key ID')
+    .requiredOption('--key <id>', 'ID of the key, from "keys status"')
     .option('--sheets <file...>', 'photos, scans or typed text files of the share sheets, or a folder of them')
     .option('--backups <place>', 'backup location, if not passed to "keys create"')
     .option(...BY_OPTION)

@@ -31,7 +31,7 @@ interface SetOptions extends SourceOptions {
 export function escrowSetCommand(): CliCommand {
   const command = new CliCommand('backup-set')
     .description('add or remove a backup that is encrypted with a key')
-    .requiredOption('--key <id>', 'key ID')
+    .requiredOption('--key <id>', 'ID of the key, from "keys status"')
     .option('--backups <place>', 'file, pattern, folder, repository, or s3:// or sftp:// URL, as for "prove"')
     .option('--set <id>', 'backup ID; default: derived from the backup location')
     .option('--title <text>', 'display name of the backup');
@@ -41,7 +41,7 @@ export function escrowSetCommand(): CliCommand {
     .option('--oldest <file>', 'oldest backup; default: the oldest in the backup location')
     .option('--latest <file>', 'latest backup; default: the latest in the backup location')
     .option('--remove', 'remove the backup but keep its history')
-    .option('--reason <text>', 'reason for removal')
+    .option('--reason <text>', 'with --remove: why it is removed, recorded in the audit log')
     .option(...BY_OPTION)
     .example('blackstart keys backup-set --key ampora-master --backups /mnt/nas/restic')
     .handle((session, options: SetOptions) => (options.remove === true ? remove : define)(session, options));

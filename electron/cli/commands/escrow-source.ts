@@ -16,7 +16,7 @@ export function escrowSourceCommand(): CliCommand {
   return new CliCommand('source')
     .description("name a command that prints the key's current value; the nightly run compares it with the fingerprint")
     .argument('[command...]', 'program and arguments, after --; they are recorded, so they must not contain a secret')
-    .requiredOption('--key <id>', 'key ID')
+    .requiredOption('--key <id>', 'ID of the key, from "keys status"')
     .option('--remove', 'stop comparing the key')
     .option(...BY_OPTION)
     .example('blackstart keys source --key master -- op read op://prod/shop/master-key')

@@ -53,7 +53,7 @@ interface VerifyOptions {
 export function escrowVerifyCommand(): CliCommand {
   return new CliCommand('verify')
     .description('hold a key ceremony: reconstruct the key from its shares, and decrypt its backups or else its canary')
-    .requiredOption('--key <id>', 'key ID')
+    .requiredOption('--key <id>', 'ID of the key, from "keys status"')
     .option(
       '--shares <file...>',
       'share files or share sheet photos (one per share), or a folder of them; - to type the shares',
@@ -85,7 +85,10 @@ export function escrowVerifyCommand(): CliCommand {
       '--witness <person=variable>',
       'person on this laptop who witnesses it; add =VARIABLE to sign the verification record with the passphrase in that environment variable',
     )
-    .repeatableOption('--deviation <text>', 'deviation to include in the verification record')
+    .repeatableOption(
+      '--deviation <text>',
+      'something that did not follow the procedure, for the record of the ceremony',
+    )
     .example('blackstart keys verify --key ampora-master --shares /media/stick/shares --backups')
     .handle(async (session, options: VerifyOptions) => {
       const done = await verify(session, options);
