@@ -11,6 +11,7 @@ import {
   describeProduction,
   HEALTH_TEXTS,
   isOpenRow,
+  labelTested,
   nameRow,
   splitRows,
   type TableRow,
@@ -18,7 +19,7 @@ import {
   toHealthTable,
 } from '../contract/health-table.ts';
 import type { RunView } from '../contract/run.ts';
-import { labelTested, type SystemHealth } from '../contract/system-view.ts';
+import type { SystemHealth } from '../contract/system-view.ts';
 import { formatUtcDateTime } from '../contract/wording.ts';
 import { escapeInvisible } from '../contract/escape-invisible.ts';
 import { toOneLine } from './printable.ts';

@@ -129,3 +129,6 @@ export function describeProduction({ rows, productionAt }: HealthTable, format: 
   const rest = untried === 0 ? '' : `, and ${untried} did not run there`;
   return `${count} passed on production ${format(productionAt)}${rest}.`;
 }
+
+export const labelTested = ({ tested }: { tested?: { is_live: boolean } | undefined }): string =>
+  tested?.is_live === true ? 'Last recovery' : 'Last rehearsal';

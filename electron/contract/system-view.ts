@@ -77,9 +77,6 @@ export const SystemHealth = HealthReport.extend({
 });
 export type SystemHealth = z.infer<typeof SystemHealth>;
 
-export const labelTested = ({ tested }: SystemHealth): string =>
-  tested?.is_live === true ? 'Last recovery' : 'Last rehearsal';
-
 export const SystemView = z.object({
   row: SystemRow,
   /** The checks that count under the five prerequisites. */

@@ -1,6 +1,6 @@
 /** A system's health checks on its overview, with their results on production and in the last rehearsal. */
-import { HEALTH_TEXTS, toHealthTable } from '../../../../electron/contract/health-table.ts';
-import { labelTested, type SystemView } from '../../../../electron/contract/system-view.ts';
+import { labelTested, HEALTH_TEXTS, toHealthTable } from '../../../../electron/contract/health-table.ts';
+import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { Card } from '../../components/Card.tsx';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime } from '../../wording.ts';
