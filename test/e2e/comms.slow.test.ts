@@ -267,7 +267,7 @@ describe('a tabletop', () => {
     await tabTo(page, dialog.getByRole('checkbox', { name: 'Nkechi Adeyemi' }));
     await page.keyboard.press('Space');
     await enterToHide(page, dialog);
-    await expect.poll(() => readRow('Executive team')).toMatch(/notified H\+0:21\S* by phone/u);
+    await expect.poll(() => readRow('Executive team')).toMatch(/notified at 0:21 elapsed by phone/u);
     expect(opened.complaints).toEqual([]);
   });
 });

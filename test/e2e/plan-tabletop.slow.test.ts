@@ -109,7 +109,7 @@ it('gets from the start page to a running clock with three presses and the names
   await look('invite');
   expect((await here.run('runs')).stdout).not.toContain('tabletop');
   await click(INVITE.start);
-  await expect.poll(() => page.locator('.clocks').innerText()).toMatch(/H\+0:00:0[1-9]/u);
+  await expect.poll(() => page.locator('.clocks').innerText()).toMatch(/0:00:0[1-9]/u);
   await page.getByText('Nina Vogt').first().waitFor();
   await look('running');
 });

@@ -197,7 +197,7 @@ describe('a tabletop', () => {
     await jumpTo('H+0:52');
     await page.getByRole('heading', { level: 1, name: /The key in the manager was rotated last week/u }).waitFor();
     await wall.getByRole('heading', { name: 'The envelope says version 3. The manager only has version 4.' }).waitFor();
-    expect(await page.locator('.inj').innerText()).toMatch(/Chat and paging are gone too\s+H\+0:12/u);
+    expect(await page.locator('.inj').innerText()).toMatch(/Chat and paging are gone too\s+0:12/u);
     for (const secret of [
       'rotated last week',
       'compare the fingerprint',
