@@ -8,6 +8,7 @@ import { commandFolder, type CommandFolder } from '../support/command-folder.ts'
 import { runView } from '../support/run-view.ts';
 import { checkText, runbookText, systemText } from '../support/system-folder.ts';
 import { REBUILT } from '../support/system-row.ts';
+import { USES } from '../../electron/contract/uses.ts';
 
 let here: CommandFolder;
 beforeEach(() => {
@@ -23,6 +24,15 @@ async function addPlan(checks = ''): Promise<void> {
   const added = await here.run('runbook', 'add', path);
   expect(added.status, added.stderr).toBe(0);
 }
+
+it('offers the three uses and the demo at the first start, and not once a plan is added', async () => {
+  const { stdout } = await here.run('status');
+  for (const { title, args } of Object.values(USES))
+    expect(stdout).toMatch(new RegExp(`${title}.*\\n.*${args.join(' ')}`, 'u'));
+  expect(stdout).toMatch(/ demo$/mu);
+  await addPlan();
+  expect((await here.run('status')).stdout).not.toContain(USES.plan.title);
+});
 
 it('shows the rehearsals in place of the prerequisites, and keeps those in JSON', async () => {
   await addPlan();

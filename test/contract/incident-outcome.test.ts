@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Closing, NOTHING_SAID } from '../../electron/contract/closing.ts';
 import { judgeIncident, proposeStatuses } from '../../electron/contract/incident-outcome.ts';
-import { metRto } from '../../electron/contract/incident-summary.ts';
+import { type IncidentFacts, metRto } from '../../electron/contract/incident-summary.ts';
 import { describeOutage } from '../../electron/contract/outage-words.ts';
 import type { RunView } from '../../electron/contract/run.ts';
 import { judgeHealth } from '../../electron/contract/run/health.ts';
@@ -10,6 +10,21 @@ import { FULL_REHEARSAL, runView, stepView } from '../support/run-view.ts';
 import { ROWS, sampleComparison, summaryOf } from '../support/sample-comparison.ts';
 
 const OUTAGE = '2026-09-15T01:12:00.000Z';
+const REHEARSAL: IncidentFacts = {
+  id: 'joint',
+  title: 'Joint rehearsal',
+  outage_at: OUTAGE,
+  closed: null,
+  is_rehearsal: true,
+  what: '',
+  is_attack: false,
+  restore_point: null,
+  tampering: null,
+  members: ['shop', 'wiki'].map((system) => ({ system, after: [], rto_s: null })),
+  critical: [],
+  action_items: [],
+  rotation: { secrets: [], incomplete: [] },
+};
 const CHECK = { id: 'check', number: 1, title: 'Check', verb: 'health-check' } as const;
 
 it.each([
@@ -46,6 +61,17 @@ describe('the result', () => {
   };
   const judge = (...given: Parameters<typeof results>) => judgeIncident(results(...given));
   const SKIPPED = { steps: [{ ...health, state: 'skipped' as const }] };
+
+  it.each<[Partial<RunView>, string]>([
+    [{}, 'Rehearsal passed'],
+    [SKIPPED, 'Rehearsal not verified'],
+    [{ rpo: { target_s: 60, achieved_s: null, met: null, newest_at: null } }, 'Rehearsal not verified'],
+    [{ rto: { target_s: 60, achieved_s: 1860, met: false } }, 'Rehearsal failed to meet an objective'],
+    [{ steps: [{ ...health, state: 'overridden' }] }, 'Rehearsal failed'],
+  ])('of a joint rehearsal is that of its worst run: %#', (wiki, title) => {
+    const runs = [good('shop', { mode: 'rehearsal' }), good('wiki', { mode: 'rehearsal', ...wiki })];
+    expect(judgeIncident(summariseIncident(runs, null, REHEARSAL)).title).toBe(title);
+  });
 
   it('is green if every system is verified and met its objectives', () => {
     expect(judge({})).toMatchObject({ result: 'success', summary: 'Shop and Wiki are recovered.' });

@@ -207,7 +207,7 @@ describe('a tabletop', () => {
       'points',
     ])
       expect(await wallText()).not.toContain(secret);
-    await page.getByText(/^Announced at \S+ by the timer/u).waitFor();
+    await page.getByText(/^Announced at \S+ elapsed by the timer/u).waitFor();
     // The draft stays with the inject for which it was started.
     await page.getByLabel(NOTE.about('A journalist is on the line')).focus();
     await saveNote('No interviews');
