@@ -29,7 +29,7 @@ it('offers the three uses and the demo at the first start, and not once a plan i
   const { stdout } = await here.run('status');
   for (const { title, args } of Object.values(USES))
     expect(stdout).toMatch(new RegExp(`${title}.*\\n.*${args.join(' ')}`, 'u'));
-  expect(stdout).toMatch(/ demo$/mu);
+  expect(stdout).toMatch(/see it work first.*\n.* demo /u);
   await addPlan();
   expect((await here.run('status')).stdout).not.toContain(USES.plan.title);
 });

@@ -64,7 +64,7 @@ describe('the result', () => {
 
   it.each<[Partial<RunView>, string]>([
     [{}, 'Rehearsal passed'],
-    [SKIPPED, 'Rehearsal not verified'],
+    [{ steps: [{ ...health, simulated: true }] }, 'Rehearsal not verified'],
     [{ rpo: { target_s: 60, achieved_s: null, met: null, newest_at: null } }, 'Rehearsal not verified'],
     [{ rto: { target_s: 60, achieved_s: 1860, met: false } }, 'Rehearsal failed to meet an objective'],
     [{ steps: [{ ...health, state: 'overridden' }] }, 'Rehearsal failed'],

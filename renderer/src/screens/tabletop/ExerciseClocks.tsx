@@ -1,5 +1,5 @@
 /** The tabletop clocks: exercise time (separate from real time), the next inject and the response time. */
-import { formatExerciseTime } from '../../../../electron/contract/tabletop/plan.ts';
+import { formatElapsed, formatExerciseTime } from '../../../../electron/contract/tabletop/plan.ts';
 import { formatClock } from '../../../../electron/contract/wording.ts';
 import { Clock } from '../../components/Clock.tsx';
 import { formatStepClock } from '../../wording.ts';
@@ -83,7 +83,7 @@ export function ExerciseClocks({ table }: { table: TabletopSession }) {
         <Clock
           alert={slack !== null && slack < 0 && 'red'}
           label={CLOCKS.forecastSimulated}
-          value={forecast_ms === null ? '–' : formatExerciseTime(forecast_ms, 'never')}
+          value={forecast_ms === null ? '–' : formatElapsed(forecast_ms, 'never')}
           note={CLOCKS.target(target_ms, slack)}
         />
       )}
