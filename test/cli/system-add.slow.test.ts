@@ -126,7 +126,7 @@ it('asks for an operator once a system is signed', async () => {
   const cli = shop();
   await addSmallSystem({ ...cli, run: (...argv) => cli.run(...argv, '--vault-passphrase-env', 'VAULT') }, 'login');
   const text = (await cli.run('status')).stdout.replace(/\s+/gu, ' ');
-  expect(text).toMatch(/nobody is enrolled\. .* people enroll ['"]YOUR NAME['"] --role operator/u);
+  expect(text).toMatch(/nobody is registered\. .* people enroll ['"]YOUR NAME['"] --role operator/u);
 });
 
 it('records dependencies, and refuses an unknown one before anything is added', async () => {
