@@ -21,7 +21,7 @@ import { TEXTS } from '../support/texts.ts';
 import { write } from '../support/fill-in.ts';
 import { COVERAGE, REFUSED_SHARE } from '../../renderer/src/screens/escrow/texts.ts';
 import { KEY_OPENS } from '../support/escrow-texts.ts';
-import { CUSTODY, ENROL_KEY, GOAL_LABELS, START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
+import { CUSTODY, ENROL_KEY, START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
 import { CEREMONY, IN_RUN, VERDICT } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
 import { SECRET } from '../../renderer/src/screens/run/questions/texts.ts';
 import { startRun } from '../support/start-run.ts';
@@ -265,14 +265,9 @@ describe('escrow in the window', () => {
       .waitFor();
     await dialog().getByText(START_CEREMONY.needOperator).waitFor();
     await dialog()
-      .getByText(/decrypts the oldest and latest restore points/u)
+      .getByText(/reconstructs the key from 3 shares.*decrypts no backup/u)
       .first()
       .waitFor();
-    await tabTo(page, dialog().getByText(START_CEREMONY.details, { exact: true }));
-    await page.keyboard.press('Space');
-    await tabTo(page, dialog().getByRole('radio', { checked: true }).first());
-    while (!(await dialog().getByRole('radio', { name: GOAL_LABELS.L3 }).isChecked()))
-      await page.keyboard.press('ArrowDown');
     await dialog().getByRole('combobox', { name: TEXTS.whoRuns }).selectOption('jonas-weidmann');
     await dialog().getByText(START_CEREMONY.needWitnesses(1)).waitFor();
     expect(
