@@ -407,7 +407,7 @@ describe('escrow in the window', () => {
     await startRun(page, { runbook: 'wiki-restore', mode: 'rehearsal' });
     await expect.poll(() => primaryLabel(page)).toContain(SECRET.startCeremony);
     await look('run-secret');
-    await enterToShow(page, dialog().getByText('Verify Ampora master key v1'));
+    await enterToShow(page, dialog().getByText(START_CEREMONY.title('Ampora master key', 1)));
     await dialog().getByRole('combobox', { name: TEXTS.whoRuns }).selectOption('jonas-weidmann');
     await dialog()
       .getByRole('checkbox', { name: /Ruth Adeyemi/u })
