@@ -93,7 +93,7 @@ export const COMMANDS: readonly CommandRow[] = [
     name: 'recover',
     group: 'Recover:',
     summary: 'start a live recovery',
-    load: async () => (await import('./commands/run.ts')).recoverCommand(),
+    load: async () => (await import('./commands/recover.ts')).recoverCommand(),
   },
   {
     name: 'resume',

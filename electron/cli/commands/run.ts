@@ -1,42 +1,11 @@
-import { devNull } from 'node:os';
 import { EngineError } from '../../contract/errors.ts';
 import type { ExitStatus } from '../../contract/exit-codes.ts';
-import type { Runbook } from '../../contract/runbook.ts';
-import type { Mode } from '../../contract/vocabulary.ts';
-import { isBlankYaml } from '../../engine/base/files/read-yaml.ts';
-import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
-import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
-import type { StartRequest } from '../../engine/recovery/run/manager/start.ts';
 import { CliCommand } from '../cli-command.ts';
-import { refuseStrayClusterOptions } from '../rebuild-options.ts';
-import { isForSeveral, type RecoverOptions } from '../recover/read-request.ts';
-import { recoverSystems } from '../recover/recover-systems.ts';
-import { paceAtTerminal, runInTerminal } from '../run-in-terminal.ts';
-import { askBeforeRehearsal } from '../run-in-terminal/before-start.ts';
-import { readRunParams, readStartFields, type RunOptions, withRunOptions } from '../run-options.ts';
+import { isForSeveral } from '../recover/read-request.ts';
+import { withRunOptions } from '../run-options.ts';
 import type { Session } from '../session.ts';
-import { chooseRunbook } from '../system-argument.ts';
-import { isInteractiveSession } from '../terminal.ts';
-import { rehearseSeveral, rehearseWithDependencies } from '../rehearse-together.ts';
-import { startsDependencies } from '../../engine/features/start-incident/select-systems.ts';
-import { type RehearsalOptions, selectSandbox } from '../select-sandbox.ts';
-import { isRebuild } from '../../contract/step.ts';
-
-type ExerciseOptions = RecoverOptions & RehearsalOptions & { keep?: boolean };
-
-export function recoverCommand(): CliCommand {
-  const command = new CliCommand('recover')
-    .description('start a live recovery, which changes the real targets')
-    .argument('[system...]', 'system names, runbook IDs or runbook paths')
-    .option('--all', 'recover all your systems, in dependency order')
-    .option('--provision', 'first run the provisioning scripts of the systems, which give the targets')
-    .option('--identity <file>', 'SSH key file, if the new server refuses your keys')
-    .option('--ssh-password-env <name>', 'variable with its password, used once to install a key');
-  return withRunOptions(command, 'live')
-    .example('blackstart recover shop --incident-start "20 min ago"')
-    .example('blackstart recover --all --to ssh://root@new.example.com')
-    .handle((session, names: string[], options: RecoverOptions) => recoverSystems(session, names, options));
-}
+import { rehearseSeveral } from '../rehearse-together.ts';
+import { type ExerciseOptions, startExercise, refuseLiveOptions } from '../start-exercise.ts';
 
 export function rehearseCommand(): CliCommand {
   return withRunOptions(new CliCommand('rehearse'), 'rehearsal')
@@ -69,76 +38,4 @@ function rehearse(session: Session, names: readonly string[], options: ExerciseO
       hint: `Name one system, or remove ${option}.`,
     });
   return rehearseSeveral(session, names, options);
-}
-
-export async function startExercise(
-  session: Session,
-  name: string,
-  mode: Exclude<Mode, 'live'>,
-  options: ExerciseOptions,
-): Promise<ExitStatus> {
-  refuseLiveOptions(options);
-  if (options.keep === true) session.shareFolder();
-  const folder = await session.signing();
-  const id = await chooseRunbook(session, folder.library, name);
-  const read = folder.library.find(id).runbook;
-  if (mode === 'rehearsal' && (isRebuild(read) || options.sandbox !== undefined))
-    await selectSandbox(session, [read.front.system], options);
-  const { runbook } = folder.library.find(id);
-  const exercise = (): Promise<ExitStatus> => runExercise(session, folder, { id, runbook, mode }, options);
-  if (options.keep !== true) return exercise();
-  const { rehearseAndKeep } = await import('../keep-site.ts');
-  return rehearseAndKeep(session, folder, runbook, exercise);
-}
-
-async function runExercise(
-  session: Session,
-  folder: DataFolder,
-  { id, runbook, mode }: { id: string; runbook: Runbook; mode: Exclude<Mode, 'live'> },
-  options: RunOptions,
-): Promise<ExitStatus> {
-  if (options.incident === undefined) warnOfOpenIncident(session, folder, runbook.front.id, mode);
-  const params = readRunParams(session, runbook, mode, options);
-  const request: StartRequest = { ...readStartFields(options), id, mode, params, dead: options.simulateDown };
-  const isAsked = isInteractiveSession(session) && mode === 'rehearsal';
-  const isScripted = options.answers !== undefined || options.jsonLines === true;
-  const complete = isAsked ? await askBeforeRehearsal(session, folder, request, { isScripted }) : request;
-  if (mode === 'rehearsal' && startsDependencies(folder, id))
-    return rehearseWithDependencies(session, folder, complete, options);
-  return runInTerminal(session, folder, options, (answers, text) => {
-    // Scripts pass `{}` or the null device to state explicitly that there are no answers.
-    if (mode === 'tabletop' && options.answers !== undefined && options.answers !== devNull && isBlankYaml(text))
-      requireTabletopAnswers(answers, options.answers);
-    return folder.runs.start(complete, paceAtTerminal(session, mode, runbook.front, options), answers);
-  });
-}
-
-function refuseLiveOptions(options: RunOptions): void {
-  refuseStrayClusterOptions(options);
-  const [option] = [
-    ...((options.to ?? []).length > 0 ? ['--to'] : []),
-    ...(options.restorePoint === undefined ? [] : ['--restore-point']),
-    ...(options.backups?.[0] === undefined ? [] : ['--backups']),
-    ...(options.attack === true ? ['--attack'] : []),
-    ...(options.promote === true ? ['--promote'] : []),
-  ];
-  if (option !== undefined)
-    throw new EngineError('usage', `${option} is only for a live recovery.`, { hint: `Remove ${option}.` });
-}
-
-/** Unlike a live run, a rehearsal does not join its incident automatically, and leaving it out is usually a mistake. */
-function warnOfOpenIncident({ terminal }: Session, { incidents }: DataFolder, runbook: string, mode: Mode): void {
-  const open = incidents
-    .list()
-    .find(
-      (one) =>
-        one.state === 'open' &&
-        one.is_joint !== true &&
-        one.mode === mode &&
-        one.members.some((member) => member.runbook === runbook),
-    );
-  if (open !== undefined)
-    terminal.progress(
-      `${runbook} is part of open incident ${open.id}, but this run is not attached to it. To attach a run, start it with --incident ${open.id}.`,
-    );
 }

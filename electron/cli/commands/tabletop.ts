@@ -24,7 +24,7 @@ import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answer
 import { findSystem, listSystems } from '../../engine/data-folder/open/find-system.ts';
 import { RUNBOOK_SUFFIX, runbooksIn } from '../../engine/runbooks/format/library.ts';
 import { readRunParams, type RunOptions, withRunOptions } from '../run-options.ts';
-import { startExercise } from './run.ts';
+import { startExercise } from '../start-exercise.ts';
 import { chooseRunbook } from '../system-argument.ts';
 import type { ActionItem } from '../../contract/after-action.ts';
 

@@ -142,7 +142,7 @@ function ReturnedTables({ group }: { group: TableGroup }) {
   );
 }
 
-function RestoreTest({ view, reload }: { view: RestoreTestView; reload(): void }) {
+function RecordedTest({ view, reload }: { view: RestoreTestView; reload(): void }) {
   const { proof, runbook, starter } = view;
   const { id, backup } = proof;
   const [checks, edit] = useChecks(view);
@@ -208,7 +208,7 @@ export function RestoreTestScreen({ route: { id, report } }: ScreenProps<'proof'
   return result === null ? (
     <LoadingPage texts={RESULT.loading} error={error} />
   ) : (
-    <RestoreTest view={result} reload={reload} />
+    <RecordedTest view={result} reload={reload} />
   );
 }
 
