@@ -26,8 +26,7 @@ const TARGETS = {
   shell: {
     config: 'vite.shell.config.ts',
     modes: ['main', 'preload', 'participants-preload'],
-    sources: ['electron/contract', 'electron/engine/base/platform'],
-    flat: 'electron',
+    sources: ['electron/contract', 'electron/engine/base/platform', 'electron/shell'],
   },
   renderer: {
     config: 'vite.page.config.ts',
@@ -49,11 +48,8 @@ function* filesUnder(path) {
   else for (const name of readdirSync(path).sort()) yield* filesUnder(join(path, name));
 }
 
-function* filesOf({ sources, flat }) {
+function* filesOf({ sources }) {
   for (const source of [...EVERY_TARGET, ...sources]) yield* filesUnder(join(ROOT, source));
-  if (flat === undefined) return;
-  const folder = join(ROOT, flat);
-  for (const name of readdirSync(folder).sort()) if (name.endsWith('.ts')) yield* filesUnder(join(folder, name));
 }
 
 /**

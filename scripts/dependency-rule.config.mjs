@@ -49,7 +49,7 @@ const CONTRACT = 'electron/contract/';
 const VERIFIER = 'electron/verifier/';
 const ENGINE = 'electron/engine/';
 const PLATFORM = `${ENGINE}base/platform/`;
-const SHELL = 'electron/[^/]+\\.ts$';
+const SHELL = 'electron/shell/';
 /** The top-level components, and what each may import besides itself. */
 const PARTS = {
   contract: [CONTRACT, []],

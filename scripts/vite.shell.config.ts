@@ -24,7 +24,7 @@ export default function shellConfig({ mode: entry }: ConfigEnv): UserConfig {
       sourcemap: false,
       emptyOutDir: false,
       license: { fileName: `licenses-${entry}.json` },
-      lib: { entry: resolve(ROOT, `electron/${entry}.ts`), formats: ['cjs'], fileName: () => `${entry}.cjs` },
+      lib: { entry: resolve(ROOT, `electron/shell/${entry}.ts`), formats: ['cjs'], fileName: () => `${entry}.cjs` },
       rollupOptions: { external: ['electron', /^node:/, ...builtinModules] },
     },
   };

@@ -42,14 +42,14 @@ describe('the dependency rule', () => {
   const BREACHES = [
     ['part-contract', 'electron/contract/a.ts', '../engine/audit-log/journal/write.ts'],
     ['no-node-in-the-page', 'electron/contract/a.ts', 'node:fs'],
-    ['part-engine', 'electron/engine/recovery/run/manager/a.ts', '../../../../main.ts'],
+    ['part-engine', 'electron/engine/recovery/run/manager/a.ts', '../../../../shell/main.ts'],
     ['part-engine', 'electron/engine/window-api/a.ts', '../../../test/a.test.ts'],
-    ['part-cli', 'electron/cli/a.ts', '../main.ts'],
+    ['part-cli', 'electron/cli/a.ts', '../shell/main.ts'],
     ['hosts-share-tasks', 'electron/cli/a.ts', '../engine/window-api/serve.ts'],
     ['part-cli', 'electron/cli/a.ts', '../../renderer/src/page.tsx'],
     ['part-renderer', 'renderer/src/a.tsx', '../../electron/engine/audit-log/journal/write.ts'],
     ['no-node-in-the-page', 'renderer/src/a.tsx', 'node:fs'],
-    ['part-shell', 'electron/a.ts', './engine/audit-log/journal/write.ts'],
+    ['part-shell', 'electron/shell/a.ts', '../engine/audit-log/journal/write.ts'],
     ['floor-base/tool', 'electron/engine/base/tool/a.ts', '../../audit-log/journal/write.ts'],
     ['floor-recovery/run/rules', 'electron/engine/recovery/run/rules/a.ts', '../steps/execute.ts'],
     ['floor-runbooks/(format|system-file)', 'electron/engine/platforms/server/steps/a.ts', '../read.ts'],
@@ -69,7 +69,7 @@ describe('the dependency rule', () => {
   // One analysis serves all breaches, because validating the rules takes a second.
   it('catches a planted violation of each rule', async () => {
     for (const file of [
-      'main',
+      'shell/main',
       'engine/platforms/server/read',
       'engine/platforms/server/script/print',
       'engine/recovery/run/steps/execute',

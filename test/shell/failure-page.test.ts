@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failurePage, RETRY_URL } from '../../electron/failure-page.ts';
+import { failurePage, RETRY_URL } from '../../electron/shell/failure-page.ts';
 
 describe('the page for an engine that does not start', () => {
   const page = failurePage(

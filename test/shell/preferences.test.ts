@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { savePreferences, readPreferences } from '../../electron/preferences.ts';
+import { savePreferences, readPreferences } from '../../electron/shell/preferences.ts';
 
 let folder: string;
 beforeEach(() => {

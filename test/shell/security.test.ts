@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { withoutInjectingVariables, CONTENT_SECURITY_POLICY, resolvePageFile } from '../../electron/security.ts';
+import { withoutInjectingVariables, CONTENT_SECURITY_POLICY, resolvePageFile } from '../../electron/shell/security.ts';
 
 const FOLDER = resolve('/opt/page');
 

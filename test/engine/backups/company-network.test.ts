@@ -12,7 +12,7 @@ import { isNetworkVariable } from '../../../electron/engine/base/platform/networ
 import { toolEnvironment } from '../../../electron/engine/base/tool/environment.ts';
 import { runTool } from '../../../electron/engine/base/tool/run-tool.ts';
 import { postWebhook } from '../../../electron/engine/features/nightly/webhook.ts';
-import { withoutInjectingVariables } from '../../../electron/security.ts';
+import { withoutInjectingVariables } from '../../../electron/shell/security.ts';
 import { labEnv } from '../../lab/daemon.ts';
 import { makeAuthority, makeLeaf } from '../../support/certificates.ts';
 import { makeBench } from '../../support/probe.ts';

@@ -11,7 +11,7 @@ import type {
   ParticipantsWindowState,
   SavePageRequest,
   ShellBridge,
-} from './contract/bridge.ts';
+} from '../contract/bridge.ts';
 
 let port: MessagePort | undefined;
 let state: ConnectionState = 'starting';

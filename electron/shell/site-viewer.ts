@@ -2,8 +2,8 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { app, BrowserWindow, type Session } from 'electron';
-import { errorMessage } from './contract/error-message.ts';
-import { SCREENSHOT_LIMITS, VIEWER_ANSWER, ViewerRequest } from './contract/rebuilt-site.ts';
+import { errorMessage } from '../contract/error-message.ts';
+import { SCREENSHOT_LIMITS, VIEWER_ANSWER, ViewerRequest } from '../contract/rebuilt-site.ts';
 import { confinePage, createSiteSession, disableDirectNetwork, loadPage } from './site-session.ts';
 import { openSiteWindow } from './site-window.ts';
 import { bringToFront, setMenu, WEB_PREFERENCES } from './windows.ts';

@@ -4,7 +4,7 @@
  */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Preferences } from './contract/preferences.ts';
+import { Preferences } from '../contract/preferences.ts';
 
 const FILE = 'preferences.json';
 

@@ -18,7 +18,7 @@ import {
   type IpcMainInvokeEvent,
   type Session,
 } from 'electron';
-import { RememberedName, Theme } from './contract/preferences.ts';
+import { RememberedName, Theme } from '../contract/preferences.ts';
 import { configureChromium } from './configure-chromium.ts';
 import { dataDirFromCommandLine, EngineSupervisor, type EngineStatus } from './engine-process.ts';
 import { FAILURE_PAGE_URL, failurePage, RETRY_URL } from './failure-page.ts';

@@ -1,5 +1,5 @@
 /** Static fallback page that is shown if the engine fails to start. It has no scripts and explains how to continue. */
-import type { ErrorEnvelope } from './contract/errors.ts';
+import type { ErrorEnvelope } from '../contract/errors.ts';
 import { ORIGIN } from './security.ts';
 
 export const FAILURE_PAGE_URL = `${ORIGIN}/engine-failed`;

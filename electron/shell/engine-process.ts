@@ -3,10 +3,14 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { existsSync } from 'node:fs';
 import { app, utilityProcess, type MessagePortMain, type UtilityProcess } from 'electron';
-import type { ErrorEnvelope } from './contract/errors.ts';
-import { type EngineProcessOptions, ShellNotice, type ShellToEngineMessage } from './contract/shell-engine-messages.ts';
-import { PROGRAM_FOLDER, appLayout } from './engine/base/platform/app-layout.ts';
-import { findDataDir } from './engine/base/platform/data-dir.ts';
+import type { ErrorEnvelope } from '../contract/errors.ts';
+import {
+  type EngineProcessOptions,
+  ShellNotice,
+  type ShellToEngineMessage,
+} from '../contract/shell-engine-messages.ts';
+import { PROGRAM_FOLDER, appLayout } from '../engine/base/platform/app-layout.ts';
+import { findDataDir } from '../engine/base/platform/data-dir.ts';
 import { withoutInjectingVariables } from './security.ts';
 
 /** Grace period before a stopping engine is killed. The journal is safe in either case. */

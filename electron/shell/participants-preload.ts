@@ -1,6 +1,6 @@
 /** Preload script for the participants' page. It exposes `ParticipantsBridge`, which can only receive messages. */
 import { contextBridge, ipcRenderer } from 'electron';
-import type { ConnectionState, ParticipantsBridge } from './contract/bridge.ts';
+import type { ConnectionState, ParticipantsBridge } from '../contract/bridge.ts';
 
 let port: MessagePort | undefined;
 let state: ConnectionState = 'starting';

@@ -2,12 +2,12 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { app } from 'electron';
-import { quoteArgument } from './contract/quoting.ts';
+import { quoteArgument } from '../contract/quoting.ts';
 import { programRoot } from './engine-process.ts';
-import { fromResources } from './engine/base/platform/app-layout.ts';
-import { isCheckout } from './engine/base/platform/checkout.ts';
-import { commandLineOf, findSuccessor, readProgramChoice } from './engine/base/platform/chosen-program.ts';
-import { findProgramsDir } from './engine/base/platform/data-dir.ts';
+import { fromResources } from '../engine/base/platform/app-layout.ts';
+import { isCheckout } from '../engine/base/platform/checkout.ts';
+import { commandLineOf, findSuccessor, readProgramChoice } from '../engine/base/platform/chosen-program.ts';
+import { findProgramsDir } from '../engine/base/platform/data-dir.ts';
 
 /** Returns the command that the user types to start the CLI. */
 export function commandLine(): string {

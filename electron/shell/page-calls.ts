@@ -2,8 +2,8 @@
 import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { BrowserWindow, dialog, ipcMain, type IpcMainInvokeEvent, type Session } from 'electron';
-import { OpenFileRequest, SaveFileRequest, SavePageRequest, type ChosenPath } from './contract/bridge.ts';
-import { suggestPathInMemory } from './engine/base/platform/path-in-memory.ts';
+import { OpenFileRequest, SaveFileRequest, SavePageRequest, type ChosenPath } from '../contract/bridge.ts';
+import { suggestPathInMemory } from '../engine/base/platform/path-in-memory.ts';
 import { printToFile } from './windows.ts';
 
 const PDF = { name: 'PDF, for printing', extensions: ['pdf'] };

@@ -1,6 +1,6 @@
 /** Confines the untrusted pages of a rebuilt site to the proxy of their rehearsal. */
 import { app, session, type Session, type WebContents } from 'electron';
-import type { ViewerRequest } from './contract/rebuilt-site.ts';
+import type { ViewerRequest } from '../contract/rebuilt-site.ts';
 import { denyPermissions } from './security.ts';
 
 const LOADABLE = /^(?:https?|wss?|blob|data|about):/u;

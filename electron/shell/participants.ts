@@ -13,7 +13,7 @@ import {
   type MessagePortMain,
   type Session,
 } from 'electron';
-import { OpenParticipantsRequest, type ParticipantsWindowState } from './contract/bridge.ts';
+import { OpenParticipantsRequest, type ParticipantsWindowState } from '../contract/bridge.ts';
 import { bringToFront, showWhenReady, WEB_PREFERENCES, WINDOW_COLOUR } from './windows.ts';
 
 export interface ParticipantsConnector {

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BrowserWindow, Menu, screen, type Session, WebContentsView } from 'electron';
-import type { Preferences } from './contract/preferences.ts';
+import type { Preferences } from '../contract/preferences.ts';
 import { ORIGIN } from './security.ts';
 
 /** Background colour before the page has rendered. */

@@ -1,10 +1,10 @@
 /** The viewer's window. The site is a separate view inside it, so it can change neither the frame nor the title. */
 import { BrowserWindow, session, type Session, type WebContents, WebContentsView } from 'electron';
-import type { ViewerRequest } from './contract/rebuilt-site.ts';
+import type { ViewerRequest } from '../contract/rebuilt-site.ts';
 import { restrictSession } from './security.ts';
 import { confinePage, isWebUrl, loadPage } from './site-session.ts';
 import { WEB_PREFERENCES } from './windows.ts';
-import { systemName } from './contract/wording.ts';
+import { systemName } from '../contract/wording.ts';
 import { escapeHtml } from './failure-page.ts';
 
 /** Chromium's error for a load that another has replaced. */
