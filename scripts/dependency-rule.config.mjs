@@ -9,17 +9,17 @@ const LAYERS = [
   ['audit-log', 'verify journal people credentials service-status witnesses action-items'],
   ['findings', ''],
   ['applications', ''],
-  ['databases', ''],
-  // A runbook and its system file are parsed together.
-  ['runbooks', '(format|system-file) kit own-runbooks authoring'],
   ['keys', ''],
   [
     'backups',
-    'servers names core commands layers file-types contents sources streamed transfer formats restore-points',
+    'servers names core commands layers file-types contents sources streamed transfer formats target-restore',
   ],
-  ['backups', 'recognise applications parts consistency comparison stored-data tree read judge open verify plan'],
-  ['backups', 'target-restore target-dumps target-postgres restore key-trial'],
-  ['baselines', ''],
+  ['databases', ''],
+  // A runbook and its system file are parsed together.
+  ['runbooks', '(format|system-file) kit own-runbooks authoring'],
+  ['detection', 'formats restore-points recognise applications parts'],
+  ['comparison', ''],
+  ['restore', 'consistency stored-data read judge open verify plan target-dumps staging step key-trial'],
   ['rds', ''],
   ['checks', 'readiness restore-test'],
   ['snapshots', 'compose-file store image-server links checks inventory sources'],
@@ -65,7 +65,7 @@ const PARTS = {
 const PACKAGES = {
   electron: ['electron', [SHELL, 'scripts/']],
   processes: ['(execa|@lydell/node-pty)', [`${ENGINE}base/tool/`]],
-  sqlite: ['(@types/)?better-sqlite3', [`${ENGINE}(audit-log/journal|audit-log/verify|backups)/`]],
+  sqlite: ['(@types/)?better-sqlite3', [`${ENGINE}(audit-log/journal|audit-log/verify|databases/sqlite)/`]],
   s3: ['(@aws-sdk|@smithy)/[^/]+', [`${ENGINE}(backups|checks|reports/replicate)/`]],
 };
 

@@ -22,7 +22,7 @@ import type { Answers } from '../engine/recovery/run/manager/answers.ts';
 import { mergeAnswers } from '../engine/recovery/run/manager/pending-inputs.ts';
 import type { StartRequest } from '../engine/recovery/run/manager/start.ts';
 import { toRunDocument } from '../engine/recovery/run/state/run-document.ts';
-import { listSome } from '../engine/baselines/files/labels.ts';
+import { listSome } from '../engine/comparison/files/labels.ts';
 import { printHealthTable } from './health-text.ts';
 import { toOneLine } from './printable.ts';
 import { printRunComparison } from './comparison-text.ts';

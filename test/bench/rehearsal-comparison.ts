@@ -1,6 +1,6 @@
 /** Benchmarks the rehearsal of a Compose project with 1 GB of images, with and without a baseline. Requires root. */
 import { renameSync } from 'node:fs';
-import { baselinesFolder } from '../../electron/engine/baselines/catalog.ts';
+import { baselinesFolder } from '../../electron/engine/comparison/catalog.ts';
 import { benchSize, makeBenchFolder, printGoal, say } from '../support/bench-figures.ts';
 import { addLargeShop, firstSnapshot, timeRebuild } from '../support/bench-snapshot.ts';
 import { startHostLab } from '../support/hosts/host-lab.ts';

@@ -7,8 +7,8 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Tally } from '../../electron/engine/backups/comparison/tally.ts';
-import { openBackup } from '../../electron/engine/backups/open/open-backup.ts';
+import { Tally } from '../../electron/engine/comparison/previous/tally.ts';
+import { openBackup } from '../../electron/engine/restore/open/open-backup.ts';
 import { makeBenchFolder, median, printGoal, say } from '../support/bench-figures.ts';
 import { dumpShop, withPeerServer } from '../support/bench-postgres.ts';
 import { makeBench } from '../support/probe.ts';

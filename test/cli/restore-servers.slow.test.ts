@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { FORMATS } from '../../electron/engine/backups/formats/formats.ts';
+import { FORMATS } from '../../electron/engine/detection/formats/registry.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { type MariaDbSource, startMariaDbSource } from '../support/mariadb.ts';

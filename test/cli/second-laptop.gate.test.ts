@@ -10,8 +10,8 @@ import { KitOverview, KitStatus, type PackedKit } from '../../electron/contract/
 import { parseRegisterCopy, planRegisterCopy } from '../../electron/engine/keys/register/copy-register.ts';
 import { dueVerifications } from '../../electron/engine/keys/register/due-verifications.ts';
 import { reduceRegisterEvents } from '../../electron/engine/keys/register/reduce-register.ts';
-import { listBaselines } from '../../electron/engine/baselines/catalog.ts';
-import { BaselineStore } from '../../electron/engine/baselines/store.ts';
+import { listBaselines } from '../../electron/engine/comparison/catalog.ts';
+import { BaselineStore } from '../../electron/engine/comparison/store.ts';
 import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { sampleBaseline } from '../support/baselines.ts';

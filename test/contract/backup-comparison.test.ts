@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { withComparison } from '../../electron/contract/backup-comparison.ts';
-import { different } from '../../electron/engine/baselines/rows.ts';
+import { different } from '../../electron/engine/comparison/rows.ts';
 
 it('advises a refresh only if production was measured before the backup that differs', () => {
   const row = different(

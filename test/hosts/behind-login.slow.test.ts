@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { BaselineStore } from '../../electron/engine/baselines/store.ts';
+import { BaselineStore } from '../../electron/engine/comparison/store.ts';
 import { blackstart } from '../integration/command-line.ts';
 import { bundleWithout } from '../support/bundle-without.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';

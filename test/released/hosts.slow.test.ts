@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import { readFileSync, renameSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import { BaselineStore } from '../../electron/engine/baselines/store.ts';
+import { BaselineStore } from '../../electron/engine/comparison/store.ts';
 import { takeLock } from '../../scripts/lock.mjs';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host, HostOptions } from '../support/hosts/host.ts';

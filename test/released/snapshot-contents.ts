@@ -1,6 +1,6 @@
 /** No command prints the content of a snapshot or a baseline, so this reads them through the engine. */
 import { hash } from 'node:crypto';
-import { BaselineStore } from '../../electron/engine/baselines/store.ts';
+import { BaselineStore } from '../../electron/engine/comparison/store.ts';
 import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
 
 /** Verifies and decrypts each snapshot of a system, and describes everything in it. */

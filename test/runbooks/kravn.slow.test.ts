@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ownPrograms, type StepBlock } from '../../electron/contract/step.ts';
-import { fillTemplate } from '../../electron/engine/runbooks/format/template.ts';
+import { fillTemplate } from '../../electron/engine/base/shell/template.ts';
 import { AUDIT_ENTRIES, kravnSql } from '../lab/kravn/kravn-data.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { SHIPPED } from '../support/shipped-runbooks.ts';

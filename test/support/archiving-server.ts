@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, chmodSync, chownSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runAsAccount, serverAccount } from '../../electron/engine/backups/contents/postgres/account.ts';
-import { requirePostgres } from '../../electron/engine/backups/contents/postgres/scratch-postgres.ts';
+import { runAsAccount, serverAccount } from '../../electron/engine/backups/contents/account.ts';
+import { requirePostgres } from '../../electron/engine/databases/postgres/server/scratch-postgres.ts';
 
 export class ArchivingServer {
   readonly home = mkdtempSync(join(tmpdir(), 'wal-'));

@@ -1,6 +1,6 @@
 /** Sample baselines for tests of their storage. */
-import type { Baseline } from '../../electron/engine/baselines/baseline.ts';
-import { NOTHING_MEASURED } from '../../electron/engine/baselines/measurement.ts';
+import type { Baseline } from '../../electron/engine/comparison/baseline.ts';
+import { NOTHING_MEASURED } from '../../electron/engine/comparison/measurement.ts';
 
 export const SAMPLE_SNAPSHOT = '20261101T020000Z-0a1b2c3d';
 

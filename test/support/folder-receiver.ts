@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { STAGE_FACTS } from '../../electron/contract/stage-request.ts';
 import type { StepAction } from '../../electron/contract/step.ts';
-import { applies, directTarget, fillArgs } from '../../electron/engine/backups/commands/load-commands.ts';
+import { applies, directTarget, fillArgs } from '../../electron/engine/databases/load-commands.ts';
 import {
   type DataReceiver,
   type ReceiverCommand,

@@ -4,9 +4,9 @@ import { chownSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { requireMariaDb } from '../../electron/engine/backups/contents/mariadb/find-mariadb.ts';
+import { requireMariaDb } from '../../electron/engine/databases/mysql/server/find-mariadb.ts';
 import { startScratchServer, readServerLog } from '../../electron/engine/backups/contents/scratch-server.ts';
-import { serverAccount, runAsAccount } from '../../electron/engine/backups/contents/postgres/account.ts';
+import { serverAccount, runAsAccount } from '../../electron/engine/backups/contents/account.ts';
 
 export interface MariaDbSource {
   socket: string;

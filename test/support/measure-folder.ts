@@ -1,8 +1,8 @@
 /** Measures a local folder with the real read script, as if it were a volume on a server. */
 import type { DataItem, Deployment } from '../../electron/contract/snapshot.ts';
-import { MeasuredFiles } from '../../electron/engine/baselines/files/measured.ts';
-import type { Budget } from '../../electron/engine/baselines/files/tree-builder.ts';
-import { NOTHING_MEASURED } from '../../electron/engine/baselines/measurement.ts';
+import { MeasuredFiles } from '../../electron/engine/comparison/files/measured.ts';
+import type { Budget } from '../../electron/engine/comparison/files/tree-builder.ts';
+import { NOTHING_MEASURED } from '../../electron/engine/comparison/measurement.ts';
 import type { HostAccess } from '../../electron/engine/snapshots/sources/host-access.ts';
 import { measureTrees } from '../../electron/engine/snapshots/sources/measure/files/measure-trees.ts';
 import { ProductionHost } from '../../electron/engine/snapshots/sources/production-host.ts';

@@ -8,7 +8,7 @@ import type { ComparisonRow } from '../../electron/contract/production-compariso
 import type { CheckResult } from '../../electron/contract/readiness.ts';
 import type { DatabaseServer, DataItem } from '../../electron/contract/snapshot.ts';
 import { iso } from '../../electron/contract/wording.ts';
-import { type Measurement, NOTHING_MEASURED } from '../../electron/engine/baselines/measurement.ts';
+import { type Measurement, NOTHING_MEASURED } from '../../electron/engine/comparison/measurement.ts';
 import { databaseItem } from '../../electron/engine/databases/core/database-reading.ts';
 import { recordBaseline } from '../../electron/engine/features/refresh/record-baseline.ts';
 import { assumedDatabase } from '../../electron/engine/snapshots/sources/read-database.ts';

@@ -5,7 +5,7 @@ import {
   type VerifyRequest,
   verifyBackup,
   type BackupResult,
-} from '../../electron/engine/backups/verify/verify-backup.ts';
+} from '../../electron/engine/restore/verify/verify-backup.ts';
 
 /** @returns the result plus `rows`, keyed by "table" or "database/table" */
 export async function proveCounting(

@@ -1,10 +1,10 @@
 /** Detects the format of a single backup and tests it in-process. */
 import { join } from 'node:path';
 import type { BackupEngine } from '../../electron/contract/check.ts';
-import { detectContent } from '../../electron/engine/backups/restore-points/detect-content.ts';
+import { detectContent } from '../../electron/engine/detection/restore-points/detect-content.ts';
 import type { Bench } from './probe.ts';
 import type { ProbeContext } from '../../electron/engine/checks/readiness/probe.ts';
-import { verifyBackup, type BackupResult } from '../../electron/engine/backups/verify/verify-backup.ts';
+import { verifyBackup, type BackupResult } from '../../electron/engine/restore/verify/verify-backup.ts';
 
 export type FileProof = BackupResult & { rows: Record<string, number> };
 

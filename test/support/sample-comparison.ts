@@ -1,7 +1,7 @@
 /** A stand-in for the result of comparing a photo site with production, with every kind of row. */
 import type { ComparisonSummary, ProductionComparison } from '../../electron/contract/production-comparison.ts';
 import { HOUR_MS, iso } from '../../electron/contract/wording.ts';
-import { type Cells, different, expected, matching, notCompared } from '../../electron/engine/baselines/rows.ts';
+import { type Cells, different, expected, matching, notCompared } from '../../electron/engine/comparison/rows.ts';
 import { recordNightlyRehearsal } from '../../electron/engine/rebuild/nightly-rehearsals.ts';
 import { SnapshotCatalog } from '../../electron/engine/snapshots/store/catalog.ts';
 import type { CommandFolder } from './command-folder.ts';

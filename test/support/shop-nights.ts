@@ -7,12 +7,12 @@ import { onTestFinished } from 'vitest';
 import { z } from 'zod';
 import type { Comparison } from '../../electron/contract/comparison.ts';
 import type { CountedTable } from '../../electron/contract/prove.ts';
-import { compareWithReference } from '../../electron/engine/backups/comparison/compare-with-reference.ts';
-import type { CountedCopy } from '../../electron/engine/backups/comparison/counts.ts';
-import { CountsStore } from '../../electron/engine/backups/comparison/kept-counts.ts';
-import { Tally } from '../../electron/engine/backups/comparison/tally.ts';
-import { SQLITE_TABLES } from '../../electron/engine/backups/formats/sqlite/dialect.ts';
-import { SQLITE_HASH } from '../../electron/engine/backups/contents/row-sql/sqlite-rows.ts';
+import { compareWithReference } from '../../electron/engine/comparison/previous/compare-with-reference.ts';
+import type { CountedCopy } from '../../electron/engine/comparison/previous/counts.ts';
+import { CountsStore } from '../../electron/engine/comparison/previous/kept-counts.ts';
+import { Tally } from '../../electron/engine/comparison/previous/tally.ts';
+import { SQLITE_TABLES } from '../../electron/engine/databases/sqlite/file/dialect.ts';
+import { SQLITE_HASH } from '../../electron/engine/databases/sqlite/file/sqlite-rows.ts';
 
 const DAY_MS = 86_400_000;
 const FIRST_NIGHT = Date.parse('2026-03-01T02:00:00Z');

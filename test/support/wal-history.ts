@@ -6,8 +6,8 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, chmodSync, chownSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import { runAsAccount, serverAccount } from '../../electron/engine/backups/contents/postgres/account.ts';
-import { requirePostgres } from '../../electron/engine/backups/contents/postgres/scratch-postgres.ts';
+import { runAsAccount, serverAccount } from '../../electron/engine/backups/contents/account.ts';
+import { requirePostgres } from '../../electron/engine/databases/postgres/server/scratch-postgres.ts';
 
 export const REPOSITORY_PASSPHRASE = 'a passphrase for the repository';
 

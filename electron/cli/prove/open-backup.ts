@@ -7,7 +7,7 @@ import { MIN_SECRET_BYTES } from '../../engine/base/secrets/mask-forms.ts';
 import type { CliCommand } from '../cli-command.ts';
 import { askSecret, readNamedSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
-import { requireOneBackup } from '../../engine/backups/recognise/require-one.ts';
+import { requireOneBackup } from '../../engine/detection/recognise/require-one.ts';
 import { isS3Address } from '../../engine/backups/sources/s3/s3-address.ts';
 import {
   isRemoteLocation,

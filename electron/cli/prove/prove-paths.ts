@@ -18,7 +18,7 @@ import { otherSources, proveBackup, type ProveRequest } from '../../engine/featu
 import { VerifiedSystem } from '../../engine/checks/restore-test/verified-system.ts';
 import { hasSystemDumpName, mayBeEmpty } from '../../engine/backups/contents/system-dumps.ts';
 import { findAlarm } from '../../contract/comparison.ts';
-import { describeNearest } from '../../engine/backups/recognise/select-for-time.ts';
+import { describeNearest } from '../../engine/detection/recognise/select-for-time.ts';
 import { withHostKeys } from '../add-system/ask-host-keys.ts';
 import { contextOf } from '../add-system/context.ts';
 

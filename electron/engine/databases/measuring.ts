@@ -3,7 +3,12 @@
  * a lock, and reads a bounded sample of each table. Any I/O goes through a callback.
  */
 import type { Units } from '../../contract/prove.ts';
-import type { DatabaseContent, MeasuredObject, MeasuredSetting, ServerContent } from './core/measured-content.ts';
+import type {
+  DatabaseContent,
+  MeasuredObject,
+  MeasuredSetting,
+  ServerContent,
+} from '../backups/core/measured-content.ts';
 
 export type Measuring = ServerMeasuring | FileMeasuring;
 

@@ -1,6 +1,6 @@
 /** What a client check is run against, and what it finds. */
 import type { HealthRow } from '../../contract/health-results.ts';
-import type { ServedZone } from '../baselines/host/measured.ts';
+import type { ServedZone } from '../comparison/host/measured.ts';
 import type { AddressMap } from '../rebuild/addresses.ts';
 import type { Client } from './client.ts';
 

@@ -1,7 +1,7 @@
 /** Describes a rebuilt system and its neighbours as a client finds them before the cutover. */
 import { isIP } from 'node:net';
 import { isLoopback } from '../base/platform/socket-address.ts';
-import { listServedZones } from '../baselines/host/served-zones.ts';
+import { listServedZones } from '../comparison/host/served-zones.ts';
 import { type AddressMap, parseAddressMap, reachedAddresses } from '../rebuild/addresses.ts';
 import { trustAnchorsOf } from '../rebuild/health-tasks.ts';
 import type { RunClients } from '../rebuild/run-clients.ts';

@@ -4,8 +4,8 @@ import { parseHostAddress } from '../../contract/host-address.ts';
 import { DNS_PORT } from '../../contract/links.ts';
 import type { Deployment, Snapshot } from '../../contract/snapshot.ts';
 import { isLoopback } from '../base/platform/socket-address.ts';
-import { listServedZones } from '../baselines/host/served-zones.ts';
-import { BaselineStore } from '../baselines/store.ts';
+import { listServedZones } from '../comparison/host/served-zones.ts';
+import { BaselineStore } from '../comparison/store.ts';
 import { type AddressMap, reachedAddresses } from '../rebuild/addresses.ts';
 import { hostNames } from '../rebuild/on-host.ts';
 

@@ -8,13 +8,13 @@ import {
 } from '../../contract/production-comparison.ts';
 import { iso, pluralize, capitalize } from '../../contract/wording.ts';
 import { withAcceptances } from '../findings/acceptances.ts';
-import { arrangeRows, notCompared } from '../baselines/rows.ts';
-import type { SelectedBaseline } from '../baselines/store.ts';
+import { arrangeRows, notCompared } from '../comparison/rows.ts';
+import type { SelectedBaseline } from '../comparison/store.ts';
 import type { ContextOf, RunComparison, Runner, TaskContext } from '../rebuild/task.ts';
 import { ProductionHost } from '../snapshots/sources/production-host.ts';
 import { findClosedPorts } from './links/closed-ports.ts';
 import { measureRebuild, type RebuildRows } from './measure-rebuild.ts';
-import { howToMeasure } from '../snapshots/checks/comparison/not-measured.ts';
+import { howToMeasure } from '../comparison/backups/not-measured.ts';
 import { platformOf } from './registry.ts';
 import { describeOutsideRoute } from '../snapshots/links/describe-need.ts';
 import { attempt } from '../base/platform/attempt.ts';

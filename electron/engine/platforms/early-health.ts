@@ -2,7 +2,7 @@
  * Runs the health checks of rebuilt containers ahead of their engine. Docker first runs one after its interval, which can
  * be minutes, and Podman never does without systemd.
  */
-import { PATIENCE } from '../baselines/settling.ts';
+import { PATIENCE } from '../comparison/settling.ts';
 import type { Instance } from '../snapshots/sources/measure/services/instance.ts';
 import type { ProductionHost } from '../snapshots/sources/production-host.ts';
 

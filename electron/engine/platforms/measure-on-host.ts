@@ -1,7 +1,7 @@
 /** The measuring of a platform that runs on one host. */
 import type { Deployment } from '../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../contract/system.ts';
-import type { Measurement } from '../baselines/measurement.ts';
+import type { Measurement } from '../comparison/measurement.ts';
 import { type HostAccess, type SourceFolder, sshLoginOf } from '../snapshots/sources/host-access.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import type { Instances } from '../snapshots/sources/measure/services/instance.ts';
@@ -13,7 +13,7 @@ import { readLog } from '../snapshots/sources/measure/services/read-log.ts';
 import { measureSites } from '../snapshots/sources/measure/sites/measure-sites.ts';
 import { CHECK_VERBS } from '../snapshots/sources/measure/databases/verbs.ts';
 import { findSshRoute } from '../base/tool/ssh/ssh-route.ts';
-import type { HostPort, MeasuredServer, Reachability } from '../baselines/host/measured.ts';
+import type { HostPort, MeasuredServer, Reachability } from '../comparison/host/measured.ts';
 import { answers } from '../rebuild/old-site.ts';
 import { isLoopback, type SocketAddress } from '../base/platform/socket-address.ts';
 import type { PlatformMeasuring, Readers, WithReaders } from './measuring.ts';

@@ -2,7 +2,7 @@
 import type { ComparisonRow } from '../../contract/production-comparison.ts';
 import type { Deployment } from '../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../contract/system.ts';
-import type { Measurement } from '../baselines/measurement.ts';
+import type { Measurement } from '../comparison/measurement.ts';
 import type { ContextOf } from '../rebuild/task.ts';
 import type { HostAccess, SourceFolder } from '../snapshots/sources/host-access.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';

@@ -2,8 +2,8 @@
 import { COMPARISON_LIMITS, type ComparisonRow } from '../../contract/production-comparison.ts';
 import { shellWord } from '../../contract/quoting.ts';
 import { joinWithAnd, pluralize } from '../../contract/wording.ts';
-import { different, notCompared } from '../baselines/rows.ts';
-import type { MeasuredSites } from '../baselines/sites/measured.ts';
+import { different, notCompared } from '../comparison/rows.ts';
+import type { MeasuredSites } from '../comparison/sites/measured.ts';
 import type { AddressMap } from '../rebuild/addresses.ts';
 import { mapLostAddresses } from '../rebuild/lost-addresses.ts';
 import type { TaskContext } from '../rebuild/task.ts';

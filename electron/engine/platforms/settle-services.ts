@@ -1,8 +1,8 @@
 /** Measures the services and sites of a rebuilt system until they have settled. */
 import type { Clock } from '../base/platform/clock.ts';
-import type { Measurement } from '../baselines/measurement.ts';
-import type { Occasion } from '../baselines/occasion.ts';
-import { isCutOff } from '../baselines/services/compare.ts';
+import type { Measurement } from '../comparison/measurement.ts';
+import type { Occasion } from '../comparison/occasion.ts';
+import { isCutOff } from '../comparison/services/compare.ts';
 import {
   findExemption,
   findServiceFault,
@@ -10,10 +10,10 @@ import {
   pairServices,
   type ServicePair,
   UPTIME_SECONDS,
-} from '../baselines/services/judge-state.ts';
-import { isMeasuredService, type MeasuredServices } from '../baselines/services/measured.ts';
-import { isUnreachable, PATIENCE, Settling } from '../baselines/settling.ts';
-import { isServed, type MeasuredSites } from '../baselines/sites/measured.ts';
+} from '../comparison/services/judge-state.ts';
+import { isMeasuredService, type MeasuredServices } from '../comparison/services/measured.ts';
+import { isUnreachable, PATIENCE, Settling } from '../comparison/settling.ts';
+import { isServed, type MeasuredSites } from '../comparison/sites/measured.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import type { Instance, Instances } from '../snapshots/sources/measure/services/instance.ts';
 import { selectInstance } from '../snapshots/sources/measure/services/measure-services.ts';

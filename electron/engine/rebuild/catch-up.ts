@@ -2,7 +2,7 @@
 import type { CopySlot } from '../../contract/copies.ts';
 import type { ComparisonRow } from '../../contract/production-comparison.ts';
 import type { Snapshot } from '../../contract/snapshot.ts';
-import { different } from '../baselines/rows.ts';
+import { different } from '../comparison/rows.ts';
 import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 import type { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import type { OpenedSnapshot } from '../snapshots/store/source.ts';

@@ -2,10 +2,10 @@
 import { EngineError } from '../../contract/errors.ts';
 import type { Snapshot, SnapshotChange } from '../../contract/snapshot.ts';
 import { pluralize } from '../../contract/wording.ts';
-import type { Baseline } from '../baselines/baseline.ts';
-import { listBaselines } from '../baselines/catalog.ts';
-import { type TreeEntry, treesOf } from '../baselines/files/measured.ts';
-import { loadFirst } from '../baselines/store.ts';
+import type { Baseline } from '../comparison/baseline.ts';
+import { listBaselines } from '../comparison/catalog.ts';
+import { type TreeEntry, treesOf } from '../comparison/files/measured.ts';
+import { loadFirst } from '../comparison/store.ts';
 import { compareContent, otherChange } from '../snapshots/store/content-changes.ts';
 import type { OpenedSnapshot } from '../snapshots/store/source.ts';
 import type { SnapshotStore } from '../snapshots/store/store.ts';

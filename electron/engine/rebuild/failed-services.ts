@@ -1,9 +1,9 @@
 /** Reports the services that have failed on a rebuilt host, with their logs. */
 import { toSentence } from '../../contract/wording.ts';
-import { describeState } from '../baselines/services/describe-state.ts';
-import { hasCompleted, isUp } from '../baselines/services/judge-state.ts';
-import { lastMessage } from '../baselines/services/log-evidence.ts';
-import { isMeasuredService, type MeasuredService } from '../baselines/services/measured.ts';
+import { describeState } from '../comparison/services/describe-state.ts';
+import { hasCompleted, isUp } from '../comparison/services/judge-state.ts';
+import { lastMessage } from '../comparison/services/log-evidence.ts';
+import { isMeasuredService, type MeasuredService } from '../comparison/services/measured.ts';
 import type { CommandResult, TaskContext, TaskResult } from './task.ts';
 
 const MAX_LOGS = 4;

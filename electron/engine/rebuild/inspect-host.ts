@@ -15,7 +15,7 @@ import { offerPackages } from './offer-packages.ts';
 import { judgeProvisions, listProvisions, testProvisions } from './provisions.ts';
 import type { CommandResult } from './task.ts';
 import { CORRECTED_PROGRAMS, DNS_PROGRAMS } from '../../contract/dns-correction.ts';
-import { BaselineStore } from '../baselines/store.ts';
+import { BaselineStore } from '../comparison/store.ts';
 import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 import { listAdmittingHosts } from './admitting-hosts.ts';
 

@@ -5,7 +5,7 @@ import { proxiedUrlsOf, type Need, needsOf } from '../../contract/links.ts';
 import type { SiteHandover, PausedJob } from '../../contract/rebuild.ts';
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { attempt } from '../base/platform/attempt.ts';
-import { measuredUrls } from '../baselines/measured-urls.ts';
+import { measuredUrls } from '../comparison/measured-urls.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { usesRootlessDocker } from '../../contract/system.ts';
 import {

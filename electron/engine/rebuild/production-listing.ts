@@ -1,8 +1,8 @@
 /** Finds what a baseline knows about the files of a restore's target. A run and the printed steps both use it. */
 import type { DataItem, Deployment } from '../../contract/snapshot.ts';
 import type { SystemFile } from '../../contract/system.ts';
-import type { Baseline } from '../baselines/baseline.ts';
-import { type TreeEntry, treesOf } from '../baselines/files/measured.ts';
+import type { Baseline } from '../comparison/baseline.ts';
+import { type TreeEntry, treesOf } from '../comparison/files/measured.ts';
 import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 import { dataItemOfTarget } from '../runbooks/system-file/rebuild/data-of-target.ts';
 

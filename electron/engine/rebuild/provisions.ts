@@ -8,7 +8,7 @@ import type { RebuildFinding } from '../../contract/rebuild.ts';
 import type { Snapshot } from '../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../contract/system.ts';
 import { capitalize } from '../../contract/wording.ts';
-import { different, matching, notCompared } from '../baselines/rows.ts';
+import { different, matching, notCompared } from '../comparison/rows.ts';
 import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 import { exclusionOf, nameStore } from '../snapshots/links/describe-need.ts';
 import { isProvidedBy } from '../snapshots/links/provides.ts';

@@ -1,6 +1,6 @@
 /** Selects the baseline with which a rebuild is compared. */
-import { isMeasuredService } from '../baselines/services/measured.ts';
-import { BaselineStore, type SelectedBaseline } from '../baselines/store.ts';
+import { isMeasuredService } from '../comparison/services/measured.ts';
+import { BaselineStore, type SelectedBaseline } from '../comparison/store.ts';
 
 /** Returns null without one, and if it has no measured service. */
 export function selectBaseline(

@@ -2,9 +2,9 @@
 import type { HealthCheck } from '../../contract/application.ts';
 import type { Workload } from '../../contract/snapshot.ts';
 import { toSentence } from '../../contract/wording.ts';
-import { isUp } from '../baselines/services/judge-state.ts';
-import type { MeasuredService } from '../baselines/services/measured.ts';
-import { StartWatch } from '../baselines/services/start-watch.ts';
+import { isUp } from '../comparison/services/judge-state.ts';
+import type { MeasuredService } from '../comparison/services/measured.ts';
+import { StartWatch } from '../comparison/services/start-watch.ts';
 import { parentNameOf } from '../runbooks/system-file/targets/parent-name.ts';
 import { isInside } from '../snapshots/sources/host-files.ts';
 import { inBaseline, reportServices } from './failed-services.ts';

@@ -3,8 +3,8 @@
  * production uses takes the place of an unused lower block. No side effects.
  */
 import type { Snapshot } from '../../contract/snapshot.ts';
-import { unpackListing } from '../baselines/host/disk-listing.ts';
-import type { Measurement } from '../baselines/measurement.ts';
+import { unpackListing } from '../comparison/host/disk-listing.ts';
+import type { Measurement } from '../comparison/measurement.ts';
 import type { HostMount } from './throwaway-host.ts';
 
 const HOST_IDS = 65_536;

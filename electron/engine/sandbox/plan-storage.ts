@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { DatabaseServer, Snapshot } from '../../contract/snapshot.ts';
 import { isSecurityAttribute } from '../base/files/attribute-rules.ts';
-import type { MeasuredFiles } from '../baselines/files/measured.ts';
+import type { MeasuredFiles } from '../comparison/files/measured.ts';
 import { contains } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { deviceOf } from '../snapshots/compose-file/bound-volumes.ts';
 import { ON_DISK } from './scripts/disk-folders.ts';

@@ -15,7 +15,7 @@ import type { ProgramAnswer } from '../base/tool/start-attached.ts';
 import { ImageStore } from '../snapshots/store/images.ts';
 import { listStoredLayers } from '../snapshots/store/layer-images.ts';
 import type { ConnectToHost } from './connect-to-host.ts';
-import { BaselineStore } from '../baselines/store.ts';
+import { BaselineStore } from '../comparison/store.ts';
 import { listUsedIds, planIdMap } from './id-map.ts';
 import { Machine } from './machine.ts';
 import {

@@ -14,7 +14,7 @@ import {
   majorVersion,
   packageQuery,
 } from '../snapshots/store/packages.ts';
-import { LOCAL_SERVERS } from '../backups/contents/local-servers.ts';
+import { LOCAL_SERVERS } from '../databases/local-servers.ts';
 import { engineOfServer } from '../databases/registry.ts';
 import { scriptFile } from '../base/shell/script-file.ts';
 import { DATA_DISK } from './scripts/disk-folders.ts';

@@ -1,6 +1,6 @@
 /** Fills the templates of printed actions. A capture becomes a shell variable, which is escaped when it is used. */
 import { isQuoting, type Quoting, quoteValue } from '../../contract/quoting.ts';
-import { parseTemplate } from '../runbooks/format/template.ts';
+import { parseTemplate } from '../base/shell/template.ts';
 import { unprintable } from './printed-step.ts';
 import type { RunbookValues } from './runbook-values.ts';
 import { mapParts, quote, variable } from './shell-syntax.ts';

@@ -1,13 +1,13 @@
 /** Writes a baseline as text, so that a person can compare a rebuilt system with it. */
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { countOf, formatUtcDateTime } from '../../contract/wording.ts';
-import type { Baseline } from '../baselines/baseline.ts';
-import { describeDatabase } from '../baselines/databases/compare-tables.ts';
-import type { DatabaseEntry } from '../baselines/databases/measured.ts';
-import { describeAmount, titleOfItem } from '../baselines/files/labels.ts';
-import { describeState } from '../baselines/services/describe-state.ts';
-import { isMeasuredService } from '../baselines/services/measured.ts';
-import { describeSite } from '../baselines/sites/compare.ts';
+import type { Baseline } from '../comparison/baseline.ts';
+import { describeDatabase } from '../comparison/databases/compare-tables.ts';
+import type { DatabaseEntry } from '../comparison/databases/measured.ts';
+import { describeAmount, titleOfItem } from '../comparison/files/labels.ts';
+import { describeState } from '../comparison/services/describe-state.ts';
+import { isMeasuredService } from '../comparison/services/measured.ts';
+import { describeSite } from '../comparison/sites/compare.ts';
 import { engineOf } from '../databases/registry.ts';
 import { selectBaseline } from '../rebuild/select-baseline.ts';
 

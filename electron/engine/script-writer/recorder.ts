@@ -5,7 +5,7 @@
 import type { Snapshot } from '../../contract/snapshot.ts';
 import type { StepAction } from '../../contract/step.ts';
 import type { SnapshotSettings, SystemFile } from '../../contract/system.ts';
-import { fillArgs } from '../backups/commands/load-commands.ts';
+import { fillArgs } from '../databases/load-commands.ts';
 import { systemClock } from '../base/platform/clock.ts';
 import type { TaskContext } from '../rebuild/task.ts';
 import type { OpenSnapshot, Procedure } from './procedure.ts';

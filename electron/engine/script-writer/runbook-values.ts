@@ -9,7 +9,7 @@ import {
   valuesFilledInto,
   variablesIn,
   withoutEmptyOptions,
-} from '../runbooks/format/template.ts';
+} from '../base/shell/template.ts';
 import { KIT_PATHS } from '../runbooks/kit/kit-layout.ts';
 import type { ResolvedTargets } from '../runbooks/system-file/resolved-targets.ts';
 import { KIT, PWD, RAM, variable } from './shell-syntax.ts';

@@ -4,10 +4,10 @@ import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
 import { levelVerified } from '../../../electron/engine/backups/core/ladder.ts';
 import { type DumpPass, ExportNeeded } from '../../../electron/engine/backups/formats/dump-pass.ts';
-import { mysqlPass } from '../../../electron/engine/backups/formats/mysqldump/mysql-pass.ts';
-import { readSqlDump } from '../../../electron/engine/backups/formats/postgres-dump/read-sql.ts';
-import { SqlDumpNotes } from '../../../electron/engine/backups/formats/postgres-dump/sql-dump-notes.ts';
-import { sqlPass } from '../../../electron/engine/backups/formats/postgres-dump/sql-pass.ts';
+import { mysqlPass } from '../../../electron/engine/databases/mysql/dump/mysql-pass.ts';
+import { readSqlDump } from '../../../electron/engine/databases/postgres/dump/read-sql.ts';
+import { SqlDumpNotes } from '../../../electron/engine/databases/postgres/dump/sql-dump-notes.ts';
+import { sqlPass } from '../../../electron/engine/databases/postgres/dump/sql-pass.ts';
 
 const SHOP = { kind: 'one', database: 'shop' } as const;
 

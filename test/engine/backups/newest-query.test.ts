@@ -2,7 +2,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { expect, it } from 'vitest';
 import type { CountedTable } from '../../../electron/contract/prove.ts';
 import { countTables } from '../../../electron/engine/backups/contents/count-tables.ts';
-import { SQLITE } from '../../../electron/engine/backups/formats/sqlite/dialect.ts';
+import { SQLITE } from '../../../electron/engine/databases/sqlite/file/dialect.ts';
 
 const LATEST = Date.parse('2024-05-06T07:08:09Z');
 const FORMS: Record<string, (ms: number) => string | number> = {

@@ -13,7 +13,7 @@ import { listNodes } from '../../../electron/engine/backups/formats/restic/list-
 import { withRestic } from '../../../electron/engine/backups/formats/restic/repository.ts';
 import { openSelectable } from '../../../electron/engine/backups/formats/restic/selected-pass.ts';
 import { parseSnapshots } from '../../../electron/engine/backups/formats/restic/snapshots.ts';
-import { type BackupResult, verifyBackup } from '../../../electron/engine/backups/verify/verify-backup.ts';
+import { type BackupResult, verifyBackup } from '../../../electron/engine/restore/verify/verify-backup.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { DOWNLOAD_MS, installPrograms } from '../../support/conda-programs.ts';
 import { createAttributedFolder, listAttributes, portableAttributes } from '../../support/file-attributes.ts';

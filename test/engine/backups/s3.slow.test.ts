@@ -13,8 +13,8 @@ import {
 } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
-import { serverAccount, runAsAccount } from '../../../electron/engine/backups/contents/postgres/account.ts';
-import { requirePostgres } from '../../../electron/engine/backups/contents/postgres/scratch-postgres.ts';
+import { serverAccount, runAsAccount } from '../../../electron/engine/backups/contents/account.ts';
+import { requirePostgres } from '../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
 import { flipped } from '../../support/damage.ts';
 import { startMariaDbSource } from '../../support/mariadb.ts';
 import { mongoArchive, writeMongoFolder } from '../../support/mongo-dump.ts';

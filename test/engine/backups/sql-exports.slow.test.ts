@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { detectEngine } from '../../../electron/engine/backups/formats/formats.ts';
+import { detectEngine } from '../../../electron/engine/detection/formats/registry.ts';
 import { makeBench } from '../../support/probe.ts';
 import { proveCounting } from '../../support/prove-counting.ts';
 

@@ -19,7 +19,7 @@ import { type Bench, makeBench } from '../../support/probe.ts';
 import { proveIn } from '../../support/prove.ts';
 import { mayMount, mountSmallDisk } from '../../support/small-disk.ts';
 import { backUpWithRestic, commitDocuments, ITEMS, LAMPS_SQL, noise, PASSPHRASE, runIn } from './conformance/sample.ts';
-import { verifyBackup, type BackupResult } from '../../../electron/engine/backups/verify/verify-backup.ts';
+import { verifyBackup, type BackupResult } from '../../../electron/engine/restore/verify/verify-backup.ts';
 
 let bench: Bench;
 const at = (name: string): string => join(bench.folder, name);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { trackProgress } from '../../../electron/engine/backups/core/track-progress.ts';
 import { makeBench } from '../../support/probe.ts';
-import { verifyBackup } from '../../../electron/engine/backups/verify/verify-backup.ts';
+import { verifyBackup } from '../../../electron/engine/restore/verify/verify-backup.ts';
 
 it('restore test progress advances by level, and one pass verifies and extracts an archive', async () => {
   const bench = makeBench();

@@ -2,8 +2,8 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findRestorePoints } from '../../../electron/engine/backups/restore-points/find-restore-points.ts';
-import { THIS_LAPTOP } from '../../../electron/engine/backups/restore-points/this-laptop.ts';
+import { findRestorePoints } from '../../../electron/engine/detection/restore-points/find-restore-points.ts';
+import { THIS_LAPTOP } from '../../../electron/engine/detection/restore-points/this-laptop.ts';
 import { commandFolder, type CommandFolder } from '../../support/command-folder.ts';
 import { flipped } from '../../support/damage.ts';
 import { type Bench, makeBench } from '../../support/probe.ts';

@@ -1,8 +1,8 @@
 // @needs mariadb
 import { expect, it, onTestFinished } from 'vitest';
-import { findLaterAccounts } from '../../../electron/engine/backups/formats/mysqldump/dump-logins.ts';
-import { MysqlSplitter } from '../../../electron/engine/backups/formats/mysqldump/split-mysql.ts';
-import { StatementFilter } from '../../../electron/engine/backups/formats/mysqldump/statement-filter.ts';
+import { findLaterAccounts } from '../../../electron/engine/databases/mysql/dump/dump-logins.ts';
+import { MysqlSplitter } from '../../../electron/engine/databases/mysql/dump/split-mysql.ts';
+import { StatementFilter } from '../../../electron/engine/databases/mysql/dump/statement-filter.ts';
 import { startMariaDbSource } from '../../support/mariadb.ts';
 
 const ACCOUNTS = `CREATE USER same@'%' IDENTIFIED BY 'one', 'o''b)'@'10.0.0.7' IDENTIFIED BY 'one', gone@'%' IDENTIFIED BY 'one'`;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findLaterLogins } from '../../../electron/engine/backups/formats/postgres-dump/later-logins.ts';
+import { findLaterLogins } from '../../../electron/engine/databases/postgres/dump/later-logins.ts';
 import { followOldPrimary, followPromoted } from '../../../electron/engine/databases/postgres/failback.ts';
 import { describeStandby, parseConninfo } from '../../../electron/engine/databases/postgres/standby.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { RestoredTarget } from '../../../electron/contract/check.ts';
-import { applies, directTarget, fillArgs } from '../../../electron/engine/backups/commands/load-commands.ts';
+import { applies, directTarget, fillArgs } from '../../../electron/engine/databases/load-commands.ts';
 import { mongodb } from '../../../electron/engine/databases/mongodb/engine.ts';
 import { planLoad } from '../../../electron/engine/databases/plan-load.ts';
 import { redis } from '../../../electron/engine/databases/redis/engine.ts';
@@ -19,7 +19,7 @@ import { installMongoDb } from '../../support/mongodb.ts';
 import { makeBench } from '../../support/probe.ts';
 import { installPrograms, programFolder } from '../../support/conda-programs.ts';
 import { isLongRun } from '../../support/property-seed.ts';
-import { backUp, contentAges } from '../baselines/databases/dumps.ts';
+import { backUp, contentAges } from '../comparison/databases/dumps.ts';
 import { execute, PASSWORD, type RunningDatabase, startMongoDb, startRedis } from './fixtures.ts';
 
 type Reachable = Pick<RunningDatabase, 'target' | 'env'>;

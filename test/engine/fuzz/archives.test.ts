@@ -3,9 +3,9 @@ import { Binary, BSONRegExp, Code, Decimal128, Long, ObjectId, serialize } from 
 import * as fc from 'fast-check';
 import { pack } from 'tar-stream';
 import { describe, expect, it } from 'vitest';
-import { BsonFault, readDocument } from '../../../electron/engine/backups/formats/mongodump/bson.ts';
+import { BsonFault, readDocument } from '../../../electron/engine/databases/mongodb/dump/bson.ts';
 import { ByteSource } from '../../../electron/engine/backups/layers/byte-source.ts';
-import { MongoArchive } from '../../../electron/engine/backups/formats/mongodump/read-mongo-archive.ts';
+import { MongoArchive } from '../../../electron/engine/databases/mongodb/dump/read-mongo-archive.ts';
 import { TarFault } from '../../../electron/engine/backups/formats/tar/tar-fault.ts';
 import { readMembers, splitMembers } from '../../../electron/engine/backups/formats/tar/tar-members.ts';
 import { chunksOf, damaged, fuzz, streamOf } from '../../support/fuzz.ts';

@@ -42,7 +42,7 @@ import {
 } from '../platforms/kubernetes/read/captured-namespace.ts';
 import { findEntrances } from '../../../electron/engine/platforms/kubernetes/rebuild/entrances.ts';
 import { findBackend } from '../../../electron/engine/platforms/kubernetes/rebuild/routes.ts';
-import { TreeEntry } from '../../../electron/engine/baselines/files/measured.ts';
+import { TreeEntry } from '../../../electron/engine/comparison/files/measured.ts';
 import { RecordParser } from '../../../electron/engine/platforms/kubernetes/measure/stat-records.ts';
 import { connectionsOf } from '../../../electron/engine/platforms/kubernetes/read/connections.ts';
 import { parseDefinitions } from '../../../electron/engine/platforms/kubernetes/read/list-cluster-wide.ts';

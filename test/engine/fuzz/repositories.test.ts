@@ -15,7 +15,7 @@ import {
 import { readBorgmatic } from '../../../electron/engine/platforms/jobs/read/borgmatic.ts';
 import type { JobShell } from '../../../electron/engine/platforms/jobs/read/job-shell.ts';
 import { readRepository } from '../../../electron/engine/platforms/jobs/read/read-repository.ts';
-import { parseExcludeRules } from '../../../electron/engine/snapshots/checks/comparison/exclude-rules.ts';
+import { parseExcludeRules } from '../../../electron/engine/snapshots/checks/unrestored/exclude-rules.ts';
 import { fuzzText, type TextParser } from '../../support/fuzz.ts';
 
 /** Every file has this text, so it also includes itself. */

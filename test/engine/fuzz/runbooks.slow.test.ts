@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
-import { fillTemplate, parseTemplate, variablesIn } from '../../../electron/engine/runbooks/format/template.ts';
+import { fillTemplate, parseTemplate, variablesIn } from '../../../electron/engine/base/shell/template.ts';
 import { damaged, fuzz, oneDamaged, withOtherValue, YAML_MARKS } from '../../support/fuzz.ts';
 import { parse } from '../runbooks/format/compose.ts';
 

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createNeed } from '../../../electron/contract/links.ts';
-import { missingService } from '../../../electron/engine/baselines/services/judge-state.ts';
+import { missingService } from '../../../electron/engine/comparison/services/judge-state.ts';
 import { findClosedPorts } from '../../../electron/engine/platforms/links/closed-ports.ts';
 import { outsideDatabase } from '../../../electron/engine/platforms/links/connection-settings.ts';
 import { findServices } from '../../../electron/engine/platforms/links/find-services.ts';

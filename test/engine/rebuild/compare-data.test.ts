@@ -5,11 +5,11 @@ import {
   type MeasuredFiles,
   type MeasuredTree,
   unmeasuredFiles,
-} from '../../../electron/engine/baselines/files/measured.ts';
-import { NOTHING_MEASURED } from '../../../electron/engine/baselines/measurement.ts';
+} from '../../../electron/engine/comparison/files/measured.ts';
+import { NOTHING_MEASURED } from '../../../electron/engine/comparison/measurement.ts';
 import { compareData } from '../../../electron/engine/rebuild/compare-data.ts';
 import { sampleShop } from './sample-shop.ts';
-import type { MeasuredDatabase } from '../../../electron/engine/baselines/databases/measured.ts';
+import type { MeasuredDatabase } from '../../../electron/engine/comparison/databases/measured.ts';
 
 const ITEM = 'volume:uploads';
 const BACKUP_AT = Date.parse('2026-09-22T02:00:00Z');

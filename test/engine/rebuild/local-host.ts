@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { StepAction } from '../../../electron/contract/step.ts';
-import { fillArgs } from '../../../electron/engine/backups/commands/load-commands.ts';
+import { fillArgs } from '../../../electron/engine/databases/load-commands.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { runQuietly } from '../../../electron/engine/base/tool/run-quietly.ts';
 import { hostActions } from '../../../electron/engine/runbooks/system-file/rebuild/host-actions.ts';

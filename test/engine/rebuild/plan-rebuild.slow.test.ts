@@ -6,7 +6,7 @@ import { withStepsAt, withTopField } from '../../../electron/engine/runbooks/aut
 import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
 import type { ParsedRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../electron/engine/runbooks/format/rules/order-rules.ts';
-import { fillTemplate } from '../../../electron/engine/runbooks/format/template.ts';
+import { fillTemplate } from '../../../electron/engine/base/shell/template.ts';
 import { runbookForMode } from '../../../electron/engine/recovery/prepare/for-mode.ts';
 import { dataItemOfTarget } from '../../../electron/engine/runbooks/system-file/rebuild/data-of-target.ts';
 import { paramsOfAddress } from '../../../electron/engine/runbooks/system-file/rebuild/host-params.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { SnapshotManifest } from '../../../electron/contract/snapshot.ts';
-import { missingService } from '../../../electron/engine/baselines/services/judge-state.ts';
-import type { MeasuredService } from '../../../electron/engine/baselines/services/measured.ts';
+import { missingService } from '../../../electron/engine/comparison/services/judge-state.ts';
+import type { MeasuredService } from '../../../electron/engine/comparison/services/measured.ts';
 import { startRemaining } from '../../../electron/engine/platforms/compose/rebuild/tasks.ts';
 import { waitForDatabase } from '../../../electron/engine/rebuild/database-tasks.ts';
 import { judgeStart, judgeStopped } from '../../../electron/engine/rebuild/failed-services.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { DataItem } from '../../../electron/contract/snapshot.ts';
-import { findUnrestoredFiles } from '../../../electron/engine/snapshots/checks/comparison/find-unrestored-files.ts';
+import { findUnrestoredFiles } from '../../../electron/engine/snapshots/checks/unrestored/find-unrestored-files.ts';
 import { SnapshotCatalog } from '../../../electron/engine/snapshots/store/catalog.ts';
 import { describeFolders, findingsOfUnrestored } from '../../../electron/engine/snapshots/store/unrestored-files.ts';
 import { useCheapScryptStandIn } from '../../support/scrypt.ts';

@@ -5,7 +5,7 @@ import { listDifferences, summarizeComparisons } from '../../../electron/contrac
 import { type ComparisonRow, describeDifference } from '../../../electron/contract/production-comparison.ts';
 import type { RunView } from '../../../electron/contract/run.ts';
 import { judgeRun } from '../../../electron/contract/run/outcome.ts';
-import { matching } from '../../../electron/engine/baselines/rows.ts';
+import { matching } from '../../../electron/engine/comparison/rows.ts';
 import { buildReport } from '../../../electron/engine/reports/run-report/build-report.ts';
 import { headlineOf } from '../../../electron/engine/reports/run-report/headline.ts';
 import { renderReport } from '../../../electron/engine/reports/run-report/render-report.ts';

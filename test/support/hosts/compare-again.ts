@@ -11,7 +11,7 @@ import { selectBaseline } from '../../../electron/engine/rebuild/select-baseline
 import { runDirPath } from '../../../electron/engine/recovery/run/manager/read-runs.ts';
 import { requireSnapshots } from '../../../electron/engine/runbooks/system-file/rebuild/compile-rebuild.ts';
 import { restoresOf } from '../../../electron/engine/runbooks/system-file/snapshot-checks.ts';
-import { MeasuredRestore } from '../../../electron/engine/snapshots/checks/comparison/measured-restore.ts';
+import { MeasuredRestore } from '../../../electron/engine/comparison/backups/measured-restore.ts';
 import { SnapshotCatalog } from '../../../electron/engine/snapshots/store/catalog.ts';
 import { BLACKSTART } from '../../integration/command-line.ts';
 import { sourceFolder } from '../source-folder.ts';

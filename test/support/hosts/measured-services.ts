@@ -1,10 +1,10 @@
 /** Measures the services and sites of a lab host, and later compares the same host as if it had been rebuilt. */
 import type { SnapshotSettings } from '../../../electron/contract/system.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
-import { Measurement } from '../../../electron/engine/baselines/measurement.ts';
-import type { Occasion } from '../../../electron/engine/baselines/occasion.ts';
-import { compareServices } from '../../../electron/engine/baselines/services/compare.ts';
-import { compareSites } from '../../../electron/engine/baselines/sites/compare.ts';
+import { Measurement } from '../../../electron/engine/comparison/measurement.ts';
+import type { Occasion } from '../../../electron/engine/comparison/occasion.ts';
+import { compareServices } from '../../../electron/engine/comparison/services/compare.ts';
+import { compareSites } from '../../../electron/engine/comparison/sites/compare.ts';
 import { measureSystem } from '../../../electron/engine/platforms/measure-system.ts';
 import { settleServices } from '../../../electron/engine/platforms/settle-services.ts';
 import type { HostAccess } from '../../../electron/engine/snapshots/sources/host-access.ts';

@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import { describeDifference, isOpenDifference } from '../../../electron/contract/production-comparison.ts';
 import { type Clock, systemClock } from '../../../electron/engine/base/platform/clock.ts';
-import { PATIENCE } from '../../../electron/engine/baselines/settling.ts';
+import { PATIENCE } from '../../../electron/engine/comparison/settling.ts';
 import { isLongRun } from '../property-seed.ts';
 import { seededRandom } from '../record/random.ts';
 import { steppedClock } from '../stepped-clock.ts';
@@ -84,7 +84,7 @@ const SPOILERS: Record<string, Spoiler> = {
   },
 };
 
-/** By default, the tests in `test/engine/baselines/` find these losses in real folders and databases, without a host. */
+/** By default, the tests in `test/engine/comparison/` find these losses in real folders and databases, without a host. */
 const ONLY_IN_LONG_RUN = ['owner', 'setting', 'database'];
 
 /** Gives production settings that a rebuild can lose. */

@@ -1,7 +1,7 @@
 /** Lists the tables of a restored database with exact row counts and latest timestamps. Each table is scanned once. */
 import { z } from 'zod';
 import type { CountedTable } from '../../../contract/prove.ts';
-import { CREATED, isPlanned, WRITTEN } from '../../databases/core/row-dates.ts';
+import { CREATED, isPlanned, WRITTEN } from './row-dates.ts';
 import type { SqlDialect } from './sql-dialects.ts';
 
 export type RestoredQuery = (sql: string) => Promise<string>;

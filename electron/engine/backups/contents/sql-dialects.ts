@@ -1,5 +1,5 @@
 /** The SQL with which each database lists its tables and reads their timestamps. */
-import type { RowSql } from './row-sql/row-sql.ts';
+import type { RowSql } from './row-sql.ts';
 import type { ServerClient } from './server-client.ts';
 
 export interface SqlDialect {

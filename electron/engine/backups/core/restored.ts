@@ -4,7 +4,7 @@ import { FaultError } from './fault.ts';
 import type { RestoredFiles } from './restored-files.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { VeleroListing } from '../../../contract/velero.ts';
-import type { FileVersion } from '../../databases/core/measured-content.ts';
+import type { FileVersion } from './measured-content.ts';
 import type { DumpNeeds } from './dump-summary.ts';
 
 export interface ForeignKeyEnd {

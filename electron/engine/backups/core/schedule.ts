@@ -1,7 +1,7 @@
 /** Checks the available backups against a check's `schedule` (frequency) and `keeps` (retention). */
 import type { ProbeOf } from '../../../contract/check.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
-import { parseSchedule } from '../../runbooks/format/schedule.ts';
+import { parseSchedule } from './parse-schedule.ts';
 import { DAY_S, formatDuration } from '../../../contract/wording.ts';
 import { formatPeriod } from './age.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';

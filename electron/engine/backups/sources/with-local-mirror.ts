@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isFolder, listFiles } from '../../base/files/file-access.ts';
 import { copyFiles } from '../contents/copy-files.ts';
-import { runAsAccount, serverAccount, type SystemAccount } from '../contents/postgres/account.ts';
+import { runAsAccount, serverAccount, type SystemAccount } from '../contents/account.ts';
 import type { BackupContext } from '../core/context.ts';
 import { runProgram } from '../core/run-program.ts';
 import { readS3Address } from './s3/s3-address.ts';

@@ -7,7 +7,7 @@ import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { takesValue } from '../../../contract/shown-params.ts';
 import { evaluateExpression, valueTypes } from '../../runbooks/format/expression.ts';
 import { withRenamedValues, withValuesOfCalled } from '../../runbooks/system-file/shared-values.ts';
-import { fillTemplate, variablesIn } from '../../runbooks/format/template.ts';
+import { fillTemplate, variablesIn } from '../../base/shell/template.ts';
 
 export type ValuesByName = Readonly<Record<string, string>>;
 /** Returns all parameter values of a runbook, filling in those that were not given. */

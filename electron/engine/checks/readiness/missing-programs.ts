@@ -6,7 +6,7 @@ import type { MissingProgram } from '../../../contract/readiness.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { commandLinesOf, type CommandUse } from '../../runbooks/format/commands.ts';
 import { neededPrograms } from '../../runbooks/format/needed-programs.ts';
-import { fillTemplate, variablesIn } from '../../runbooks/format/template.ts';
+import { fillTemplate, variablesIn } from '../../base/shell/template.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { withToolbox } from './readiness.ts';

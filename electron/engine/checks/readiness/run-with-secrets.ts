@@ -1,6 +1,6 @@
 /** Passes secrets to check commands in temporary files, which exist only while the command runs. */
 import { writeSecretFile, type SecretFile } from '../../audit-log/credentials/secret-file.ts';
-import { secretFilesIn } from '../../runbooks/format/template.ts';
+import { secretFilesIn } from '../../base/shell/template.ts';
 import type { ToolOutcome } from '../../base/tool/tool.ts';
 import { requireSecret } from '../../backups/core/context.ts';
 import { runProgram, type ProgramRequest } from '../../backups/core/run-program.ts';

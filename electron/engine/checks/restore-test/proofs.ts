@@ -14,13 +14,13 @@ import { type BackupAccess, type RestoreTestDeps, withProofContext } from './pro
 import { removeLeftoverData } from './leftover-data.ts';
 import type { AmendedRestoreTest, VerifiedSystem } from './verified-system.ts';
 import { findRestoreTest, RESTORE_TEST_ENDED, RESTORE_TEST_STARTED, readRestoreTests } from './read-restore-tests.ts';
-import { recogniseBackup } from '../../backups/recognise/recognise.ts';
+import { recogniseBackup } from '../../detection/recognise/recognise.ts';
 import { type RestoreTestRequest, restoreCopy } from './restore-copy.ts';
-import { CountsStore, withAccepted } from '../../backups/comparison/kept-counts.ts';
-import { recordKeyUse } from '../../backups/key-trial/record-key-use.ts';
+import { CountsStore, withAccepted } from '../../comparison/previous/kept-counts.ts';
+import { recordKeyUse } from '../../restore/key-trial/record-key-use.ts';
 import { BACKUP_SECRET } from '../../backups/core/spec.ts';
 import { CHANGES_ACCEPTED } from '../readiness/accepted-changes.ts';
-import { selectForTime, withCoverage } from '../../backups/recognise/select-for-time.ts';
+import { selectForTime, withCoverage } from '../../detection/recognise/select-for-time.ts';
 import { keepListedTime } from '../../backups/names/made-at.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 

@@ -9,16 +9,16 @@ import type {
 import type { BackupContext } from '../../backups/core/context.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
 import type { BackupAccess } from './proof-context.ts';
-import { buildSpec, type SpecRequest } from '../../backups/recognise/build-spec.ts';
+import { buildSpec, type SpecRequest } from '../../detection/recognise/build-spec.ts';
 import { trackProgress } from '../../backups/core/track-progress.ts';
-import { type VerifyRequest, verifyBackup, type BackupResult } from '../../backups/verify/verify-backup.ts';
-import { findPreviousPoint } from '../../backups/verify/previous-point.ts';
-import { backupTitle } from '../../backups/restore-points/detect-content.ts';
-import { FORMATS } from '../../backups/formats/formats.ts';
+import { type VerifyRequest, verifyBackup, type BackupResult } from '../../restore/verify/verify-backup.ts';
+import { findPreviousPoint } from '../../restore/verify/previous-point.ts';
+import { backupTitle } from '../../detection/restore-points/detect-content.ts';
+import { FORMATS } from '../../detection/formats/registry.ts';
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { excuseEmptyDump } from '../../backups/contents/system-dumps.ts';
-import { withoutContent } from '../../backups/judge/node-verdict.ts';
+import { withoutContent } from '../../restore/judge/node-verdict.ts';
 
 export interface RestoreTestRequest
   extends BackupAccess, SpecRequest, Omit<VerifyRequest, 'name' | 'isCheck' | 'pattern' | 'findPrevious'> {

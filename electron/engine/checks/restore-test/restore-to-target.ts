@@ -8,45 +8,45 @@ import { listFiles } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
 import { FILES } from '../../backups/contents/content.ts';
-import { FORMATS } from '../../backups/formats/formats.ts';
-import { backupTitle } from '../../backups/restore-points/detect-content.ts';
-import { severalDatabases } from '../../backups/restore/choose-parts.ts';
+import { FORMATS } from '../../detection/formats/registry.ts';
+import { backupTitle } from '../../detection/restore-points/detect-content.ts';
+import { severalDatabases } from '../../restore/staging/choose-parts.ts';
 import {
   concludeRestore,
   type Delivery,
   explainNothingStaged,
   nothingWritten,
-} from '../../backups/restore/conclude-restore.ts';
+} from '../../restore/staging/conclude-restore.ts';
 import { tableAskedOf } from '../../backups/names/selection.ts';
-import { type Level, partOf, type RestoreTarget } from '../../backups/plan/opened-path.ts';
-import { type Plan, plan, printPlan } from '../../backups/plan/plan.ts';
-import { putInFile, putInFolder } from '../../backups/restore/put-in-place.ts';
-import { requireFreePath, UNFINISHED } from '../../backups/restore/restore-target.ts';
-import { judgeStaging, stageBackup } from '../../backups/restore/stage-backup.ts';
+import { type Level, partOf, type RestoreTarget } from '../../restore/plan/opened-path.ts';
+import { type Plan, plan, printPlan } from '../../restore/plan/plan.ts';
+import { putInFile, putInFolder } from '../../restore/staging/put-in-place.ts';
+import { requireFreePath, UNFINISHED } from '../../restore/staging/restore-target.ts';
+import { judgeStaging, stageBackup } from '../../restore/staging/stage-backup.ts';
 import {
   levelOfCopy,
   programOfTarget,
   type BackupRestoreRequest,
   type Staged,
   type StagedDatabase,
-} from '../../backups/restore/staged.ts';
+} from '../../restore/staging/staged.ts';
 import {
   canKeepOwners,
   type ServerLogin,
   type ServerRoles,
   TargetServer,
-} from '../../backups/restore/target-server.ts';
+} from '../../restore/staging/target-server.ts';
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
 import { trackProgress } from '../../backups/core/track-progress.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import { buildSpec } from '../../backups/recognise/build-spec.ts';
+import { buildSpec } from '../../detection/recognise/build-spec.ts';
 import { engineOf } from '../../databases/registry.ts';
 import type { RestoreTestRequest } from './restore-copy.ts';
 import { BY_FILE_TIME } from '../../backups/names/made-at.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';
-import { type PrintedRestore, ServerLoad } from '../../backups/restore/server-load.ts';
+import { type PrintedRestore, ServerLoad } from '../../restore/staging/server-load.ts';
 
 export interface RestoreRequest extends Pick<
   RestoreTestRequest,

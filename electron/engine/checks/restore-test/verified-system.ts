@@ -2,10 +2,10 @@
 import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
-import { Inventory } from '../../backups/consistency/inventory.ts';
-import { type JudgingContext, judgeTogether, withProblems } from '../../backups/consistency/judge-together.ts';
+import { Inventory } from '../../restore/consistency/inventory.ts';
+import { type JudgingContext, judgeTogether, withProblems } from '../../restore/consistency/judge-together.ts';
 import { hasSystemDumpName } from '../../backups/contents/system-dumps.ts';
-import { FORMATS } from '../../backups/formats/formats.ts';
+import { FORMATS } from '../../detection/formats/registry.ts';
 
 export interface AmendedRestoreTest {
   proof: BackupProof;

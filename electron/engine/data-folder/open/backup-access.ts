@@ -7,7 +7,7 @@ import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { hexOfBinaryKey } from '../../keys/verify/key-spellings.ts';
 import type { BackupAccess, KeyToTry } from '../../keys/register/backup-access.ts';
-import { missPlace, viewBackupsAt } from '../../backups/key-trial/try-key.ts';
+import { missPlace, viewBackupsAt } from '../../restore/key-trial/try-key.ts';
 import { listCanaries } from './system-canaries.ts';
 import { listSystemBackups } from './system-backups.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';

@@ -10,7 +10,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChainStep } from '../../../contract/escrow-register.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
-import { missPlace, viewBackupsAt } from '../../backups/key-trial/try-key.ts';
+import { missPlace, viewBackupsAt } from '../../restore/key-trial/try-key.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';

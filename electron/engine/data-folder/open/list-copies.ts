@@ -1,7 +1,7 @@
 /** Lists the restore points of a runbook's backups, using this laptop's keys and tools. */
 import { isAbsolute, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { type NamedBackup, recogniseNamed } from '../../backups/recognise/recognise-named.ts';
+import { type NamedBackup, recogniseNamed } from '../../detection/recognise/recognise-named.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { readOutageStatus } from '../../audit-log/service-status/outage.ts';
 import type { RunToRestore } from '../../recovery/point-selection/copy-uses.ts';
@@ -17,10 +17,10 @@ import type { BackupRestoreTests } from '../../checks/restore-test/proofs.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import { builtInsOf, type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
 import { unknown } from '../../backups/core/outcome.ts';
-import { withCoverage } from '../../backups/recognise/select-for-time.ts';
+import { withCoverage } from '../../detection/recognise/select-for-time.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
-import type { Laptop } from '../../backups/recognise/backup-locations.ts';
+import type { Laptop } from '../../detection/recognise/backup-locations.ts';
 import { watchProgress } from '../../base/tool/watch-progress.ts';
 import { readComparedPoints } from '../../recovery/point-selection/point-findings.ts';
 import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';

@@ -17,7 +17,7 @@ import {
   variablesIn,
   withoutEmptyAddress,
   withoutEmptyOptions,
-} from '../../runbooks/format/template.ts';
+} from '../../base/shell/template.ts';
 import { obtainSecret } from '../../audit-log/credentials/obtain-secret.ts';
 import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';

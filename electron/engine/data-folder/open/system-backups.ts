@@ -9,7 +9,7 @@ import type { StageRequest } from '../../../contract/stage-request.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import { checkIdOfBackup } from '../../../contract/system.ts';
 import type { BackupPlace, KeyRoute, SystemBackup } from '../../keys/register/backup-access.ts';
-import { type NamedBackup, sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { type NamedBackup, sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { type CheckSources, fillCheck, valuesFor } from './run-readiness-checks.ts';

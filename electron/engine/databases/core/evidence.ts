@@ -10,7 +10,7 @@ import {
   type MeasuredSetting,
   type MeasuredTable,
   type RowCount,
-} from './measured-content.ts';
+} from '../../backups/core/measured-content.ts';
 
 /** With this many standard errors, about one bound in 4,000 is wrong. */
 const STANDARD_ERRORS = 3.5;

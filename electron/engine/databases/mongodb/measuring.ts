@@ -18,8 +18,8 @@ import {
   type MeasuredObject,
   type MeasuredTable,
   type RowCount,
-} from '../core/measured-content.ts';
-import { datesOfValues } from '../core/row-dates.ts';
+} from '../../backups/core/measured-content.ts';
+import { datesOfValues } from '../../backups/contents/row-dates.ts';
 import type { KeyedDigest, ServerMeasurement, ServerMeasuring } from '../measuring.ts';
 import { READ_SESSION } from './connect.ts';
 

@@ -21,8 +21,8 @@ import {
   MeasuredObject,
   type MeasuredTable,
   type RowCount,
-} from '../core/measured-content.ts';
-import { DATE_VARIABLES, DateLine, datesOfGroups } from '../core/row-dates.ts';
+} from '../../backups/core/measured-content.ts';
+import { DATE_VARIABLES, DateLine, datesOfGroups } from '../../backups/contents/row-dates.ts';
 import type { KeyedDigest, ServerMeasurement, ServerMeasuring } from '../measuring.ts';
 import { HELD_BACK } from './configure.ts';
 import { READ_SESSION } from './connect.ts';

@@ -1,8 +1,8 @@
 /** Measures a PostgreSQL server. In the SQL fragments, `c` is a row of pg_class and `n` its row of pg_namespace. */
 import { shellText } from '../../../contract/quoting.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
-import { DATABASE_LIMITS } from '../core/measured-content.ts';
-import { DATE_VARIABLES } from '../core/row-dates.ts';
+import { DATABASE_LIMITS } from '../../backups/core/measured-content.ts';
+import { DATE_VARIABLES } from '../../backups/contents/row-dates.ts';
 import type { ServerMeasuring } from '../measuring.ts';
 import { READ_SESSION } from './connect.ts';
 import { POSTGRES_KEPT } from './packaged.ts';

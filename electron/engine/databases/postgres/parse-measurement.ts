@@ -21,8 +21,8 @@ import {
   type MeasuredTable,
   Privileges,
   type RowCount,
-} from '../core/measured-content.ts';
-import { DateLine, datesOfGroups } from '../core/row-dates.ts';
+} from '../../backups/core/measured-content.ts';
+import { DateLine, datesOfGroups } from '../../backups/contents/row-dates.ts';
 import type { KeyedDigest, ServerMeasurement } from '../measuring.ts';
 
 const Server = z.object({

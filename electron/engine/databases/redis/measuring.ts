@@ -1,7 +1,7 @@
 /** Measures a Redis or Valkey server. Keys that expire are left out, because no backup keeps them for long. */
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { decilesOf, endOfSecond, marksOf, sharesByTime } from '../core/evidence.ts';
-import { exactly, type MeasuredTable } from '../core/measured-content.ts';
+import { exactly, type MeasuredTable } from '../../backups/core/measured-content.ts';
 import type { KeyedDigest, ServerMeasurement, ServerMeasuring } from '../measuring.ts';
 import { REDIS_LOGIN } from './connect.ts';
 

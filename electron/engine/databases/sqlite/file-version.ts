@@ -1,5 +1,5 @@
 /** Tells a plain copy of a database file from one that `.backup` wrote. See "Database File Format", section 1.3. */
-import type { FileVersion } from '../core/measured-content.ts';
+import type { FileVersion } from '../../backups/core/measured-content.ts';
 
 export function fileVersionOf(header: Buffer): FileVersion {
   return { changes: header.readUInt32BE(24), schema: header.readUInt32BE(40), library: header.readUInt32BE(96) };

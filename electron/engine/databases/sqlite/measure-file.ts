@@ -7,7 +7,7 @@ import {
   type MeasuredObject,
   type MeasuredTable,
   type RowCount,
-} from '../core/measured-content.ts';
+} from '../../backups/core/measured-content.ts';
 import type { DatabaseFile, FileMeasuring, KeyedDigest } from '../measuring.ts';
 import { readCell, readRecords, type Tree, walkTree } from './b-tree.ts';
 import { openPages, type Pages } from './pages.ts';

@@ -2,7 +2,7 @@
  * Reads the pages of a live SQLite database without opening it, because a client would take locks and create files.
  * See "Database File Format", sections 1 and 4. Whatever is not valid raises a RangeError.
  */
-import type { FileVersion } from '../core/measured-content.ts';
+import type { FileVersion } from '../../backups/core/measured-content.ts';
 import type { DatabaseFile } from '../measuring.ts';
 import { fileVersionOf } from './file-version.ts';
 

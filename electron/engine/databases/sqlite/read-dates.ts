@@ -1,7 +1,7 @@
 /** Reads the dates of a table's latest rows from its pages. It accepts the same values as a restore test. */
 import { attempt } from '../../base/platform/attempt.ts';
-import type { MeasuredTable } from '../core/measured-content.ts';
-import { datesOfValues, isTimeName, selectDateColumn } from '../core/row-dates.ts';
+import type { MeasuredTable } from '../../backups/core/measured-content.ts';
+import { datesOfValues, isTimeName, selectDateColumn } from '../../backups/contents/row-dates.ts';
 import { parseRecord, readCell, type Tree } from './b-tree.ts';
 import type { Pages } from './pages.ts';
 

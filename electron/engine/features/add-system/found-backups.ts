@@ -8,10 +8,10 @@ import { type BackupSource, ownTables, type RecognisedBackup, unitsOf, locationO
 import type { Runbook } from '../../../contract/runbook.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
-import { FORMATS, isFileRepository } from '../../backups/formats/formats.ts';
+import { FORMATS, isFileRepository } from '../../detection/formats/registry.ts';
 import { parseTypedPath } from '../../base/files/typed-path.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
-import { matchDatabase } from '../../baselines/databases/match-dump.ts';
+import { matchDatabase } from '../../comparison/databases/match-dump.ts';
 import { listKnownBackups } from '../coverage/known-backups.ts';
 import { checkIdOfBackup } from '../../../contract/system.ts';
 import {
@@ -37,7 +37,7 @@ import type { ProductionImages } from '../../backups/servers/production-image.ts
 import type { Production } from '../system-plan/match-contents.ts';
 import { awaitsRehearsal, awaitsUnsealKeys, findUsableContents, isSound } from './usable-contents.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
-import { sampledIn } from '../../baselines/files/measure-backup.ts';
+import { sampledIn } from '../../comparison/files/measure-backup.ts';
 import { type RehearsedPart, ROTATED_FROM_BYTES, type Rotation, SharedReads } from '../../backups/core/shared-reads.ts';
 import { readSharedPassphrase, sharedCredentialOf } from './known-passphrases.ts';
 import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';

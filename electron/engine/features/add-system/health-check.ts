@@ -17,7 +17,7 @@ import { proposeTemplateCheck } from './propose-template.ts';
 import { listBaselineGaps } from '../../platforms/measure-system.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 import { offerWithImports } from '../system-plan/offer-imports.ts';
 import { listSettledRestores } from '../system-plan/plan-added.ts';
 

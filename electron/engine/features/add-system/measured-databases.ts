@@ -1,7 +1,7 @@
 /** Declares the databases that a server in a cluster was measured to have, so that a role without exec keeps them. */
 import type { SnapshotSettings } from '../../../contract/system.ts';
-import type { MeasuredProduction } from '../../baselines/baseline.ts';
-import { findUndeclared } from '../../snapshots/checks/comparison/undeclared-databases.ts';
+import type { MeasuredProduction } from '../../comparison/baseline.ts';
+import { findUndeclared } from '../../snapshots/checks/unrestored/undeclared-databases.ts';
 import { withDeclaredDatabases, type DeclaredDatabases } from '../../snapshots/store/declared-databases.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 

@@ -1,5 +1,5 @@
 /** Unlocks the backup of a lost server, selects its restore point, and starts it. */
-import { requireOneBackup, requireOneSeries } from '../../backups/recognise/require-one.ts';
+import { requireOneBackup, requireOneSeries } from '../../detection/recognise/require-one.ts';
 import { report } from './report-progress.ts';
 import { type RunningCopy, startServerCopy } from '../lost-server/server-copy.ts';
 import type { BackupSource } from '../../../contract/prove.ts';

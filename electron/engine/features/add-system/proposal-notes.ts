@@ -13,7 +13,7 @@ import { describeSharedSource } from '../../snapshots/checks/judge-shared-source
 import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
 import { lostServerOf } from '../../../contract/lost-server.ts';
 import { jobsOf } from '../../platforms/jobs/paused-state.ts';
-import { excludeRulesOf } from '../../snapshots/checks/comparison/exclude-rules.ts';
+import { excludeRulesOf } from '../../snapshots/checks/unrestored/exclude-rules.ts';
 
 const UNKNOWN_DATA =
   'No data was found. The system is not Ready until you name its data folders in its settings, or state that it needs no backups.';

@@ -9,7 +9,7 @@ import { hasSecret } from '../../backups/sources/repository/login-text.ts';
 import { jobsOf } from '../../platforms/jobs/paused-state.ts';
 import { sshAddressOf } from '../../platforms/jobs/repositories.ts';
 import { isLoopback } from '../../runbooks/system-file/site-of.ts';
-import { excludeRulesOf } from '../../snapshots/checks/comparison/exclude-rules.ts';
+import { excludeRulesOf } from '../../snapshots/checks/unrestored/exclude-rules.ts';
 import { isInside } from '../../snapshots/sources/host-files.ts';
 import type { JobRepository, Reading } from '../../snapshots/store/source.ts';
 

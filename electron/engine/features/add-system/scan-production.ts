@@ -21,7 +21,7 @@ import { targetOfContext } from './cluster-targets.ts';
 import type { SourceRequest, ServerCopy } from '../../snapshots/sources/source-request.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { measureProduction } from '../refresh/record-baseline.ts';
-import type { MeasuredProduction } from '../../baselines/baseline.ts';
+import type { MeasuredProduction } from '../../comparison/baseline.ts';
 import { report } from './report-progress.ts';
 import type { ExampleTemplate } from '../system-plan/adopt/read-example.ts';
 import { readRequestedExample } from './propose-template.ts';

@@ -1,6 +1,6 @@
 /** Words the proposal's notes about the files in a selected backup that no system of the server brings back. */
 import { findCoverageProbe } from '../../checks/readiness/related-checks.ts';
-import { findUnrestoredFiles } from '../../snapshots/checks/comparison/find-unrestored-files.ts';
+import { findUnrestoredFiles } from '../../snapshots/checks/unrestored/find-unrestored-files.ts';
 import type { LinkedSystem } from '../../snapshots/links/link-systems.ts';
 import { isSameHost } from '../../snapshots/links/provides.ts';
 import { describeFolders } from '../../snapshots/store/unrestored-files.ts';

@@ -5,7 +5,7 @@ import type { BackupProof } from '../../../contract/prove.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import { STILL_SEALED } from '../../../contract/vault.ts';
 import { NEEDS_VELERO } from '../../../contract/velero.ts';
-import { BY_MAIN_FILES } from '../../backups/judge/judge-main-files.ts';
+import { BY_MAIN_FILES } from '../../restore/judge/judge-main-files.ts';
 import type { BackupContents } from '../system-plan/backup-contents.ts';
 
 /** The search has found no fault in the listing and the samples, and the rehearsal reads the rest. */

@@ -20,7 +20,7 @@ import { raiseRotation } from '../../data-folder/open/raise-rotation.ts';
 import { databaseOf } from '../../databases/registry.ts';
 import { prepareDataTime } from './date-restored-data.ts';
 import { setParameterDefault } from '../editing/edit-system.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 
 export interface IncidentClosing {
   id: string;

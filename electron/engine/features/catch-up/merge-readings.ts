@@ -1,10 +1,10 @@
 /** The copy of a backup shows files, accounts and packages. What only production could show comes from earlier. No side effects. */
 import { NO_LINKS } from '../../../contract/links.ts';
 import type { Deployment, Snapshot, Workload } from '../../../contract/snapshot.ts';
-import { type ListedPath, unpackListing } from '../../baselines/host/disk-listing.ts';
+import { type ListedPath, unpackListing } from '../../comparison/host/disk-listing.ts';
 import { isInside } from '../../snapshots/sources/host-files.ts';
-import type { MeasuredServer, UnitState } from '../../baselines/host/measured.ts';
-import type { Measurement } from '../../baselines/measurement.ts';
+import type { MeasuredServer, UnitState } from '../../comparison/host/measured.ts';
+import type { Measurement } from '../../comparison/measurement.ts';
 import type { OpenedSnapshot, Reading } from '../../snapshots/store/source.ts';
 
 const idsOf = (items: readonly { id: string }[]): string[] => items.map(({ id }) => id).toSorted();

@@ -3,10 +3,10 @@ import { posix } from 'node:path';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { type FileList, filesWithPrefix, findFile, selectNames } from '../../backups/core/file-list.ts';
 import type { RestoredFile } from '../../backups/core/restored-files.ts';
-import type { ListedPath } from '../../baselines/host/disk-listing.ts';
+import type { ListedPath } from '../../comparison/host/disk-listing.ts';
 import { pathMatcher } from '../../platforms/server/name-patterns.ts';
 import { NOT_NEEDED, OWN_PATHS } from '../../platforms/server/not-restored.ts';
-import { findUnrestoredFiles } from '../../snapshots/checks/comparison/find-unrestored-files.ts';
+import { findUnrestoredFiles } from '../../snapshots/checks/unrestored/find-unrestored-files.ts';
 import { isInside } from '../../snapshots/sources/host-files.ts';
 
 export interface BackupListing {

@@ -4,7 +4,7 @@
  */
 import { posix } from 'node:path';
 import type { Snapshot } from '../../../contract/snapshot.ts';
-import type { ListedPath } from '../../baselines/host/disk-listing.ts';
+import type { ListedPath } from '../../comparison/host/disk-listing.ts';
 import { parseStatus } from '../../platforms/server/dpkg/database.ts';
 import { ancestorsOf } from '../../platforms/server/read/disk-classes.ts';
 import { isInside } from '../../snapshots/sources/host-files.ts';

@@ -27,9 +27,9 @@ import {
   type KnownCheck,
 } from './known-backups.ts';
 import { readLocalContent, type LocalContent, type Members } from './match-files.ts';
-import { ENGINES, FORMATS } from '../../backups/formats/formats.ts';
+import { ENGINES, FORMATS } from '../../detection/formats/registry.ts';
 import { FILES } from '../../backups/contents/content.ts';
-import type { RestoredQuestions } from '../../backups/open/open-backup.ts';
+import type { RestoredQuestions } from '../../restore/open/open-backup.ts';
 
 export interface CoverEvidence {
   backups: KnownBackup[];

@@ -5,7 +5,7 @@ import type { SandboxChoice } from '../../../contract/sandbox-choice.ts';
 import type { TargetOf } from '../../../contract/system.ts';
 import { entriesOfSystem, type OwnEntry, RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 import { bootsOwnSoftware } from '../../runbooks/system-file/platforms/models.ts';
 import { ResolvedTargets, wrapForTarget } from '../../runbooks/system-file/resolved-targets.ts';
 import { toArgv } from '../../base/shell/placed-command.ts';

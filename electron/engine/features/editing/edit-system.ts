@@ -34,7 +34,7 @@ import { formatLinkSpeed, LINK_SPEED_HINT, parseLinkSpeed } from '../../../contr
 import { withStandardForms } from '../../base/files/validate.ts';
 import { entriesAt, listAt, textAt } from '../../base/files/foreign-yaml.ts';
 import { moveSshPorts } from '../../runbooks/system-file/ssh-ports.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 
 export const invalid = (message: string, hint = 'Correct the value and try again.'): EngineError =>
   new EngineError('usage', message, { hint });

@@ -8,7 +8,7 @@ import { toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import type { System } from '../../runbooks/system-file/system.ts';
 import { isEncrypted } from '../system-plan/plan-backup.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 
 const DATABASES = ['postgres', 'mysql', 'sqlite'] as const;
 

@@ -11,8 +11,8 @@ import {
 } from '../../../contract/health-checks.ts';
 import type { ProductionHealth } from '../../../contract/health-results.ts';
 import { iso } from '../../../contract/wording.ts';
-import { listServedZones } from '../../baselines/host/served-zones.ts';
-import type { MeasuredSite } from '../../baselines/sites/measured.ts';
+import { listServedZones } from '../../comparison/host/served-zones.ts';
+import type { MeasuredSite } from '../../comparison/sites/measured.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findOwnAddress } from '../../health/client-address.ts';
 import { digestOfCheck } from '../../health/check-digest.ts';

@@ -3,7 +3,7 @@ import { type ClientCheck, isSafeOnProduction, listClientChecks } from '../../..
 import type { HealthRow } from '../../../contract/health-results.ts';
 import { isLostAddress } from '../../../contract/lost-server.ts';
 import { iso } from '../../../contract/wording.ts';
-import { BaselineStore } from '../../baselines/store.ts';
+import { BaselineStore } from '../../comparison/store.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';

@@ -6,7 +6,7 @@ import type { KitGap } from '../../../contract/kit.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { toSentence } from '../../../contract/wording.ts';
-import type { NamedBackup } from '../../backups/recognise/recognise-named.ts';
+import type { NamedBackup } from '../../detection/recognise/recognise-named.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { isWrittenInKit } from '../../base/files/kit-place.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';

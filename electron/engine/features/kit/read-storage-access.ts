@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { toSentence } from '../../../contract/wording.ts';
 import { KIT_ENTRY, readFromKit } from '../../backups/core/credential-lookup.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
-import type { NamedBackup } from '../../backups/recognise/recognise-named.ts';
+import type { NamedBackup } from '../../detection/recognise/recognise-named.ts';
 import { findKnownHost, knownHostName } from '../../backups/sources/remote/known-hosts.ts';
 import { findRcloneConfig, formatRemotes, readRemotes } from '../../backups/sources/remote/rclone-config.ts';
 import { findSftpKey, ownKnownHosts, readSftpAddress } from '../../backups/sources/remote/remote-address.ts';

@@ -4,7 +4,7 @@ import { basename, dirname, join, sep } from 'node:path';
 import { nullIfRefused } from '../../../contract/errors.ts';
 import type { PackedRunbooks } from '../../../contract/kit.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { type NamedBackup, sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { type NamedBackup, sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';

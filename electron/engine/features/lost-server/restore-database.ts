@@ -1,12 +1,12 @@
 /** Restores one database into the copy of a lost server, with the reader and the actions of a rebuild. */
 import { EngineError } from '../../../contract/errors.ts';
-import { directTarget } from '../../backups/commands/load-commands.ts';
+import { directTarget } from '../../databases/load-commands.ts';
 import type { ServerClient } from '../../backups/contents/server-client.ts';
-import { databaseContentOf } from '../../backups/formats/database-contents.ts';
-import { prepareDatabase } from '../../backups/restore/prepare-database.ts';
-import { PlanRunner, type PlanTarget } from '../../backups/restore/run-plan.ts';
-import type { BackupRestoreRequest } from '../../backups/restore/staged.ts';
-import { ServerRefused } from '../../backups/restore/target-server.ts';
+import { databaseContentOf } from '../../detection/formats/database-contents.ts';
+import { prepareDatabase } from '../../restore/staging/prepare-database.ts';
+import { PlanRunner, type PlanTarget } from '../../restore/staging/run-plan.ts';
+import type { BackupRestoreRequest } from '../../restore/staging/staged.ts';
+import { ServerRefused } from '../../restore/staging/target-server.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { planLoad } from '../../databases/plan-load.ts';
 import type { EngineWithServer } from '../../databases/registry.ts';

@@ -1,6 +1,6 @@
 /** Starts a backup of a server's root in a sandbox, so that the readers of production can scan it. */
 import { posix } from 'node:path';
-import { listAbsentMounts } from '../../backups/parts/absent-mounts.ts';
+import { listAbsentMounts } from '../../detection/parts/absent-mounts.ts';
 import { call } from './call.ts';
 import type { LoadedDatabase, ServerCopy } from '../../snapshots/sources/source-request.ts';
 import { listLargeOwners, type RootRequest, type RestoredRoot, restoreRoot } from './restore-root.ts';

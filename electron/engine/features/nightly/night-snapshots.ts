@@ -11,7 +11,7 @@ import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { findSuspicion } from '../../../contract/suspicion.ts';
 import { unknown } from '../../backups/core/outcome.ts';
-import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { pruneSnapshots } from '../refresh/keep-snapshots.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { listSettledRebuilds } from '../../recovery/incident/carried-findings.ts';
@@ -42,9 +42,9 @@ import { awaitsSandbox } from '../../checks/readiness/sandbox-restores.ts';
 import { loadsInRehearsal } from '../system-plan/sandbox-target.ts';
 import { prerequisiteOf } from '../../../contract/prerequisites.ts';
 import { measureSteps } from '../../recovery/run/rules/rehearsed-times.ts';
-import { sampledIn } from '../../baselines/files/measure-backup.ts';
-import { BaselineStore } from '../../baselines/store.ts';
-import { filesOfBaselines } from '../../snapshots/checks/comparison/restore-measurement.ts';
+import { sampledIn } from '../../comparison/files/measure-backup.ts';
+import { BaselineStore } from '../../comparison/store.ts';
+import { filesOfBaselines } from '../../comparison/backups/restore-measurement.ts';
 
 const NOT_EXAMINED = 'The system was not refreshed, checked or rehearsed.';
 

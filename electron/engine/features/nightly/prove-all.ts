@@ -29,7 +29,7 @@ import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import { HEALTH_CHECK } from '../../../contract/application.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { listNightlyApplications, type NightlyApplication, rehearseUnattended } from './rehearse-unattended.ts';
-import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { warn, unknown } from '../../backups/core/outcome.ts';
 import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../../contract/comparison.ts';
 import {

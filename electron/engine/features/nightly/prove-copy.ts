@@ -8,9 +8,9 @@ import type { BackupProof, DatedRestorePoint } from '../../../contract/prove.ts'
 import type { RestoreTestRequest } from '../../checks/restore-test/proofs.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets, fillCheck, valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
-import { SQLITE } from '../../backups/formats/sqlite/dialect.ts';
-import { isRecognisedByContent, sourcesOf } from '../../backups/recognise/recognise-named.ts';
-import { FORMATS } from '../../backups/formats/formats.ts';
+import { SQLITE } from '../../databases/sqlite/file/dialect.ts';
+import { isRecognisedByContent, sourcesOf } from '../../detection/recognise/recognise-named.ts';
+import { FORMATS } from '../../detection/formats/registry.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
@@ -19,9 +19,9 @@ import { concernsSystem, scopeOf, sharedScopeOf } from '../../backups/core/resto
 import { hostsOfSystem, SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { type HostStay, isSameHost } from '../../backups/names/host-stays.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
-import { BaselineStore } from '../../baselines/store.ts';
+import { BaselineStore } from '../../comparison/store.ts';
 import { findCoverageProbe } from '../../checks/readiness/related-checks.ts';
-import { BackupComparer, type Observer } from '../../snapshots/checks/comparison/backup-comparer.ts';
+import { BackupComparer, type Observer } from '../../snapshots/checks/backup-comparer.ts';
 import { coversBackup, findOwnBackup, type OwnBackup, backupsOf, listOwnEntries } from './own-backups.ts';
 import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
 

@@ -1,6 +1,6 @@
 /** Implements `prove --all --dry-run`, which locates each backup, tests its key and reads production's settings. */
 import { describeError } from '../../../contract/errors.ts';
-import { isRecognisedByContent, NO_SOURCE, sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { isRecognisedByContent, NO_SOURCE, sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { recogniseOwnBackup } from '../../data-folder/open/list-copies.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';

@@ -2,10 +2,10 @@
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { locationOf } from '../../../contract/prove.ts';
 import type { SharedReads } from '../../backups/core/shared-reads.ts';
-import { isFileRepository } from '../../backups/formats/formats.ts';
-import { readCopy } from '../../backups/read/read-copy.ts';
-import { buildSpec } from '../../backups/recognise/build-spec.ts';
-import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { isFileRepository } from '../../detection/formats/registry.ts';
+import { readCopy } from '../../restore/read/read-copy.ts';
+import { buildSpec } from '../../detection/recognise/build-spec.ts';
+import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
 import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';

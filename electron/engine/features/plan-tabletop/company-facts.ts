@@ -1,6 +1,6 @@
 /** Collects facts about the organisation for use in scenario templates. Built-in examples are excluded. */
 import { isComplete } from '../../../contract/recovery-time.ts';
-import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { z } from 'zod';
 import { isKnownGap } from '../../../contract/after-action.ts';
 import { DEMO_ID } from '../../../contract/demo.ts';

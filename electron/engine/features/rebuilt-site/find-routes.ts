@@ -3,8 +3,8 @@ import { SANDBOX_ADDRESS } from '../../../contract/application.ts';
 import { mainCheckOf } from '../../../contract/health-checks.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
-import { firstSite, type MeasuredSites } from '../../baselines/sites/measured.ts';
-import { BaselineStore } from '../../baselines/store.ts';
+import { firstSite, type MeasuredSites } from '../../comparison/sites/measured.ts';
+import { BaselineStore } from '../../comparison/store.ts';
 import { endpointOf } from '../../rebuild/health-tasks.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 

@@ -4,8 +4,8 @@
  */
 import { dirname } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
-import { valuesFilledInto } from '../../runbooks/format/template.ts';
+import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
+import { valuesFilledInto } from '../../base/shell/template.ts';
 import { KIT_PATHS, secretPath, storageSecretPath } from '../../runbooks/kit/kit-layout.ts';
 import { decrypt, type Procedure } from '../../script-writer/procedure.ts';
 import { hasVariable, KIT, quoteAll } from '../../script-writer/shell-syntax.ts';

@@ -6,9 +6,9 @@ import type { BackupSource } from '../../../contract/prove.ts';
 import type { Backup } from '../../../contract/system.ts';
 import { TAR_WITH_ATTRIBUTES } from '../../base/files/attribute-rules.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { repositoryOf } from '../../backups/formats/formats.ts';
-import { hasPassword } from '../../backups/recognise/describe-backup.ts';
-import type { Level } from '../../backups/plan/opened-path.ts';
+import { repositoryOf } from '../../detection/formats/registry.ts';
+import { hasPassword } from '../../detection/recognise/describe-backup.ts';
+import type { Level } from '../../restore/plan/opened-path.ts';
 import {
   type LastLevel,
   type OpenLevel,
@@ -16,13 +16,13 @@ import {
   unpack,
   unpackOnly,
   unpacksToFile,
-} from '../../backups/plan/plan-open.ts';
+} from '../../restore/plan/plan-open.ts';
 import { awsCommand, rcloneTarget, sshArguments } from '../../backups/commands/fetch-commands.ts';
 import { hasAgeIdentity } from '../../backups/commands/layer-commands.ts';
 import type { StockCommand } from '../../backups/commands/stock-command.ts';
 import { storeOf } from '../../runbooks/kit/kit-layout.ts';
 import { isDataFolder } from '../system-plan/offer-parts.ts';
-import { listPhysicalBackups, replayLog, unpackPhysicalBackup } from '../../backups/plan/physical-backups.ts';
+import { listPhysicalBackups, replayLog, unpackPhysicalBackup } from '../../restore/plan/physical-backups.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { ManualStaging } from '../../databases/core/manual-staging.ts';
 import { type BackupShape, findTestedShape, guessShape } from '../../script-writer/backup-shape.ts';

@@ -6,7 +6,7 @@ import type { ManualStaging } from '../../databases/core/manual-staging.ts';
 import { compileRestore } from '../../runbooks/system-file/compile-restore.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import type { StepAction } from '../../../contract/step.ts';
-import { valuesFilledInto } from '../../runbooks/format/template.ts';
+import { valuesFilledInto } from '../../base/shell/template.ts';
 import { CREATED } from '../../../contract/run/created-roles.ts';
 import { ActionValues } from '../../script-writer/action-values.ts';
 import { mountClaim } from '../../platforms/kubernetes/script/claim-pods.ts';

@@ -5,21 +5,21 @@ import type { StageRequest } from '../../../contract/stage-request.ts';
 import type { WrittenStepOf } from '../../../contract/written-step.ts';
 import { FILES } from '../../backups/contents/content.ts';
 import { hasSystemDumpName } from '../../backups/contents/system-dumps.ts';
-import { ENGINES, FORMATS } from '../../backups/formats/formats.ts';
+import { ENGINES, FORMATS } from '../../detection/formats/registry.ts';
 import { matchesPath } from '../../backups/names/selection.ts';
-import type { Level } from '../../backups/plan/opened-path.ts';
+import type { Level } from '../../restore/plan/opened-path.ts';
 import type { PrintedInput } from '../../backups/commands/stock-command.ts';
 import { manualStagingOf } from '../../databases/plan-load.ts';
 import { isDataFolder, patternOfPart, toOnly } from '../system-plan/offer-parts.ts';
-import { DATA_DIRECTORY_NOTE, dumpDatabase, manualDumpCommand } from '../../backups/plan/physical-backups.ts';
-import { type OpenLevel, unpacksToFile } from '../../backups/plan/plan-open.ts';
+import { DATA_DIRECTORY_NOTE, dumpDatabase, manualDumpCommand } from '../../restore/plan/physical-backups.ts';
+import { type OpenLevel, unpacksToFile } from '../../restore/plan/plan-open.ts';
 import { defineRestore, type Restore } from './restore-function.ts';
 import { levelOfName } from '../../script-writer/backup-shape.ts';
 import { BackupOpener } from './open-backup.ts';
 import type { Procedure } from '../../script-writer/procedure.ts';
 import { isPattern, quote, quotePattern, showWord, variable } from '../../script-writer/shell-syntax.ts';
 import { NoPrintedCommand, type StepList } from '../../script-writer/printed-step.ts';
-import { guardRoot } from '../../snapshots/checks/comparison/guard-root.ts';
+import { guardRoot } from '../../snapshots/checks/guard-root.ts';
 import { restoredTargetOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 
 /** The file or folder that the stage script reads. */

@@ -6,7 +6,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { Step } from '../../../contract/runbook.ts';
 import { actionsOf, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import { joinWithAnd, toSentence } from '../../../contract/wording.ts';
-import { valuesFilledInto } from '../../runbooks/format/template.ts';
+import { valuesFilledInto } from '../../base/shell/template.ts';
 import { TargetError } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { dryRunClaimPods } from '../../platforms/kubernetes/script/claim-pods.ts';
 import { addVeleroRestore } from '../../platforms/kubernetes/script/velero-steps.ts';

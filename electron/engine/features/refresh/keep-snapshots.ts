@@ -1,6 +1,6 @@
 /** Records which snapshot a person has reviewed, and removes those that no backup needs. */
 import { withDiskErrors } from '../../base/files/durable-file.ts';
-import { listBaselines } from '../../baselines/catalog.ts';
+import { listBaselines } from '../../comparison/catalog.ts';
 import { findUnneededSnapshots, removeSnapshots } from '../../snapshots/store/retention.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { actorOf, type SnapshotFolder } from './take-snapshot.ts';

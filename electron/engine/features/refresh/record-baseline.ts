@@ -2,9 +2,9 @@
 import { hash, randomBytes } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { iso } from '../../../contract/wording.ts';
-import type { Baseline, MeasuredProduction } from '../../baselines/baseline.ts';
-import { findUnneededBaselines, listBaselines } from '../../baselines/catalog.ts';
-import { BaselineStore } from '../../baselines/store.ts';
+import type { Baseline, MeasuredProduction } from '../../comparison/baseline.ts';
+import { findUnneededBaselines, listBaselines } from '../../comparison/catalog.ts';
+import { BaselineStore } from '../../comparison/store.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { measureOnlySites, measureSystem } from '../../platforms/measure-system.ts';
 import { platformOf } from '../../platforms/registry.ts';

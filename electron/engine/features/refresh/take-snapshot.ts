@@ -16,7 +16,7 @@ import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { type CopyProgress, stageSnapshot } from '../../snapshots/store/write-snapshot.ts';
 import type { StartTimes } from '../../snapshots/store/upgrades.ts';
 import type { EarlyImages } from '../../snapshots/store/early-images.ts';
-import type { MeasuredProduction } from '../../baselines/baseline.ts';
+import type { MeasuredProduction } from '../../comparison/baseline.ts';
 import { recordBaseline } from './record-baseline.ts';
 import { sightingsOf } from '../../snapshots/store/host-history.ts';
 import { withStoppedProxies } from '../../platforms/links/stopped-proxies.ts';

@@ -13,7 +13,7 @@ import { openSource } from '../../platforms/open-source.ts';
 import { prepareReadOnlyAccess } from '../../platforms/read-only-access.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { withField } from '../../runbooks/authoring/extend-text.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import type { HostAccess, SourceFolder } from '../../snapshots/sources/host-access.ts';
 import { needsNoKey, type ReadOnlyKey } from '../../snapshots/sources/read-only-key.ts';

@@ -13,7 +13,7 @@ import {
   type SandboxNamespace,
   startSandboxNamespace,
 } from '../../platforms/kubernetes/rebuild/sandbox-namespace.ts';
-import { fillTemplate } from '../../runbooks/format/template.ts';
+import { fillTemplate } from '../../base/shell/template.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { namespaceSpecOf, readGraph, rebuildsNamespace, type SelectedSystem } from './select-systems.ts';

@@ -6,7 +6,7 @@ import { TARGET_OPTION } from '../../../contract/ssh-place.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { scheduleRemovalOnKill } from '../../base/tool/remove-when-killed.ts';
-import { measuredUrls } from '../../baselines/measured-urls.ts';
+import { measuredUrls } from '../../comparison/measured-urls.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { hasRecoveredSystem, hasStartedServices } from '../../recovery/incident/admit-run.ts';
 import type { RunState } from '../../recovery/run/state/state.ts';

@@ -3,8 +3,8 @@ import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { BackupHistory, NightlyRunState } from '../../../contract/system-view.ts';
 import { DAY_MS, HOUR_MS, iso } from '../../../contract/wording.ts';
-import type { CountedCopy } from '../../backups/comparison/counts.ts';
-import { findRowsOfCopy } from '../../backups/comparison/rows-of-copy.ts';
+import type { CountedCopy } from '../../comparison/previous/counts.ts';
+import { findRowsOfCopy } from '../../comparison/previous/rows-of-copy.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
 import {

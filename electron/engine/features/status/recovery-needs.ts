@@ -7,7 +7,7 @@ import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import type { Backup } from '../../../contract/system.ts';
 import { findStorage, type Mount } from '../../base/files/mount-table.ts';
 import type { LocatedBackup } from '../../keys/register/key-on-backup.ts';
-import { variablesIn } from '../../runbooks/format/template.ts';
+import { variablesIn } from '../../base/shell/template.ts';
 import { listSitesOfSystem, siteOfBackup } from '../../runbooks/system-file/site-of.ts';
 import type { EscrowedKey } from './escrow-facts.ts';
 import type { FilledRunbook } from './filled-runbook.ts';

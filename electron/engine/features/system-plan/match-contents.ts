@@ -3,19 +3,19 @@ import { type ComparisonRow, isOpenDifference } from '../../../contract/producti
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
-import type { MeasuredProduction } from '../../baselines/baseline.ts';
-import { compareMeasurements } from '../../baselines/compare.ts';
-import { measureBackupDatabase } from '../../baselines/databases/measure-backup.ts';
-import type { MeasuredDatabases } from '../../baselines/databases/measured.ts';
-import { type FolderCandidate, locateFolder } from '../../baselines/files/locate.ts';
-import { measureBackupFiles } from '../../baselines/files/measure-backup.ts';
-import { type Measurement, NOTHING_MEASURED } from '../../baselines/measurement.ts';
+import type { MeasuredProduction } from '../../comparison/baseline.ts';
+import { compareMeasurements } from '../../comparison/compare.ts';
+import { measureBackupDatabase } from '../../comparison/databases/measure-backup.ts';
+import type { MeasuredDatabases } from '../../comparison/databases/measured.ts';
+import { type FolderCandidate, locateFolder } from '../../comparison/files/locate.ts';
+import { measureBackupFiles } from '../../comparison/files/measure-backup.ts';
+import { type Measurement, NOTHING_MEASURED } from '../../comparison/measurement.ts';
 import { engineOfFormat } from '../../databases/registry.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { periodOf } from '../../snapshots/checks/comparison/backup-period.ts';
-import { backupOccasion } from '../../snapshots/checks/comparison/compare-backups.ts';
-import { tablesOf } from '../../baselines/databases/match-dump.ts';
-import { fileNameOf } from '../../baselines/files/paths.ts';
+import { periodOf } from '../../comparison/backups/backup-period.ts';
+import { backupOccasion } from '../../comparison/backups/compare-backups.ts';
+import { tablesOf } from '../../comparison/databases/match-dump.ts';
+import { fileNameOf } from '../../comparison/files/paths.ts';
 
 export interface Production {
   deployment: Deployment;

@@ -9,7 +9,7 @@ import { type DatabaseId, ADDRESSING } from '../../../contract/databases.ts';
 import { FILES } from '../../backups/contents/content.ts';
 import { hasSystemDumpName, hasOnlySystemData } from '../../backups/contents/system-dumps.ts';
 import { backupName, isDated, withoutDates, withoutTags, withoutVersions } from '../../backups/names/series.ts';
-import { FORMATS } from '../../backups/formats/formats.ts';
+import { FORMATS } from '../../detection/formats/registry.ts';
 import { engineOfFormat } from '../../databases/registry.ts';
 import { toWritablePattern } from '../../base/files/writable-text.ts';
 import { matchesPath } from '../../backups/names/selection.ts';

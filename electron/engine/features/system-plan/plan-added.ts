@@ -51,7 +51,7 @@ import { hasAdoptedChecks } from './adopt/adopt-health-checks.ts';
 import { adoptExample } from './adopt/adopt-example.ts';
 import type { Fit } from './adopt/fit-template.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 
 export interface AddedSystemRequest {
   system: string;

@@ -4,8 +4,8 @@ import { isVerified } from '../../../contract/nightly.ts';
 import { unitsOf, locationOf } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { checkIdOfBackup, Backup } from '../../../contract/system.ts';
-import { FORMATS } from '../../backups/formats/formats.ts';
-import { hasPassword } from '../../backups/recognise/describe-backup.ts';
+import { FORMATS } from '../../detection/formats/registry.ts';
+import { hasPassword } from '../../detection/recognise/describe-backup.ts';
 import { BACKUP_SECRET } from '../../backups/core/spec.ts';
 import { toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
@@ -17,7 +17,7 @@ import type { SystemPlan } from './system-plan.ts';
 import type { TriedBackup } from './try-checks.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 import { flattenTree, type RestoreTestNode } from '../../../contract/proof-tree.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 
 export interface PlannedBackup extends TriedBackup {
   /** The backup's name in the system file. */

@@ -5,7 +5,7 @@ import { findSecrets } from '../../runbooks/authoring/find-secrets.ts';
 import type { KnownBackup } from '../../runbooks/authoring/known-backup.ts';
 import { type Author, formatBlock, shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { type PlannedStep, SystemPlan } from './system-plan.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 
 const tidy = (answer: string): string => shorten(answer.replace(/[\p{Cc}\p{Cf}]/gu, ' '), 1000) || '…';
 const byHand = (sentence: string) => ({ kind: 'manual', confirm: escapeTemplate(sentence) }) as const;

@@ -16,18 +16,18 @@ import { ADDRESSING } from '../../../contract/databases.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { FILES } from '../../backups/contents/content.ts';
 import { backupName } from '../../backups/names/series.ts';
-import { FORMATS, repositoryOf } from '../../backups/formats/formats.ts';
+import { FORMATS, repositoryOf } from '../../detection/formats/registry.ts';
 import { asProse, asTitle, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { engineOf, engineOfKind } from '../../databases/registry.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
-import { printOpening } from '../../backups/plan/plan.ts';
+import { printOpening } from '../../restore/plan/plan.ts';
 import { isDataFolder, listIn, offerParts } from './offer-parts.ts';
 import { backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
 import type { SystemPlan } from './system-plan.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 
 export type ChosenPart = SystemPart & PartAnswer;
 

@@ -17,7 +17,7 @@ import type { PlannedStep } from './system-plan.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { planImports, type PlannedRestore } from './plan-imports.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 
 export interface RebuildRequest {
   deployment: Deployment;

@@ -17,7 +17,7 @@ import { parseTypedDuration } from '../../../contract/typed-duration.ts';
 import { formatBlock } from '../../runbooks/authoring/runbook-text.ts';
 import { THIS_LAPTOP } from '../../runbooks/system-file/resolved-targets.ts';
 import type { PlannedRunbook, PlannedStep, SystemPlan } from './system-plan.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 
 const TO_FINISH =
   'Add `targets: { rto: 1h, rpo: 24h }`, the steps that start your application, and who to notify. Then delete this line.';

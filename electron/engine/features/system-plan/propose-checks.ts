@@ -7,7 +7,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { describeCheck, type ProposedCheck } from '../../../contract/proposed-check.ts';
 import { unitsOf, type BackupProof, type CountedTable, ownTables } from '../../../contract/prove.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
-import { FORMATS } from '../../backups/formats/formats.ts';
+import { FORMATS } from '../../detection/formats/registry.ts';
 import { isTransientTable } from '../../backups/names/transient-data.ts';
 import { withoutDates } from '../../backups/names/series.ts';
 import { isWritable } from '../../base/files/writable-text.ts';

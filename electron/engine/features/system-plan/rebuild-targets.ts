@@ -5,7 +5,7 @@ import type { SecretSpec } from '../../../contract/front-matter.ts';
 import type { DatabaseServer, DataItem, Deployment } from '../../../contract/snapshot.ts';
 import type { Target } from '../../../contract/system.ts';
 import { type DatabaseLogin, SERVER_PRODUCTS } from '../../../contract/databases.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 import { serverOf, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { proposeLogins } from './propose-login.ts';
 import { loginOf, type OutsideSettings, sshAddressOf } from '../../../contract/outside-server.ts';

@@ -14,7 +14,7 @@ import type { SystemFile } from '../../../contract/system.ts';
 import type { RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withEntries, withList, withMap, withTopField } from '../../runbooks/authoring/extend-text.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 import { parseOutline } from '../../runbooks/format/outline.ts';
 import { authOf } from '../../runbooks/system-file/health-check-token.ts';
 import { CONFIRM_DATA } from '../../runbooks/system-file/rebuild/listed-steps.ts';

@@ -7,7 +7,7 @@ import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import type { SystemRemoval } from '../../../contract/system-settings.ts';
 import { renameWithRetry, withDiskErrors } from '../../base/files/durable-file.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
-import { baselinesFolder, listBaselines } from '../../baselines/catalog.ts';
+import { baselinesFolder, listBaselines } from '../../comparison/catalog.ts';
 import { listSystems } from '../../data-folder/open/find-system.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { dependenciesInUse } from '../../data-folder/open/system-dependencies.ts';

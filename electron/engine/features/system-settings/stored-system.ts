@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
-import { BaselineStore } from '../../baselines/store.ts';
+import { BaselineStore } from '../../comparison/store.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';

@@ -7,8 +7,8 @@ import {
   type LocatedCopy,
   readLocatedCopies,
   saveLocatedCopies,
-} from '../../backups/recognise/backup-locations.ts';
-import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
+} from '../../detection/recognise/backup-locations.ts';
+import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { findMoved } from '../../base/files/find-moved.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';

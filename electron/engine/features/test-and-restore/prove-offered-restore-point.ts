@@ -12,8 +12,8 @@ import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.
 import { backupsOf, type OwnBackup } from '../nightly/own-backups.ts';
 import { proveCopy } from '../nightly/prove-copy.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
-import { selectableLocationsOf } from '../../backups/recognise/backup-locations.ts';
-import type { NamedBackup } from '../../backups/recognise/recognise-named.ts';
+import { selectableLocationsOf } from '../../detection/recognise/backup-locations.ts';
+import type { NamedBackup } from '../../detection/recognise/recognise-named.ts';
 import { laptopOf, recogniseOwnBackup } from '../../data-folder/open/list-copies.ts';
 import type { CopyToTest } from '../../../contract/restore-timeline.ts';
 import type { BackupEngine } from '../../../contract/check.ts';

@@ -3,7 +3,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { RestorePointSearch } from '../../../contract/nightly.ts';
 import type { BackupProof, BackupSource, CountedTable, RecognisedBackup } from '../../../contract/prove.ts';
 import { judgeAge } from '../../backups/core/age.ts';
-import type { Inventory } from '../../backups/consistency/inventory.ts';
+import type { Inventory } from '../../restore/consistency/inventory.ts';
 import type { VerifiedSystem } from '../../checks/restore-test/verified-system.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';

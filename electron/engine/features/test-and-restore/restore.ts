@@ -5,7 +5,7 @@ import { BackupRestore } from '../../../contract/restore.ts';
 import { chooseRestorePoint } from '../../checks/restore-test/proofs.ts';
 import { checkTarget, type RestoreRequest, restoreToTarget } from '../../checks/restore-test/restore-to-target.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { describeNearest } from '../../backups/recognise/select-for-time.ts';
+import { describeNearest } from '../../detection/recognise/select-for-time.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import { warnOfSuspicion } from './warn-of-suspicion.ts';
 

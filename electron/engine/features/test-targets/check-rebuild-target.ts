@@ -12,7 +12,7 @@ import { toolEnvironment } from '../../base/tool/environment.ts';
 import { withToolbox } from '../../checks/readiness/readiness.ts';
 import { runWithSecrets } from '../../checks/readiness/run-with-secrets.ts';
 import { paramsOfScope, runbookFolder } from '../../recovery/run/manager/start.ts';
-import { fillTemplate } from '../../runbooks/format/template.ts';
+import { fillTemplate } from '../../base/shell/template.ts';
 import { withExposedParams } from '../../recovery/prepare/open-values.ts';
 import { toArgv } from '../../base/shell/placed-command.ts';
 import { requireSnapshots } from '../../runbooks/system-file/rebuild/compile-rebuild.ts';

@@ -3,13 +3,13 @@ import { z } from 'zod';
 import type { TargetFinding } from '../../../contract/place-tests.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
-import { POSTGRES_CLIENT } from '../../backups/contents/postgres/postgres-client.ts';
-import type { Counts, DatabaseCounts } from '../../backups/comparison/counts.ts';
-import { CountsStore, isTrusted } from '../../backups/comparison/kept-counts.ts';
+import { POSTGRES_CLIENT } from '../../databases/postgres/server/postgres-client.ts';
+import type { Counts, DatabaseCounts } from '../../comparison/previous/counts.ts';
+import { CountsStore, isTrusted } from '../../comparison/previous/kept-counts.ts';
 import { isTable } from '../../backups/names/selection.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
-import { locateBackup } from '../../snapshots/checks/comparison/record-unrestored-files.ts';
+import { locateBackup } from '../../snapshots/checks/unrestored/record-unrestored-files.ts';
 import type { RunOnTarget } from './place-access.ts';
 
 interface Laptop {

@@ -8,7 +8,7 @@ import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { toArgv } from '../../base/shell/placed-command.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { wrapForTarget } from '../../runbooks/system-file/resolved-targets.ts';
-import { fillAroundSecretFiles, fillTemplate, withoutEmptyOptions } from '../../runbooks/format/template.ts';
+import { fillAroundSecretFiles, fillTemplate, withoutEmptyOptions } from '../../base/shell/template.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';

@@ -11,7 +11,7 @@ import { RESTORE_TEST_STARTED } from '../../checks/restore-test/read-restore-tes
 import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
 import { readUntestedNights } from '../nightly/untested-nights.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { fillLastingValues, isUrl } from '../status/filled-runbook.ts';
 import { coversBackup, type OwnBackup } from '../nightly/own-backups.ts';
 import { AUTOMATED } from './testers.ts';

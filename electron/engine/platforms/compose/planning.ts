@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { StandardStep } from '../../../contract/listed-step.ts';
 import type { ComposeProject } from '../../../contract/snapshot.ts';
 import type { PlatformPlanning, TargetPlan } from '../platform.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 import type { Target } from '../../../contract/system.ts';
 
 export const COMPOSE_PLANNING: PlatformPlanning<ComposeProject> = {

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { StandardStep } from '../../../contract/listed-step.ts';
 import type { DatabaseServer, DataItem, Deployment, KubernetesNamespace } from '../../../contract/snapshot.ts';
 import type { PlatformPlanning } from '../platform.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 import { engineOfServer } from '../../databases/registry.ts';
 
 export const KUBERNETES_PLANNING: PlatformPlanning<KubernetesNamespace> = {

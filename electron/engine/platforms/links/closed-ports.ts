@@ -3,7 +3,7 @@
 import { needsOf, type Need } from '../../../contract/links.ts';
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
-import { different } from '../../baselines/rows.ts';
+import { different } from '../../comparison/rows.ts';
 import { portOfUrl } from '../../snapshots/links/proxy-ports.ts';
 import { parseNeighbours, isRunning } from './neighbours.ts';
 

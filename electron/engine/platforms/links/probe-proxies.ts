@@ -3,8 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { createNeed, type Need, type ProxiedUrl } from '../../../contract/links.ts';
 import { TLS_PORTS } from '../../../contract/snapshot.ts';
-import { findPageFault } from '../../baselines/sites/compare-pages.ts';
-import { isServed, type MeasuredSite } from '../../baselines/sites/measured.ts';
+import { findPageFault } from '../../comparison/sites/compare-pages.ts';
+import { isServed, type MeasuredSite } from '../../comparison/sites/measured.ts';
 import { measureSites } from '../../snapshots/sources/measure/sites/measure-sites.ts';
 import { proxiedSite, requestSite, type SiteRequest } from '../../snapshots/sources/measure/sites/request-site.ts';
 import type { ProductionHost } from '../../snapshots/sources/production-host.ts';

@@ -4,7 +4,7 @@ import type { ProductionHost } from '../../snapshots/sources/production-host.ts'
 import { findPackages } from '../systemd/read/packages.ts';
 import { parseListeners, type Port } from '../systemd/read/sockets.ts';
 import { kindOfUnit, listUnits, type Unit } from '../systemd/read/units.ts';
-import { ROOT_HINT } from '../../baselines/root-hint.ts';
+import { ROOT_HINT } from '../../comparison/root-hint.ts';
 
 export interface ListedContainer {
   id: string;

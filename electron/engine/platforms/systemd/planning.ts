@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { DataItem, HostJobs, SystemdServices, WholeServer } from '../../../contract/snapshot.ts';
 import type { PlatformPlanning } from '../platform.ts';
-import { escapeTemplate } from '../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 
 export const SYSTEMD_PLANNING: PlatformPlanning<SystemdServices | HostJobs | WholeServer> = {
   // The files of a service belong to its accounts, so they cannot be installed before those exist.

@@ -5,7 +5,7 @@ import type { RunbookSnapshot, RunSnapshot } from '../../../contract/run/snapsho
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { evaluateExpression, valueTypes } from '../../runbooks/format/expression.ts';
 import { passedTemplates } from '../../runbooks/system-file/passed-templates.ts';
-import { fillTemplate } from '../../runbooks/format/template.ts';
+import { fillTemplate } from '../../base/shell/template.ts';
 import { type CopyValue, findCopyValues, soleValueIn } from './copy-values.ts';
 
 type Values = Readonly<Record<string, string>>;

@@ -3,7 +3,7 @@ import type { CheckBlock } from '../../../contract/check.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
-import type { NamedBackup } from '../../backups/recognise/recognise-named.ts';
+import type { NamedBackup } from '../../detection/recognise/recognise-named.ts';
 import { checkIdOfBackup } from '../../../contract/system.ts';
 
 type BackupCheck = Extract<CheckBlock, { kind: 'backup' }>;

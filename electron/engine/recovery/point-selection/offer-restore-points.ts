@@ -11,18 +11,18 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
 import { dateBackup, nameWithDate } from '../../backups/names/made-at.ts';
-import { gaveNoCopy, type NamedBackup, sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { gaveNoCopy, type NamedBackup, sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { withoutEmptyLimits } from '../../runbooks/format/empty-limits.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
-import { fillTemplate, valuesFilledInto, variablesIn } from '../../runbooks/format/template.ts';
+import { fillTemplate, valuesFilledInto, variablesIn } from '../../base/shell/template.ts';
 import { type CopyUse, listCopyUses, type RunToRestore } from './copy-uses.ts';
 import { indexMarks, isFaulty, matchesRestorePoint, isProof, type RestoreTestMark, timeOfMark } from './proof-marks.ts';
 import { hasWalArchive, RECOVERY_TIME } from '../../../contract/point-in-time.ts';
-import { describeCoverage, describeUncovered } from '../../backups/contents/postgres-files/covered-ranges.ts';
-import { latestTimeOf, selectForTime, type TimeLimit } from '../../backups/recognise/select-for-time.ts';
+import { describeCoverage, describeUncovered } from '../../databases/postgres/replay/covered-ranges.ts';
+import { latestTimeOf, selectForTime, type TimeLimit } from '../../detection/recognise/select-for-time.ts';
 import { namesBackup, parseRestoreLimit } from '../../../contract/restore-limit.ts';
-import { earliestLimit, limitOfValue, readTimeLimit } from '../../backups/restore/for-step/time-limit.ts';
+import { earliestLimit, limitOfValue, readTimeLimit } from '../../restore/step/time-limit.ts';
 import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { Suspicions } from './spread-suspicion.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
@@ -38,7 +38,7 @@ import {
   locationsOf,
   nameAtLocation,
   selectableLocationsOf,
-} from '../../backups/recognise/backup-locations.ts';
+} from '../../detection/recognise/backup-locations.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { mergeFindings } from '../../../contract/findings.ts';
 import { type ComparedPoint, findingsOfTest } from './point-findings.ts';

@@ -2,7 +2,7 @@
 import { findAlarm, howToAccept } from '../../../contract/comparison.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
-import { nameOfCopy } from '../../backups/comparison/identify-backup.ts';
+import { nameOfCopy } from '../../comparison/previous/identify-backup.ts';
 import { isProof, type RestoreTestMark, SAME_TIME_MS, timeOfMark } from './proof-marks.ts';
 
 export type Episode = Omit<Suspicion, 'system' | 'backup'>;

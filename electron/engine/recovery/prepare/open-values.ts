@@ -11,7 +11,7 @@ import type { Target, SystemFile } from '../../../contract/system.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
 import { databaseOf } from '../../databases/registry.ts';
-import { valuesFilledInto } from '../../runbooks/format/template.ts';
+import { valuesFilledInto } from '../../base/shell/template.ts';
 import { deriveChecks, TARGET_CHECK_PREFIX } from '../../runbooks/system-file/derived-checks.ts';
 import { addClaimDryRuns } from '../../platforms/kubernetes/steps/claim-dry-runs.ts';
 import { addressCapture, listOutsideDatabases } from '../../runbooks/system-file/cluster/outside-databases.ts';

@@ -23,8 +23,8 @@ import { describeNodeOutcome, flattenTree, partDisplayName } from '../../../cont
 import { formatCompared } from '../../../contract/comparison.ts';
 import { describeRead, factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import { describeLeftOut } from '../../../contract/comparison.ts';
-import { describeRecovery } from '../../backups/contents/postgres-files/recovery-target.ts';
-import { formatCount } from '../../backups/comparison/change.ts';
+import { describeRecovery } from '../../databases/postgres/replay/recovery-target.ts';
+import { formatCount } from '../../comparison/previous/change.ts';
 import { RESULT_WORDS } from '../../../contract/results.ts';
 
 /** Maximum rows for checks and tables combined, so that the report fits on one page. */

@@ -5,7 +5,7 @@ import { escapeInvisible } from '../../../contract/escape-invisible.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { BlockType } from '../../../contract/runbook.ts';
 import { Id } from '../../../contract/scalars.ts';
-import { escapeTemplate } from '../format/template.ts';
+import { escapeTemplate } from '../../base/shell/template.ts';
 
 export { escapeMarkdown, formatFence };
 

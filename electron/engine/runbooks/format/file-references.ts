@@ -5,7 +5,7 @@ import type { StepBlock } from '../../../contract/step.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { withoutQuotingMarks } from '../../../contract/quoting.ts';
 import { shownParams } from '../../../contract/shown-params.ts';
-import { valuesFilledInto } from './template.ts';
+import { valuesFilledInto } from '../../base/shell/template.ts';
 
 const OWN_FOLDER = '{{runbook_dir}}/';
 const PATH_FIELD = /^(?:at|path|sums|file|glob|cwd|template_file|people|attach|cert|key|ca|chain)$/u;

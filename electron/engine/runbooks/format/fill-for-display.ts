@@ -1,7 +1,7 @@
 /** Renders a template for display. Placeholders without a value are left unchanged. */
 import { quoteValue } from '../../../contract/quoting.ts';
 import { withColumnNames } from './table-rows.ts';
-import { withoutEmptyAddress } from './template.ts';
+import { withoutEmptyAddress } from '../../base/shell/template.ts';
 
 export interface DisplayVariables {
   values: Readonly<Record<string, string>>;

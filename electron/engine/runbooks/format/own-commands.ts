@@ -9,7 +9,7 @@ import { commandLinesOf, type StepCommandLine } from './commands.ts';
 import { isReadOnly } from './drafts/read-only-commands.ts';
 import { isRunResource, redirectsRehearsal } from './rules/rehearsal-rules.ts';
 import { rowsOf } from './table-rows.ts';
-import { valuesFilledInto, variablesIn } from './template.ts';
+import { valuesFilledInto, variablesIn } from '../../base/shell/template.ts';
 
 type Params = Readonly<Record<string, Param>>;
 

@@ -20,7 +20,7 @@ import { resolveInKit, kitRoot } from '../../base/files/kit-place.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { orderBackups } from '../../base/files/order-backups.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { fillTemplate, variablesIn } from './template.ts';
+import { fillTemplate, variablesIn } from '../../base/shell/template.ts';
 import { withRenamedValues } from '../system-file/shared-values.ts';
 import { shownParams } from '../../../contract/shown-params.ts';
 import { defaultsOf, followHost } from '../system-file/health-check-address.ts';

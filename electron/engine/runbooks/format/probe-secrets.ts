@@ -3,7 +3,7 @@ import type { Probe } from '../../../contract/check.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
-import { secretFilesIn } from './template.ts';
+import { secretFilesIn } from '../../base/shell/template.ts';
 
 /**
  * Only the declarations tell whether a key has a passphrase, and whether `credentials` names a secret or a profile.

@@ -11,7 +11,7 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { DEMO_ID } from '../../../contract/demo.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { resolveParams } from '../format/params.ts';
-import { fillTemplate } from '../format/template.ts';
+import { fillTemplate } from '../../base/shell/template.ts';
 import { toRunbookPath, findContactsFile, resolveInKit, pathExists, kitRoot } from '../../base/files/kit-place.ts';
 import { withoutQuotingMarks } from '../../../contract/quoting.ts';
 import { neededPrograms } from '../format/needed-programs.ts';

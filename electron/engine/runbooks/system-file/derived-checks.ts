@@ -17,7 +17,7 @@ import { FOLDER_PROGRAMS } from '../../databases/folder/load.ts';
 import type { ResolvedTarget } from './targets/target-behaviour.ts';
 import { describePlace, machineOf, wrapForTarget, ResolvedTargets } from './resolved-targets.ts';
 import { deriveSnapshotChecks } from './snapshot-checks.ts';
-import { variablesIn } from '../format/template.ts';
+import { variablesIn } from '../../base/shell/template.ts';
 import { listForms, purposeOfVerb } from '../../../contract/team-scripts.ts';
 
 /** A target's check id is this prefix followed by the target name. */

@@ -14,7 +14,7 @@ import type { FieldPath } from '../../base/files/lint-finding.ts';
 import type { SystemFault } from './system.ts';
 import { THIS_LAPTOP } from './resolved-targets.ts';
 import { isDataTarget } from './isolation-args.ts';
-import { BUILT_IN_VARIABLES } from '../format/template.ts';
+import { BUILT_IN_VARIABLES } from '../../base/shell/template.ts';
 import { wordsOf } from './health-check-address.ts';
 import { runsOnce } from './health-check.ts';
 import { authOf } from './health-check-token.ts';

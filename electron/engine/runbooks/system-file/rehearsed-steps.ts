@@ -8,7 +8,7 @@ import { compileCheck, compileStep } from './compile.ts';
 import { isHealthCheckStep, NoHealthCheckTarget } from './health-check.ts';
 import { compileApplicationCheck } from './application-steps.ts';
 import type { System } from './system.ts';
-import { valuesFilledInto } from '../format/template.ts';
+import { valuesFilledInto } from '../../base/shell/template.ts';
 import type { PlatformSteps } from './platforms/platform-steps.ts';
 
 export const OF_CHECK_ALONE = /^(?:id|title|severity|expires|remedy|suspects|needs_alive|covers|target)$/u;

@@ -6,7 +6,7 @@ import { SharedFront } from '../../../contract/system.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import type { System } from './system.ts';
 import { takesValue } from '../../../contract/shown-params.ts';
-import { valuesFilledInto } from '../format/template.ts';
+import { valuesFilledInto } from '../../base/shell/template.ts';
 import { modelOf } from './platforms/models.ts';
 
 /** These fields are merged with the system's entries. Any other field in the runbook overrides the system's. */

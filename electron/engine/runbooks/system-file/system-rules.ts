@@ -5,7 +5,7 @@ import { checkIdOfBackup, type Backup, type Target, type SystemFile } from '../.
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { paramValueProblem } from '../format/params.ts';
-import { BUILT_IN_VARIABLES, parseTemplate, valuesFilledInto } from '../format/template.ts';
+import { BUILT_IN_VARIABLES, parseTemplate, valuesFilledInto } from '../../base/shell/template.ts';
 import { kindOf, allowedParentsOf } from './targets/behaviour-of.ts';
 import type { SystemFault } from './system.ts';
 import { parentNameOf } from './targets/parent-name.ts';

@@ -5,8 +5,8 @@
 import { chmodSync, readFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
-import { SOCKET_PORT } from '../../backups/contents/postgres/server.ts';
-import { SqlSession } from '../../backups/contents/postgres/sql-session.ts';
+import { SOCKET_PORT } from '../../databases/postgres/server/server.ts';
+import { SqlSession } from '../../databases/postgres/server/sql-session.ts';
 import { listenOn, readBytes } from './sockets.ts';
 import { logInAsRoot } from './mysql-login.ts';
 import type { IsolationSpec, RestoredDatabase } from './isolation-spec.ts';

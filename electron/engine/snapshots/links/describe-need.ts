@@ -2,7 +2,7 @@
 
 import { isOfJob, type Need, type OutsideRoute, formatHostPort, isStore } from '../../../contract/links.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
-import { ROOT_HINT } from '../../baselines/root-hint.ts';
+import { ROOT_HINT } from '../../comparison/root-hint.ts';
 
 const MAX_NAMES = 6;
 

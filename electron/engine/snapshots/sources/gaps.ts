@@ -2,7 +2,7 @@
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { SnapshotGap } from '../../../contract/snapshot.ts';
 import type { Unreadable } from './host-files.ts';
-import { ROOT_HINT } from '../../baselines/root-hint.ts';
+import { ROOT_HINT } from '../../comparison/root-hint.ts';
 
 const MAX_GAPS = 100;
 const ORDER = ['fail', 'unknown', 'warn'];

@@ -23,7 +23,7 @@ import { z } from 'zod';
 import { BackupProof } from '../../../../electron/contract/prove.ts';
 import { BackupRestore } from '../../../../electron/contract/restore.ts';
 import { listFiles, namesInFolder } from '../../../../electron/engine/base/files/file-access.ts';
-import { ENGINES } from '../../../../electron/engine/backups/formats/formats.ts';
+import { ENGINES } from '../../../../electron/engine/detection/formats/registry.ts';
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';
 import { openFilesIn } from '../../../support/open-files.ts';
 import { backUpWithRestic, ITEMS, PASSPHRASE, runIn, type Sample } from './sample.ts';

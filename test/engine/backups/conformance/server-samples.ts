@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, chownSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runAsAccount, serverAccount } from '../../../../electron/engine/backups/contents/postgres/account.ts';
-import { requirePostgres } from '../../../../electron/engine/backups/contents/postgres/scratch-postgres.ts';
+import { runAsAccount, serverAccount } from '../../../../electron/engine/backups/contents/account.ts';
+import { requirePostgres } from '../../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
 import { type MariaDbSource, startMariaDbSource } from '../../../support/mariadb.ts';
 import { makeBench } from '../../../support/probe.ts';
 import { LAMPS_SQL, type Sample } from './sample.ts';

@@ -9,7 +9,7 @@ import { pack } from 'tar-stream';
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ZipFile } from 'yazl';
 import { z } from 'zod';
-import { findPostgresForDump } from '../../../../electron/engine/backups/contents/postgres/find-postgres.ts';
+import { findPostgresForDump } from '../../../../electron/engine/databases/postgres/server/find-postgres.ts';
 import { withToolbox } from '../../../../electron/engine/checks/readiness/readiness.ts';
 import { addServer, type AddServerRequest } from '../../../../electron/engine/backups/servers/add-server.ts';
 import type { AddedServer } from '../../../../electron/engine/backups/servers/added-servers.ts';

@@ -5,7 +5,7 @@ import { hash } from 'node:crypto';
 import { mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { copyDataFolder } from '../../../../electron/engine/backups/contents/postgres-files/copy-data-folder.ts';
+import { copyDataFolder } from '../../../../electron/engine/databases/postgres/replay/copy-data-folder.ts';
 import type { OpenedContent } from '../../../../electron/engine/backups/core/context.ts';
 import type { ProductionImage } from '../../../../electron/engine/backups/servers/production-image.ts';
 import type { ProbeContext } from '../../../../electron/engine/checks/readiness/probe.ts';

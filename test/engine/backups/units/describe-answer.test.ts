@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeAnswer } from '../../../../electron/engine/backups/open/describe-answer.ts';
+import { describeAnswer } from '../../../../electron/engine/restore/open/describe-answer.ts';
 
 it.each([
   ['SELECT count(*) FROM staff', '7', true],

@@ -3,13 +3,13 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { afterAll, describe, expect, it } from 'vitest';
-import { readManifest } from '../../../../electron/engine/backups/applications/read-manifest.ts';
-import { Inventory } from '../../../../electron/engine/backups/consistency/inventory.ts';
-import { InventoryTaker } from '../../../../electron/engine/backups/consistency/inventory-taker.ts';
-import { findMissingFiles } from '../../../../electron/engine/backups/consistency/missing-files.ts';
+import { readManifest } from '../../../../electron/engine/detection/applications/read-manifest.ts';
+import { Inventory } from '../../../../electron/engine/restore/consistency/inventory.ts';
+import { InventoryTaker } from '../../../../electron/engine/restore/consistency/inventory-taker.ts';
+import { findMissingFiles } from '../../../../electron/engine/restore/consistency/missing-files.ts';
 import { startScratchServer } from '../../../../electron/engine/backups/contents/scratch-server.ts';
 import { requireAnswer, runProgram } from '../../../../electron/engine/backups/core/run-program.ts';
-import { FORMATS } from '../../../../electron/engine/backups/formats/formats.ts';
+import { FORMATS } from '../../../../electron/engine/detection/formats/registry.ts';
 import { makeBench } from '../../../support/probe.ts';
 import { queryOf } from '../../../support/sqlite-query.ts';
 

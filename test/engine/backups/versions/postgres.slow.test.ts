@@ -4,13 +4,13 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { withAddedServers } from '../../../../electron/engine/backups/contents/postgres/find-postgres.ts';
+import { withAddedServers } from '../../../../electron/engine/databases/postgres/server/find-postgres.ts';
 import {
   type ScratchPostgres,
   startScratchPostgres,
-} from '../../../../electron/engine/backups/contents/postgres/scratch-postgres.ts';
-import type { DumpItems } from '../../../../electron/engine/backups/formats/postgres-dump/dump-item.ts';
-import { openDump, openOrFail } from '../../../../electron/engine/backups/formats/postgres-dump/open-dump.ts';
+} from '../../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import type { DumpItems } from '../../../../electron/engine/databases/postgres/dump/dump-item.ts';
+import { openDump, openOrFail } from '../../../../electron/engine/databases/postgres/dump/open-dump.ts';
 import { pinnedBuilds } from '../../../../electron/engine/backups/servers/pinned-builds.ts';
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';
 import { DOWNLOAD_MS } from '../../../support/conda-programs.ts';

@@ -4,7 +4,7 @@ import { chmodSync, chownSync, existsSync, mkdirSync, mkdtempSync, rmSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { serverAccount, runAsAccount } from '../../../../electron/engine/backups/contents/postgres/account.ts';
+import { serverAccount, runAsAccount } from '../../../../electron/engine/backups/contents/account.ts';
 import {
   createPrivateTemporaryFolder,
   removeLeftoverFolders,

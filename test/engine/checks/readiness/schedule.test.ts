@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judgeAge } from '../../../../electron/engine/backups/core/age.ts';
-import { parseSchedule } from '../../../../electron/engine/runbooks/format/schedule.ts';
+import { parseSchedule } from '../../../../electron/engine/backups/core/parse-schedule.ts';
 import { judgeBackupSchedule } from '../../../../electron/engine/backups/core/schedule.ts';
 
 const HOUR = 3_600;

@@ -20,7 +20,7 @@ import {
   podTemplate,
   readCaptured,
 } from '../../platforms/kubernetes/read/captured-namespace.ts';
-import type { MeasuredService } from '../../../../electron/engine/baselines/services/measured.ts';
+import type { MeasuredService } from '../../../../electron/engine/comparison/services/measured.ts';
 
 useCheapScryptStandIn();
 

@@ -4,7 +4,7 @@ import { serverReading } from '../../../support/server-reading.ts';
 import { sampleFile, sampleReading } from '../../../support/snapshots.ts';
 import { createNeed, needsOf } from '../../../../electron/contract/links.ts';
 import { WHOLE_SERVER, findOwners } from '../../../../electron/engine/platforms/server/server-item.ts';
-import { findUnrestoredFiles } from '../../../../electron/engine/snapshots/checks/comparison/find-unrestored-files.ts';
+import { findUnrestoredFiles } from '../../../../electron/engine/snapshots/checks/unrestored/find-unrestored-files.ts';
 import { linksWith } from '../../../../electron/engine/platforms/links/merge-needs.ts';
 import { linkSystems } from '../../../../electron/engine/snapshots/links/link-systems.ts';
 import { withOutsideAddresses } from '../../../../electron/engine/platforms/links/outside-addresses.ts';

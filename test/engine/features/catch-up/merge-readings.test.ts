@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ListedPath } from '../../../../electron/engine/baselines/host/disk-listing.ts';
+import type { ListedPath } from '../../../../electron/engine/comparison/host/disk-listing.ts';
 import { hasSameFiles } from '../../../../electron/engine/features/catch-up/merge-readings.ts';
 
 const PROGRAM: ListedPath = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ListedPath } from '../../../../electron/engine/baselines/host/disk-listing.ts';
+import type { ListedPath } from '../../../../electron/engine/comparison/host/disk-listing.ts';
 import { findNewerFiles } from '../../../../electron/engine/features/catch-up/newer-files.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
 import { serverReading } from '../../../support/server-reading.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ListedPath as BackupPath } from '../../../../electron/engine/backups/transfer/file-listing.ts';
-import type { ListedPath } from '../../../../electron/engine/baselines/host/disk-listing.ts';
+import type { ListedPath } from '../../../../electron/engine/comparison/host/disk-listing.ts';
 import {
   listDeleted,
   listForeign,

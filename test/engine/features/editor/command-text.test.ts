@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { compileCommand, describeCommand } from '../../../../electron/engine/runbooks/authoring/draft/command-text.ts';
-import { fillTemplate } from '../../../../electron/engine/runbooks/format/template.ts';
+import { fillTemplate } from '../../../../electron/engine/base/shell/template.ts';
 
 const compile = (text: string): string[] =>
   compileCommand(text, { isKnown: (name) => name === 'region', addBlank: (label) => label.replaceAll(' ', '_') });

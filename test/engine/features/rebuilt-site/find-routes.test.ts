@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { MeasuredSite } from '../../../../electron/engine/baselines/sites/measured.ts';
+import type { MeasuredSite } from '../../../../electron/engine/comparison/sites/measured.ts';
 import { routesOfBaseline } from '../../../../electron/engine/features/rebuilt-site/find-routes.ts';
 
 const SITE: MeasuredSite = {

@@ -14,7 +14,7 @@ import { STATE_OF_READINESS } from '../../../../electron/engine/features/status/
 import { runView } from '../../../support/run-view.ts';
 import { REBUILT, RESTORED } from '../../../support/system-row.ts';
 import type { ComparisonRow, ComparisonSummary } from '../../../../electron/contract/production-comparison.ts';
-import { different, notCompared } from '../../../../electron/engine/baselines/rows.ts';
+import { different, notCompared } from '../../../../electron/engine/comparison/rows.ts';
 import { withAcceptances } from '../../../../electron/engine/findings/acceptances.ts';
 import { needsRepeating } from '../../../../electron/engine/features/nightly/repeat-rehearsal.ts';
 import { judgeUnloaded, withDatabaseLoss } from '../../../../electron/engine/features/status/judge-dependencies.ts';

@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it } from 'vitest';
-import { SQLITE } from '../../../../electron/engine/backups/formats/sqlite/dialect.ts';
+import { SQLITE } from '../../../../electron/engine/databases/sqlite/file/dialect.ts';
 import {
   isInDatabase,
   sampleDatabase,

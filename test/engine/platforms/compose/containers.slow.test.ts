@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { shellCommand } from '../../../../electron/contract/quoting.ts';
 import { SystemFile } from '../../../../electron/contract/system.ts';
-import { fillArgs } from '../../../../electron/engine/backups/commands/load-commands.ts';
+import { fillArgs } from '../../../../electron/engine/databases/load-commands.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { COMPOSE_PLATFORM } from '../../../../electron/engine/platforms/compose/platform.ts';
 import type { ComposeSettings } from '../../../../electron/engine/platforms/compose/read/assemble.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { compareJob } from '../../../../electron/engine/baselines/services/compare-job.ts';
-import { missingService } from '../../../../electron/engine/baselines/services/judge-state.ts';
-import type { MeasuredService } from '../../../../electron/engine/baselines/services/measured.ts';
+import { compareJob } from '../../../../electron/engine/comparison/services/compare-job.ts';
+import { missingService } from '../../../../electron/engine/comparison/services/judge-state.ts';
+import type { MeasuredService } from '../../../../electron/engine/comparison/services/measured.ts';
 import { parseCrontab, withoutPauses, withPauses } from '../../../../electron/engine/platforms/jobs/crontab.ts';
 import { withoutCredentials } from '../../../../electron/engine/base/secrets/without-credentials.ts';
 import { describeCronTimes } from '../../../../electron/engine/platforms/jobs/read/describe-schedule.ts';

@@ -7,7 +7,7 @@ import { JobHost } from '../../../../electron/engine/platforms/jobs/read/job-hos
 import { repositoriesOf } from '../../../../electron/engine/platforms/jobs/read/read-jobs.ts';
 import { ScriptWalk } from '../../../../electron/engine/platforms/jobs/read/script-walk.ts';
 import { JOBS_SUBJECT } from '../../../../electron/engine/platforms/jobs/read/subject.ts';
-import { parseExcludeRules } from '../../../../electron/engine/snapshots/checks/comparison/exclude-rules.ts';
+import { parseExcludeRules } from '../../../../electron/engine/snapshots/checks/unrestored/exclude-rules.ts';
 import { ProductionHost } from '../../../../electron/engine/snapshots/sources/production-host.ts';
 import { ROOT } from '../../../../scripts/places.mjs';
 import { sampleReading } from '../../../support/snapshots.ts';

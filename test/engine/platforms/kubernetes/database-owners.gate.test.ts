@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import type { Deployment } from '../../../../electron/contract/snapshot.ts';
 import { actionsOf, stageRequestOf } from '../../../../electron/contract/step.ts';
-import { NOTHING_MEASURED } from '../../../../electron/engine/baselines/measurement.ts';
+import { NOTHING_MEASURED } from '../../../../electron/engine/comparison/measurement.ts';
 import { databaseItem } from '../../../../electron/engine/databases/core/database-reading.ts';
 import { proposeOwners } from '../../../../electron/engine/features/add-system/database-owners.ts';
 import { mapHostsOfNamespace } from '../../../../electron/engine/features/start-incident/moved-hosts.ts';

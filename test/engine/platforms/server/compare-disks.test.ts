@@ -3,8 +3,8 @@ import {
   compareDisks,
   type Deviation,
   findLinksAcrossFolders,
-} from '../../../../electron/engine/baselines/host/compare-disks.ts';
-import type { ListedPath } from '../../../../electron/engine/baselines/host/disk-listing.ts';
+} from '../../../../electron/engine/comparison/host/compare-disks.ts';
+import type { ListedPath } from '../../../../electron/engine/comparison/host/disk-listing.ts';
 
 const LISTED_AT = 1_800_000_000;
 const FILE = { type: 'f', uid: 0, gid: 0, mode: '644', size: 9, modified: 1, inode: '', capabilities: '', package: '' };

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { compareReachability } from '../../../../electron/engine/baselines/host/compare-reachability.ts';
-import type { MeasuredServer } from '../../../../electron/engine/baselines/host/measured.ts';
+import { compareReachability } from '../../../../electron/engine/comparison/host/compare-reachability.ts';
+import type { MeasuredServer } from '../../../../electron/engine/comparison/host/measured.ts';
 import { compareServer } from '../../../../electron/engine/platforms/server/measure/compare-server.ts';
 import { parseFirewall } from '../../../../electron/engine/platforms/server/measure/parse-firewall.ts';
 import { parsePorts } from '../../../../electron/engine/platforms/server/measure/read-state.ts';

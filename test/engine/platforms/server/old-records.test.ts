@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { listServedZones } from '../../../../electron/engine/baselines/host/served-zones.ts';
-import { MeasuredServer } from '../../../../electron/engine/baselines/host/measured.ts';
+import { listServedZones } from '../../../../electron/engine/comparison/host/served-zones.ts';
+import { MeasuredServer } from '../../../../electron/engine/comparison/host/measured.ts';
 import { parseZones, toServedZones } from '../../../../electron/engine/platforms/server/site/dns/read-zones.ts';
 import { isCorrectable, judgeServers } from '../../../../electron/engine/platforms/server/site/dns/search-servers.ts';
 import type { AddressMap } from '../../../../electron/engine/rebuild/addresses.ts';

@@ -10,12 +10,12 @@ import { z } from 'zod';
 import { shellText } from '../../../../electron/contract/quoting.ts';
 import { splitMembers } from '../../../../electron/engine/backups/formats/tar/tar-members.ts';
 import { ByteSource } from '../../../../electron/engine/backups/layers/byte-source.ts';
-import { compareDisks } from '../../../../electron/engine/baselines/host/compare-disks.ts';
+import { compareDisks } from '../../../../electron/engine/comparison/host/compare-disks.ts';
 import {
   type ListedPath,
   packListing,
   unpackListing,
-} from '../../../../electron/engine/baselines/host/disk-listing.ts';
+} from '../../../../electron/engine/comparison/host/disk-listing.ts';
 import { listDisk } from '../../../../electron/engine/platforms/server/measure/list-disk.ts';
 import { DiskClasses } from '../../../../electron/engine/platforms/server/read/disk-classes.ts';
 import { listDisks } from '../../../../electron/engine/platforms/server/read/disk-listing.ts';

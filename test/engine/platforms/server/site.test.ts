@@ -3,7 +3,7 @@ import { symlinkSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { createNeed, type Links, NO_LINKS } from '../../../../electron/contract/links.ts';
 import { fingerprintOf } from '../../../../electron/engine/base/tool/ssh/connect-failure.ts';
-import type { MeasuredLinks, MeasuredServer } from '../../../../electron/engine/baselines/host/measured.ts';
+import type { MeasuredLinks, MeasuredServer } from '../../../../electron/engine/comparison/host/measured.ts';
 import { parseResolver } from '../../../../electron/engine/platforms/server/read/resolver.ts';
 import { compareLinks } from '../../../../electron/engine/platforms/server/site/compare-links.ts';
 import { findCompiledFiles } from '../../../../electron/engine/platforms/server/site/compiled-files.ts';

@@ -8,7 +8,7 @@ import {
   parseTemplate,
   secretNameIn,
   variablesIn,
-} from '../../../../electron/engine/runbooks/format/template.ts';
+} from '../../../../electron/engine/base/shell/template.ts';
 
 const argv = { in: 'argv' } as const;
 

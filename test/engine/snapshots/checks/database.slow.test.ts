@@ -17,10 +17,10 @@ import { makeBench } from '../../../support/probe.ts';
 import { sealedSample } from '../../../support/secret-traces.ts';
 import { SAMPLE_APP_KEY, SAMPLE_KEY, sampleImage, sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
 import { backupComparisonOf } from '../../../../electron/contract/backup-comparison.ts';
-import type { MeasuredDatabases } from '../../../../electron/engine/baselines/databases/measured.ts';
-import { NOTHING_MEASURED } from '../../../../electron/engine/baselines/measurement.ts';
-import { BaselineStore } from '../../../../electron/engine/baselines/store.ts';
-import { exactly } from '../../../../electron/engine/databases/core/measured-content.ts';
+import type { MeasuredDatabases } from '../../../../electron/engine/comparison/databases/measured.ts';
+import { NOTHING_MEASURED } from '../../../../electron/engine/comparison/measurement.ts';
+import { BaselineStore } from '../../../../electron/engine/comparison/store.ts';
+import { exactly } from '../../../../electron/engine/backups/core/measured-content.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 
 useCheapScryptStandIn();

@@ -2,13 +2,13 @@
 /** Runs the search for encrypted values on real servers. */
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
-import { startScratchMariaDb } from '../../../../electron/engine/backups/contents/mariadb/scratch-mariadb.ts';
-import { MYSQL } from '../../../../electron/engine/backups/contents/mariadb/dialect.ts';
+import { startScratchMariaDb } from '../../../../electron/engine/databases/mysql/server/scratch-mariadb.ts';
+import { MYSQL } from '../../../../electron/engine/databases/mysql/server/dialect.ts';
 import { sampleEncryptedValues } from '../../../../electron/engine/snapshots/checks/master-key/find-values.ts';
 import { HIDDEN_COLUMNS, hideCiphertext } from '../../../support/hidden-ciphertext.ts';
 import { startSource } from '../../../support/postgres.ts';
 import { type Bench, makeBench } from '../../../support/probe.ts';
-import { POSTGRES } from '../../../../electron/engine/backups/contents/postgres/dialect.ts';
+import { POSTGRES } from '../../../../electron/engine/databases/postgres/server/dialect.ts';
 
 const OPTIONS = { timeout: 300_000 };
 

@@ -1,12 +1,12 @@
 import Database from 'better-sqlite3';
 import { expect, it } from 'vitest';
-import { SQLITE } from '../../../../electron/engine/backups/formats/sqlite/dialect.ts';
+import { SQLITE } from '../../../../electron/engine/databases/sqlite/file/dialect.ts';
 import { QueryFailed } from '../../../../electron/engine/backups/core/restored.ts';
 import { findEncryptedValues } from '../../../../electron/engine/snapshots/checks/master-key/find-values.ts';
 import { findUndecryptable } from '../../../../electron/engine/snapshots/checks/master-key/try-secrets.ts';
 import { HIDDEN_COLUMNS, HIDDEN_KEY, hideCiphertext } from '../../../support/hidden-ciphertext.ts';
 import { queryOf } from '../../../support/sqlite-query.ts';
-import { POSTGRES } from '../../../../electron/engine/backups/contents/postgres/dialect.ts';
+import { POSTGRES } from '../../../../electron/engine/databases/postgres/server/dialect.ts';
 
 it('searches every column and row, and tries every secret on what it finds', async () => {
   const query = queryOf(new Database(':memory:').exec(hideCiphertext('blob')));

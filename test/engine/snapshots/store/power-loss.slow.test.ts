@@ -7,9 +7,9 @@ import { z } from 'zod';
 import type { Snapshot } from '../../../../electron/contract/snapshot.ts';
 import { namesInFolder, tryReadText } from '../../../../electron/engine/base/files/file-access.ts';
 import { parseJson } from '../../../../electron/engine/base/platform/attempt.ts';
-import { decodeBaseline } from '../../../../electron/engine/baselines/baseline.ts';
-import { listBaselines } from '../../../../electron/engine/baselines/catalog.ts';
-import { BaselineStore } from '../../../../electron/engine/baselines/store.ts';
+import { decodeBaseline } from '../../../../electron/engine/comparison/baseline.ts';
+import { listBaselines } from '../../../../electron/engine/comparison/catalog.ts';
+import { BaselineStore } from '../../../../electron/engine/comparison/store.ts';
 import { acceptSnapshot, pruneSnapshots } from '../../../../electron/engine/features/refresh/keep-snapshots.ts';
 import {
   ensureSnapshotKey,

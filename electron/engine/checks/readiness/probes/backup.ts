@@ -2,10 +2,14 @@
  * The `backup` probe verifies a backup up to the level that the check requires, including nested dumps and archives.
  */
 import { Evidence } from '../../../../contract/readiness.ts';
-import { type VerifyRequest, verifyBackup } from '../../../backups/verify/verify-backup.ts';
-import { proveNamedBackup } from '../../../backups/verify/verify-named.ts';
-import { isRecognisedByContent, type NamedBackup, recogniseNamed } from '../../../backups/recognise/recognise-named.ts';
-import { findPreviousPoint, type PreviousPoint } from '../../../backups/verify/previous-point.ts';
+import { type VerifyRequest, verifyBackup } from '../../../restore/verify/verify-backup.ts';
+import { proveNamedBackup } from '../../../restore/verify/verify-named.ts';
+import {
+  isRecognisedByContent,
+  type NamedBackup,
+  recogniseNamed,
+} from '../../../detection/recognise/recognise-named.ts';
+import { findPreviousPoint, type PreviousPoint } from '../../../restore/verify/previous-point.ts';
 import { howToAccept, needsAccepting } from '../../../../contract/comparison.ts';
 import type { BackupSpec } from '../../../backups/core/spec.ts';
 import type { ProbeContext, ProbeRunner } from '../probe.ts';

@@ -8,7 +8,7 @@ import { countOf, iso } from '../../../../contract/wording.ts';
 import { requireSecret } from '../../../backups/core/context.ts';
 import { fail, pass, unknown } from '../../../backups/core/outcome.ts';
 import { QueryFailed } from '../../../backups/core/restored.ts';
-import { answerOrError } from '../../../backups/open/ask-queries.ts';
+import { answerOrError } from '../../../restore/open/ask-queries.ts';
 import { readProcess } from '../../../base/tool/process-table.ts';
 import { engineOf } from '../../../databases/registry.ts';
 import { AwsFailed, RdsApi, resourceIdOf } from '../../../rds/rds-api.ts';

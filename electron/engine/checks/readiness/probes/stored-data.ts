@@ -2,8 +2,8 @@
 import { toSentence } from '../../../../contract/wording.ts';
 import { backupFailed } from '../../../backups/core/fault.ts';
 import { pass, unknown, warn } from '../../../backups/core/outcome.ts';
-import { databaseContentOf } from '../../../backups/formats/database-contents.ts';
-import { applyRules } from '../../../backups/open/apply-rules.ts';
+import { databaseContentOf } from '../../../detection/formats/database-contents.ts';
+import { applyRules } from '../../../restore/open/apply-rules.ts';
 import type { ProbeRunner } from '../probe.ts';
 import { queryTarget } from '../query-target.ts';
 

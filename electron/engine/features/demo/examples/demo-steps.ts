@@ -11,7 +11,7 @@ import type { Backup, SystemFile } from '../../../../contract/system.ts';
 import { WrittenStep } from '../../../../contract/written-step.ts';
 import { commandLinesOf } from '../../../runbooks/format/commands.ts';
 import { neededPrograms } from '../../../runbooks/format/needed-programs.ts';
-import { valuesFilledInto } from '../../../runbooks/format/template.ts';
+import { valuesFilledInto } from '../../../base/shell/template.ts';
 import { compileStep } from '../../../runbooks/system-file/compile.ts';
 import { ResolvedTargets } from '../../../runbooks/system-file/resolved-targets.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';

@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { Encrypter, identityToRecipient } from 'age-encryption';
 import { pack } from 'tar-stream';
 import { iso } from '../../../../contract/wording.ts';
-import type { BackupPeriod } from '../../../baselines/occasion.ts';
+import type { BackupPeriod } from '../../../comparison/occasion.ts';
 import { keyFileOf, type ShopFolders } from './shop-files.ts';
 
 /** Lists a path and everything below it, each folder before its entries. */

@@ -4,8 +4,8 @@ import { storeSettingsOf, type BackupSource } from '../../../../contract/prove.t
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
-import type { NamedBackup } from '../../../backups/recognise/recognise-named.ts';
-import { THIS_LAPTOP } from '../../../backups/restore-points/this-laptop.ts';
+import type { NamedBackup } from '../../../detection/recognise/recognise-named.ts';
+import { THIS_LAPTOP } from '../../../detection/restore-points/this-laptop.ts';
 import type { BackupLocation, ListedFile } from '../../../backups/sources/location.ts';
 import { isReadAsRemote, openRemote } from '../../../backups/sources/remote/open-remote.ts';
 import { isS3Address, readS3Address } from '../../../backups/sources/s3/s3-address.ts';

@@ -2,7 +2,7 @@
 import { matchesGlob } from 'node:path';
 import type { BackupSite } from '../../../../contract/kit.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
-import type { NamedBackup } from '../../../backups/recognise/recognise-named.ts';
+import type { NamedBackup } from '../../../detection/recognise/recognise-named.ts';
 import { pathExists, resolveInKit } from '../../../base/files/kit-place.ts';
 import { readMountTable } from '../../../base/files/mount-table.ts';
 import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';

@@ -12,7 +12,7 @@ import { escapeMarkdown, formatBlock, formatYaml } from '../../../runbooks/autho
 import { signRunbooks } from '../../../runbooks/format/manifest.ts';
 import type { KnownStandby, Standby } from './find-standbys.ts';
 import { mapToStandby, toFailoverPair } from './failover-pair.ts';
-import { escapeTemplate } from '../../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../../base/shell/template.ts';
 
 type Step = { title: string; text?: string } & Record<string, unknown>;
 

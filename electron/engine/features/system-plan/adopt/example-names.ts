@@ -7,7 +7,7 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import { Target } from '../../../../contract/system.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { ownRunbookId } from '../../../runbooks/format/examples.ts';
-import { valuesFilledInto, escapeTemplate } from '../../../runbooks/format/template.ts';
+import { valuesFilledInto, escapeTemplate } from '../../../base/shell/template.ts';
 import { parentNameOf } from '../../../runbooks/system-file/targets/parent-name.ts';
 import type { RebuildPlan } from '../plan-rebuild.ts';
 import { restoresOf } from '../replace-backup.ts';

@@ -1,13 +1,13 @@
 /** Finds texts in restored data that a page of the application could show. They are held in memory only. */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { recogniseDatabase } from '../../../backups/applications/recognise-database.ts';
+import { recogniseDatabase } from '../../../detection/applications/recognise-database.ts';
 import { listColumns, type RestoredQuery, toDisplayName } from '../../../backups/contents/count-tables.ts';
 import type { SqlDialect } from '../../../backups/contents/sql-dialects.ts';
 import { filesWithPrefix, namesOfFiles } from '../../../backups/core/file-list.ts';
 import type { RestoredFiles } from '../../../backups/core/restored-files.ts';
 import { isTransientTable } from '../../../backups/names/transient-data.ts';
-import { parseRows, unlessQueryFailed } from '../../../backups/consistency/read-database.ts';
+import { parseRows, unlessQueryFailed } from '../../../restore/consistency/read-database.ts';
 
 /** A page that shows stored data without a login, and keeps showing it as more is added. */
 export interface KnownPage {

@@ -6,7 +6,7 @@ import { type CheckSettings, isSameCheck, NO_CHECK } from '../../../../contract/
 import { shellCommand } from '../../../../contract/quoting.ts';
 import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
-import { escapeTemplate } from '../../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../../base/shell/template.ts';
 import { authOf } from '../../../runbooks/system-file/health-check-token.ts';
 import { serverOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { RebuildTargets } from '../rebuild-targets.ts';

@@ -8,7 +8,7 @@ import { RUNBOOK_SUFFIX } from '../../../runbooks/format/library.ts';
 import { FORMER_FILE, SYSTEM_FILE } from '../../../runbooks/system-file/read-system.ts';
 import { SystemPlan } from '../system-plan.ts';
 import type { TemplateText } from './templates.ts';
-import { escapeTemplate } from '../../../runbooks/format/template.ts';
+import { escapeTemplate } from '../../../base/shell/template.ts';
 
 export interface TemplateCopy {
   /** Path of the runbook. */

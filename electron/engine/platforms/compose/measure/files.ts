@@ -6,7 +6,7 @@ import {
   type MeasuredFiles,
   type MeasuredMount,
   unmeasuredFiles,
-} from '../../../baselines/files/measured.ts';
+} from '../../../comparison/files/measured.ts';
 import { filesOn, type HostEntry, isInside, parseEntries } from '../../../snapshots/sources/host-files.ts';
 import {
   itemsToMeasure,
@@ -20,7 +20,7 @@ import { type Container, containersByService, parseContainers } from '../read/in
 import { isHostPath, LOG_FILE } from '../read/mounts.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
 import { foldersAround } from '../../../backups/streamed/entry-tree.ts';
-import { summarizeLayer, type WrittenFile } from '../../../baselines/files/container-layer.ts';
+import { summarizeLayer, type WrittenFile } from '../../../comparison/files/container-layer.ts';
 import { ALL_LEVELS } from '../../../snapshots/sources/config-files.ts';
 import { projectOf } from '../rebuild/project.ts';
 

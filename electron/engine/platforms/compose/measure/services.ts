@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { z } from 'zod';
 import type { Deployment } from '../../../../contract/snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
-import { type PublishedPort, SERVICE_LIMITS } from '../../../baselines/services/measured.ts';
+import { type PublishedPort, SERVICE_LIMITS } from '../../../comparison/services/measured.ts';
 import { isAnonymousName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
 import type { Instance, InstanceMount, Instances } from '../../../snapshots/sources/measure/services/instance.ts';
 import { readProcesses } from '../../../snapshots/sources/measure/services/processes.ts';

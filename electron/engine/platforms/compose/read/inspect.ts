@@ -7,7 +7,7 @@ import { lastWords } from '../../../base/tool/last-words.ts';
 import type { HostAnswer } from '../../../snapshots/sources/script/read-script.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { labelOf } from './container-labels.ts';
-import { ROOT_HINT } from '../../../baselines/root-hint.ts';
+import { ROOT_HINT } from '../../../comparison/root-hint.ts';
 
 const Text = z.string().catch('');
 const Flag = z.boolean().catch(false);

@@ -7,7 +7,7 @@ import type { ProductionHost } from '../../../snapshots/sources/production-host.
 import { containersOf, volumesOf } from '../pod-spec.ts';
 import { type Fields, nameOf, recordsAt, statusesOf } from '../rebuild/objects.ts';
 import type { Shells } from './pod-shells.ts';
-import { isWithin } from '../../../baselines/files/paths.ts';
+import { isWithin } from '../../../comparison/files/paths.ts';
 
 interface ClaimMount {
   pod: string;

@@ -1,10 +1,10 @@
 /** Measures the files of each claim, from the containers that mount it. */
 import type { DataItem } from '../../../../contract/snapshot.ts';
 import { END_BYTES, WHOLE_BYTES } from '../../../backups/core/content-digest.ts';
-import { keyDigest } from '../../../baselines/files/digests.ts';
-import { FILE_LIMITS, type MeasuredFiles, type TreeEntry, treesOf } from '../../../baselines/files/measured.ts';
-import { isLossy, isWithin, lineageOf } from '../../../baselines/files/paths.ts';
-import { pathsNamedIn } from '../../../baselines/files/tree-builder.ts';
+import { keyDigest } from '../../../comparison/files/digests.ts';
+import { FILE_LIMITS, type MeasuredFiles, type TreeEntry, treesOf } from '../../../comparison/files/measured.ts';
+import { isLossy, isWithin, lineageOf } from '../../../comparison/files/paths.ts';
+import { pathsNamedIn } from '../../../comparison/files/tree-builder.ts';
 import { existsSince } from '../../../snapshots/sources/measure/files/listing-parser.ts';
 import {
   asPattern,

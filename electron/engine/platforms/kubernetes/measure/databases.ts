@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { DatabaseServer, DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import { type MeasuredDatabases, unmeasuredDatabase } from '../../../baselines/databases/measured.ts';
+import { type MeasuredDatabases, unmeasuredDatabase } from '../../../comparison/databases/measured.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
 import {
   type DatabaseSource,

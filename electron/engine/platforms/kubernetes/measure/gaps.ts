@@ -2,10 +2,10 @@
 import type { ComparisonRow } from '../../../../contract/production-comparison.ts';
 import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../../contract/system.ts';
-import { treesOf } from '../../../baselines/files/measured.ts';
-import type { Measurement } from '../../../baselines/measurement.ts';
-import { isMeasuredService } from '../../../baselines/services/measured.ts';
-import { isServed } from '../../../baselines/sites/measured.ts';
+import { treesOf } from '../../../comparison/files/measured.ts';
+import type { Measurement } from '../../../comparison/measurement.ts';
+import { isMeasuredService } from '../../../comparison/services/measured.ts';
+import { isServed } from '../../../comparison/sites/measured.ts';
 import { isExcluded } from '../../../snapshots/checks/judge-coverage.ts';
 import { withoutOwnedDatabases } from '../../../runbooks/system-file/cluster/database-owners.ts';
 

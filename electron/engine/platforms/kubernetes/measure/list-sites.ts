@@ -1,7 +1,7 @@
 /** Finds the sites of a namespace: its routes, and the ports of the pods behind them. No side effects. */
 import { type Deployment, type KubernetesNamespace, TLS_PORTS } from '../../../../contract/snapshot.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import type { MeasuredSite } from '../../../baselines/sites/measured.ts';
+import type { MeasuredSite } from '../../../comparison/sites/measured.ts';
 import { unanswered } from '../../../snapshots/sources/measure/sites/request-site.ts';
 import { rankWebPorts } from '../../../snapshots/sources/site/web-ports.ts';
 import { containersOf } from '../pod-spec.ts';

@@ -6,7 +6,7 @@ import { accessToCluster, mayExec } from '../read/kubernetes-source.ts';
 import { Cluster, namespaceOf } from '../rebuild/cluster.ts';
 import type { ComparisonRow } from '../../../../contract/production-comparison.ts';
 import { capitalize } from '../../../../contract/wording.ts';
-import { expected } from '../../../baselines/rows.ts';
+import { expected } from '../../../comparison/rows.ts';
 import type { ContextOf } from '../../../rebuild/task.ts';
 import { classMapOf } from '../rebuild/planned-objects.ts';
 import { NO_CLASS } from '../../../../contract/rebuild.ts';

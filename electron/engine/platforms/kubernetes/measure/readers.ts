@@ -1,6 +1,6 @@
 /** The readers of one namespace. */
 import { COMPARISON_LIMITS } from '../../../../contract/production-comparison.ts';
-import type { Measurement } from '../../../baselines/measurement.ts';
+import type { Measurement } from '../../../comparison/measurement.ts';
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
 import { maskedLines } from '../../../snapshots/sources/measure/services/read-log.ts';
 import type { Readers } from '../../measuring.ts';

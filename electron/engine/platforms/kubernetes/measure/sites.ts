@@ -2,15 +2,15 @@
 import { lookup } from 'node:dns/promises';
 import { TLS_PORTS } from '../../../../contract/snapshot.ts';
 import { startSession } from '../../../base/tool/start-session.ts';
-import { findPageFault, showsOtherContent } from '../../../baselines/sites/compare-pages.ts';
-import { describeSite } from '../../../baselines/sites/compare.ts';
+import { findPageFault, showsOtherContent } from '../../../comparison/sites/compare-pages.ts';
+import { describeSite } from '../../../comparison/sites/compare.ts';
 import {
   isServed,
   type MeasuredSite,
   type MeasuredSites,
   SITE_LIMITS,
   withinSiteLimit,
-} from '../../../baselines/sites/measured.ts';
+} from '../../../comparison/sites/measured.ts';
 import { portOfUrl } from '../../../snapshots/links/proxy-ports.ts';
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
 import { SERVICE_VERBS } from '../../../snapshots/sources/measure/services/instance.ts';

@@ -1,6 +1,6 @@
 /** Parses what `stat` prints in a container. No side effects. */
 import { StringDecoder } from 'node:string_decoder';
-import { FILE_LIMITS, type TreeEntry } from '../../../baselines/files/measured.ts';
+import { FILE_LIMITS, type TreeEntry } from '../../../comparison/files/measured.ts';
 
 export const RECORD_END = '//\n';
 const MAX_RECORD = 64 * 1024;

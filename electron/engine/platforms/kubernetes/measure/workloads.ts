@@ -1,7 +1,7 @@
 /** Describes the state of each workload from its pods. No side effects. */
 import { SNAPSHOT_LIMITS } from '../../../../contract/snapshot.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import { isMeasuredService, type MeasuredServices } from '../../../baselines/services/measured.ts';
+import { isMeasuredService, type MeasuredServices } from '../../../comparison/services/measured.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
 import type { Instance } from '../../../snapshots/sources/measure/services/instance.ts';

@@ -3,7 +3,7 @@ import type { OldSiteProbe } from '../../../../contract/rebuild.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { fillTemplate } from '../../../runbooks/format/template.ts';
+import { fillTemplate } from '../../../base/shell/template.ts';
 import { answers, unknownState } from '../../../rebuild/old-site.ts';
 import type { ProbeRequest } from '../../../rebuild/platform.ts';
 import { Cluster, namespaceOf } from './cluster.ts';

@@ -4,7 +4,7 @@ import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import { SERVER_PRODUCTS } from '../../../../contract/databases.ts';
-import { fillTemplate } from '../../../runbooks/format/template.ts';
+import { fillTemplate } from '../../../base/shell/template.ts';
 import {
   addressCapture,
   hostParam,

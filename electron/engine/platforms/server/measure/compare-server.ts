@@ -1,8 +1,8 @@
 /** Compares the rebuilt server itself with production, in one row for each list. No side effects. */
 import type { ComparisonRow } from '../../../../contract/production-comparison.ts';
 import { pluralize } from '../../../../contract/wording.ts';
-import type { Account, MeasuredServer, Setting, Chain } from '../../../baselines/host/measured.ts';
-import { type Cells, different, matching, notCompared } from '../../../baselines/rows.ts';
+import type { Account, MeasuredServer, Setting, Chain } from '../../../comparison/host/measured.ts';
+import { type Cells, different, matching, notCompared } from '../../../comparison/rows.ts';
 import { replaceAddresses } from '../../../rebuild/addresses.ts';
 import { compareVersions } from '../dpkg/versions.ts';
 import { isOwnPackage } from '../name-patterns.ts';

@@ -1,5 +1,5 @@
 /** Parses the loaded firewall rules, without those that programs add and remove while they run. No side effects. */
-import type { Chain } from '../../../baselines/host/measured.ts';
+import type { Chain } from '../../../comparison/host/measured.ts';
 
 interface Rule {
   chain: string;

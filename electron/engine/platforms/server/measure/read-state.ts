@@ -1,7 +1,7 @@
 /** Measures the server itself: production, a rehearsal or a rebuilt server. */
 import { createHmac } from 'node:crypto';
 import type { Deployment } from '../../../../contract/snapshot.ts';
-import type { Account, HostPort, MeasuredServer, Setting, UnitState } from '../../../baselines/host/measured.ts';
+import type { Account, HostPort, MeasuredServer, Setting, UnitState } from '../../../comparison/host/measured.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { isLoopback } from '../../../base/platform/socket-address.ts';
 import { parseListeners } from '../../systemd/read/sockets.ts';

@@ -1,9 +1,9 @@
 /** Compares one list of a server, such as its accounts, and sums the result up in one row. No side effects. */
 import type { ComparisonRow } from '../../../../contract/production-comparison.ts';
 import { pluralize } from '../../../../contract/wording.ts';
-import type { MeasuredServer } from '../../../baselines/host/measured.ts';
-import type { Compared, Occasion } from '../../../baselines/occasion.ts';
-import { type Cells, different, expected, matching, notCompared } from '../../../baselines/rows.ts';
+import type { MeasuredServer } from '../../../comparison/host/measured.ts';
+import type { Compared, Occasion } from '../../../comparison/occasion.ts';
+import { type Cells, different, expected, matching, notCompared } from '../../../comparison/rows.ts';
 
 export interface Sides extends Compared<MeasuredServer> {
   occasion: Occasion;

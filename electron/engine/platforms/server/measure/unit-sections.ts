@@ -1,5 +1,5 @@
 /** Judges the units and the listening ports of a rebuilt server. No side effects. */
-import type { HostPort, MeasuredServer, UnitState } from '../../../baselines/host/measured.ts';
+import type { HostPort, MeasuredServer, UnitState } from '../../../comparison/host/measured.ts';
 import { FIRST_EPHEMERAL, isLoopback } from '../../../base/platform/socket-address.ts';
 import { isTunnelUnit } from '../../../snapshots/inventory/tunnels.ts';
 import { isPartOfOs } from '../../systemd/read/operating-system.ts';

@@ -1,5 +1,5 @@
 /** Declares where a merged server differs from production on purpose. No side effects. */
-import type { Deviation } from '../../../baselines/host/compare-disks.ts';
+import type { Deviation } from '../../../comparison/host/compare-disks.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { isInside } from '../../../snapshots/sources/host-files.ts';
 import { ACCOUNT_FILES } from '../account-files.ts';

@@ -1,6 +1,6 @@
 /** Each data folder is restored by itself, so a file with names in several of them comes back as copies. */
-import { findLinksAcrossFolders } from '../../../baselines/host/compare-disks.ts';
-import { unpackListing } from '../../../baselines/host/disk-listing.ts';
+import { findLinksAcrossFolders } from '../../../comparison/host/compare-disks.ts';
+import { unpackListing } from '../../../comparison/host/disk-listing.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { dataFolders } from '../../../rebuild/host-facts.ts';
 import { selectBaseline } from '../../../rebuild/select-baseline.ts';

@@ -3,7 +3,7 @@
  * does the same from a kit. Each process uploads the program once, because a run can resume on another version.
  */
 import { hash } from 'node:crypto';
-import { formatIdMap, parseIdMap } from '../../../backups/restore/id-map.ts';
+import { formatIdMap, parseIdMap } from '../../../restore/staging/id-map.ts';
 import { type RebuildTask, type TaskContext, type TaskResult, waitUntil } from '../../../rebuild/task.ts';
 import { listStoredLayers, type StoredLayer } from '../../../snapshots/store/layer-images.ts';
 import {

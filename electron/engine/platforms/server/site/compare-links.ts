@@ -2,8 +2,8 @@
 import { isIP } from 'node:net';
 import { joinWithAnd, pluralize } from '../../../../contract/wording.ts';
 import type { ComparisonRow } from '../../../../contract/production-comparison.ts';
-import type { MeasuredLinks, Setting } from '../../../baselines/host/measured.ts';
-import { type Cells, different, matching, notCompared } from '../../../baselines/rows.ts';
+import type { MeasuredLinks, Setting } from '../../../comparison/host/measured.ts';
+import { type Cells, different, matching, notCompared } from '../../../comparison/rows.ts';
 import { isLoopback } from '../../../base/platform/socket-address.ts';
 import { compareSection, type Excuse, type Section, type Sides, unknown } from '../measure/section.ts';
 import { splitTarget } from './measure-links.ts';

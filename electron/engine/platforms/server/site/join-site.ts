@@ -1,7 +1,7 @@
 /** Points a rebuilt server at the rest of its site: its DNS servers, and the addresses and host keys of its logins. */
 import { posix } from 'node:path';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
-import { BaselineStore } from '../../../baselines/store.ts';
+import { BaselineStore } from '../../../comparison/store.ts';
 import { type AddressMap, parseAddressMap, reachedAddresses, replaceAddresses } from '../../../rebuild/addresses.ts';
 import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';

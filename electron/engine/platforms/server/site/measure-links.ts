@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { needsOf, servicesUsedBy } from '../../../../contract/links.ts';
 import type { Deployment } from '../../../../contract/snapshot.ts';
-import type { MeasuredLinks, Setting } from '../../../baselines/host/measured.ts';
+import type { MeasuredLinks, Setting } from '../../../comparison/host/measured.ts';
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { isPrivate } from '../../../base/platform/socket-address.ts';

@@ -1,5 +1,5 @@
 /** Measures the data folders of systemd services. */
-import type { MeasuredFiles } from '../../../baselines/files/measured.ts';
+import type { MeasuredFiles } from '../../../comparison/files/measured.ts';
 import { itemsToMeasure, measureTrees } from '../../../snapshots/sources/measure/files/measure-trees.ts';
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';

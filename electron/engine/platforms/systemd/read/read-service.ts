@@ -5,7 +5,7 @@ import { gap, unreadableGap } from '../../../snapshots/sources/gaps.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { type Endpoint, parseListen } from './sockets.ts';
 import { Properties, splitWords, type Unit } from './units.ts';
-import { ROOT_HINT } from '../../../baselines/root-hint.ts';
+import { ROOT_HINT } from '../../../comparison/root-hint.ts';
 
 export interface Member extends Unit {
   role: Workload['role'];

@@ -4,7 +4,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { findPackages } from './packages.ts';
-import { ROOT_HINT } from '../../../baselines/root-hint.ts';
+import { ROOT_HINT } from '../../../comparison/root-hint.ts';
 
 export interface Unit {
   name: string;

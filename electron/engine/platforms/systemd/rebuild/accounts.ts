@@ -1,5 +1,5 @@
 /** Creates the accounts of a snapshot. Each keeps its id if that is free, and its files follow it by name. */
-import { formatIdMap, parseIdMap } from '../../../backups/restore/id-map.ts';
+import { formatIdMap, parseIdMap } from '../../../restore/staging/id-map.ts';
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext, type TaskResult } from '../../../rebuild/task.ts';
 import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';

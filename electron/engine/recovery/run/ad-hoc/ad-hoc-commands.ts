@@ -11,7 +11,7 @@ import { terminalName } from '../../../../contract/run/unplanned.ts';
 import { plainText } from '../../../base/tool/terminal-text.ts';
 import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { storeSecret } from '../../../audit-log/credentials/obtain-secret.ts';
-import { secretFilesIn } from '../../../runbooks/format/template.ts';
+import { secretFilesIn } from '../../../base/shell/template.ts';
 import { THIS_LAPTOP } from '../../../runbooks/system-file/resolved-targets.ts';
 import type { Actor } from '../rules/decide-command.ts';
 import { fetchFromSources } from '../steps/obtain-secrets.ts';

@@ -4,7 +4,7 @@
  */
 import { createReadStream } from 'node:fs';
 import { z } from 'zod';
-import { filterPsqlInput } from '../../../backups/formats/postgres-dump/filter-psql-input.ts';
+import { filterPsqlInput } from '../../../databases/postgres/dump/filter-psql-input.ts';
 import { errorMessage } from '../../../../contract/error-message.ts';
 import { askProgram, feedAttached } from '../../../base/tool/start-attached.ts';
 

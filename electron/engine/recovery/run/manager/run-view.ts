@@ -26,7 +26,7 @@ import { modeRule } from '../rules/mode-rules.ts';
 import { type TemplateVariables, pastScratchVariables } from '../rules/template-variables.ts';
 import { findStepSecrets, secretFilePlaceholders, secretPlaceholder, selectPrograms } from '../steps/programs.ts';
 import { readBlobText } from '../../../audit-log/journal/blob-text.ts';
-import { withoutEmptyOptions } from '../../../runbooks/format/template.ts';
+import { withoutEmptyOptions } from '../../../base/shell/template.ts';
 import { viewRunValues } from '../rules/run-values.ts';
 import { listCommandTargets } from '../ad-hoc/command-targets.ts';
 import { sampleValues } from '../rules/sample-values.ts';

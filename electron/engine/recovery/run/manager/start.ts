@@ -15,7 +15,7 @@ import { listCopyUses, type RunToRestore } from '../../point-selection/copy-uses
 import { readTemplateFile } from '../steps/programs.ts';
 import { requireValidParams } from '../../../runbooks/format/invalid-params.ts';
 import { resolveParams } from '../../../runbooks/format/params.ts';
-import { valuesFilledInto, variablesIn } from '../../../runbooks/format/template.ts';
+import { valuesFilledInto, variablesIn } from '../../../base/shell/template.ts';
 import { pathInScope } from '../state/plan.ts';
 import { refuseUnsafeRehearsal } from '../../../runbooks/format/drafts/unsafe-rehearsals.ts';
 import { listOwnCommands } from '../../../runbooks/format/own-commands.ts';

@@ -16,7 +16,7 @@ import type { RunIncident } from '../../../../contract/run/summary.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
 import { blobReferencesIn } from '../../../audit-log/journal/blob-text.ts';
 import type { Journal, JournalReader, NewEvent } from '../../../audit-log/journal/journal.ts';
-import { variablesIn } from '../../../runbooks/format/template.ts';
+import { variablesIn } from '../../../base/shell/template.ts';
 import { VERSION } from '../../../base/platform/version.ts';
 import type { Answers } from './answers.ts';
 import { type StartContext, freezeRunbook } from './start.ts';

@@ -3,7 +3,7 @@ import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import type { RebuildVerb } from '../../../../contract/rebuild.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { hasHealthActions, isPartOfRebuild, stageRequestOf } from '../../../../contract/step.ts';
-import { valuesFilledInto } from '../../../runbooks/format/template.ts';
+import { valuesFilledInto } from '../../../base/shell/template.ts';
 import { pathInScope } from '../state/plan.ts';
 import { type RunState, stepAndCallers, type StepState } from '../state/state.ts';
 import { templatesForCall } from './passed-values.ts';

@@ -1,7 +1,7 @@
 /** Prevents parameter values from injecting database client meta-commands, some of which can start programs. */
 import { EngineError } from '../../../../contract/errors.ts';
 import { programsStartedBy } from '../../../runbooks/format/commands.ts';
-import { variablesIn } from '../../../runbooks/format/template.ts';
+import { variablesIn } from '../../../base/shell/template.ts';
 
 /** Patterns that match the start of a meta-command in an argument, keyed by client. */
 const META_COMMAND_PATTERNS: Readonly<Record<string, RegExp>> = {

@@ -1,7 +1,7 @@
 /** Identifies the commands of a rehearsal that have neither a sandbox target nor a rehearsal form. */
 import { hash } from 'node:crypto';
 import { commandLinesOf } from '../../../runbooks/format/commands.ts';
-import { valuesFilledInto } from '../../../runbooks/format/template.ts';
+import { valuesFilledInto } from '../../../base/shell/template.ts';
 import { paramsInScope, type RunState, type StepState } from '../state/state.ts';
 import { findFrozenRunbook } from './template-variables.ts';
 

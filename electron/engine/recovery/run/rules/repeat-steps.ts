@@ -4,7 +4,7 @@
  */
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import type { RunState, StepState } from '../state/state.ts';
-import { variablesIn } from '../../../runbooks/format/template.ts';
+import { variablesIn } from '../../../base/shell/template.ts';
 import { isTeardownStep } from './next-actions.ts';
 import { findFrozenRunbook } from './template-variables.ts';
 import { faultEvent } from './common-events.ts';

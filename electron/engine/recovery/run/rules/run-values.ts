@@ -4,7 +4,7 @@ import { pathInScope, runbookOf, type RunPlan } from '../state/plan.ts';
 import { approvalRequirement, type RunState, type StepState, stepAndCallers, valuesInScope } from '../state/state.ts';
 import type { ValueView } from '../../../../contract/run/unplanned.ts';
 import { findCopyValues } from '../../point-selection/copy-values.ts';
-import { valuesFilledInto } from '../../../runbooks/format/template.ts';
+import { valuesFilledInto } from '../../../base/shell/template.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { findStaleSteps, whyBusy } from './dependent-steps.ts';
 import { inputsOf, wordsIn } from '../state/step-inputs.ts';

@@ -5,7 +5,7 @@ import { runbookOf } from '../state/plan.ts';
 import type { RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
 import { paramsEscapingRehearsal, rehearsalRefusalReason } from '../../../runbooks/format/rules/rehearsal-rules.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
-import { fillTemplate, type TemplatePlace, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
+import { fillTemplate, type TemplatePlace, withoutEmptyOptions } from '../../../base/shell/template.ts';
 import { containsMask } from '../../../base/secrets/create-redactor.ts';
 import type { PinnedTarget } from '../../../../contract/runbook.ts';
 import { type DisplayVariables, fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';

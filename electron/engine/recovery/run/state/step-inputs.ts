@@ -1,6 +1,6 @@
 /** Finds the parameters and captures that a step reads. Pure. */
 import { stageRequestOf } from '../../../../contract/step.ts';
-import { valuesFilledInto } from '../../../runbooks/format/template.ts';
+import { valuesFilledInto } from '../../../base/shell/template.ts';
 import { type PlannedStep, runbookOf, type RunPlan } from './plan.ts';
 import { leadingRestore } from '../../../rebuild/leading-restore.ts';
 

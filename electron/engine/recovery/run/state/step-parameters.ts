@@ -2,7 +2,7 @@
 import type { Param } from '../../../../contract/front-matter.ts';
 import type { StepView } from '../../../../contract/run.ts';
 import type { StepBlock } from '../../../../contract/step.ts';
-import { valuesFilledInto } from '../../../runbooks/format/template.ts';
+import { valuesFilledInto } from '../../../base/shell/template.ts';
 import { pathInScope, runbookOf } from './plan.ts';
 import { paramsInScope, type RunState, type StepState } from './state.ts';
 

@@ -7,7 +7,7 @@ import { checkIdOfBackup } from '../../../../contract/system.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
-import type { StepRestore } from '../../../backups/restore/for-step/step-restore.ts';
+import type { StepRestore } from '../../../restore/step/step-restore.ts';
 import { type CheckVerdict, repositoryUnavailable, unknown } from '../../../backups/core/outcome.ts';
 import { planChecks } from '../../../checks/readiness/plan-checks.ts';
 import { nameInRecord } from '../../../checks/readiness/recorded-checks.ts';

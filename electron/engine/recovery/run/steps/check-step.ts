@@ -16,7 +16,7 @@ import { readPinnedTools } from '../../../runbooks/kit/pins.ts';
 import { pickStoreVariables } from '../../../checks/readiness/readiness.ts';
 import { runProbe } from '../../../checks/readiness/run-probe.ts';
 import { withoutEmptyLimits } from '../../../runbooks/format/empty-limits.ts';
-import { fillAroundSecretFiles } from '../../../runbooks/format/template.ts';
+import { fillAroundSecretFiles } from '../../../base/shell/template.ts';
 import { SnapshotChecks } from '../../../snapshots/checks/snapshot-checks.ts';
 import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
 import { fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
-import type { DatabaseHost } from '../../../backups/target-postgres/host-commands.ts';
+import type { DatabaseHost } from '../../../databases/postgres/host-restore/host-commands.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { engineOfUnit } from '../../../databases/registry.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';

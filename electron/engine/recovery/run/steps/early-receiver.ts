@@ -1,7 +1,7 @@
 /** Runs the commands that start a restore beside the software's step. They are journaled as actions of that step. */
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { type DataReceiver, type ReceiverCommand, ReceiverFailed } from '../../../backups/core/data-receiver.ts';
-import { NO_TARGET } from '../../../backups/restore/for-step/discarding-target.ts';
+import { NO_TARGET } from '../../../restore/step/discarding-target.ts';
 import { SentStream } from '../../../base/tool/sent-stream.ts';
 import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { WORK_FOLDER } from '../rules/unused-work.ts';

@@ -3,9 +3,9 @@
  * then have them too. Otherwise they are only named.
  */
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
-import type { UpdateLogins } from '../../../backups/restore/staged.ts';
-import { findLaterAccounts } from '../../../backups/formats/mysqldump/dump-logins.ts';
-import { findLaterLogins } from '../../../backups/formats/postgres-dump/later-logins.ts';
+import type { UpdateLogins } from '../../../restore/staging/staged.ts';
+import { findLaterAccounts } from '../../../databases/mysql/dump/dump-logins.ts';
+import { findLaterLogins } from '../../../databases/postgres/dump/later-logins.ts';
 import { parseAddressMap, replaceAddresses } from '../../../rebuild/addresses.ts';
 import { restoredTargetOf, serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';

@@ -8,17 +8,17 @@ import type { Deployment } from '../../../../contract/snapshot.ts';
 import type { BackupContext, OpenedContent } from '../../../backups/core/context.ts';
 import { writeFileDurably } from '../../../base/files/durable-file.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { sampledIn } from '../../../baselines/files/measure-backup.ts';
-import type { SelectedBaseline } from '../../../baselines/store.ts';
+import { sampledIn } from '../../../comparison/files/measure-backup.ts';
+import type { SelectedBaseline } from '../../../comparison/store.ts';
 import type { RunRestores } from '../../../rebuild/compare-data.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { restoresOf } from '../../../runbooks/system-file/snapshot-checks.ts';
-import { MeasuredRestore } from '../../../snapshots/checks/comparison/measured-restore.ts';
+import { MeasuredRestore } from '../../../comparison/backups/measured-restore.ts';
 import {
   filesOfBaselines,
   RestoreMeasurement,
   type RestoreToMeasure,
-} from '../../../snapshots/checks/comparison/restore-measurement.ts';
+} from '../../../comparison/backups/restore-measurement.ts';
 import { physicalFactsOf } from '../rules/physical-restore.ts';
 import { runbookOf } from '../state/plan.ts';
 import { requireStep, type StepState } from '../state/state.ts';

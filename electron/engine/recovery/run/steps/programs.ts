@@ -7,7 +7,7 @@ import type { RunState, StepState } from '../state/state.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import { withoutUnsetSshOptions } from '../../../../contract/ssh-place.ts';
 import { actionsOf, ownPrograms, type StepBlock, type StepOf } from '../../../../contract/step.ts';
-import { secretNameIn, variablesIn, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
+import { secretNameIn, variablesIn, withoutEmptyOptions } from '../../../base/shell/template.ts';
 import { secretForEnvironment } from '../../../audit-log/credentials/secret-file.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
 import { readBytesWithLimit, TooLargeError } from '../../../base/files/read-text-file.ts';

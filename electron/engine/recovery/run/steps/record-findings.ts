@@ -1,7 +1,7 @@
 /** Journals the findings of a live run that neither its selected restore points nor its comparison have. */
 import type { Finding } from '../../../../contract/findings.ts';
 import type { RebuildVerb } from '../../../../contract/rebuild.ts';
-import type { PreparedInput } from '../../../backups/restore/prepared-input.ts';
+import type { PreparedInput } from '../../../restore/staging/prepared-input.ts';
 import { findingsOfCaveats, findingsOfCorruption } from '../../point-selection/point-findings.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';

@@ -3,7 +3,7 @@
  * restore the files then. Each restore step reports its own problems with the backup, so a failure here is ignored.
  */
 import { stageRequestOf } from '../../../../contract/step.ts';
-import { type EarlyTarget, restoreAhead } from '../../../backups/restore/for-step/restore-ahead.ts';
+import { type EarlyTarget, restoreAhead } from '../../../restore/step/restore-ahead.ts';
 import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 import type { ResultData } from '../rules/common-events.ts';
 import { willRestore } from '../rules/joint-restores.ts';

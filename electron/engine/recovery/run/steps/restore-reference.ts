@@ -4,10 +4,10 @@ import type { FileOwners } from '../../../backups/core/restored-files.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
 import type { StepState } from '../state/state.ts';
-import type { RootGuard } from '../../../baselines/files/shared-root.ts';
-import { guardRoot } from '../../../snapshots/checks/comparison/guard-root.ts';
+import type { RootGuard } from '../../../comparison/files/shared-root.ts';
+import { guardRoot } from '../../../snapshots/checks/guard-root.ts';
 import { runbookOf } from '../state/plan.ts';
-import type { TreeEntry } from '../../../baselines/files/measured.ts';
+import type { TreeEntry } from '../../../comparison/files/measured.ts';
 import { writerOfTarget } from '../../../rebuild/folder-writer.ts';
 import {
   accessOfFile,

@@ -1,7 +1,7 @@
 /** Connects the comparison with production to a run: its host, its baseline and its journal. */
 import { type Difference, effectOf, type ProductionComparison } from '../../../../contract/production-comparison.ts';
 import { readAcceptances } from '../../../findings/acceptances.ts';
-import type { SelectedBaseline } from '../../../baselines/store.ts';
+import type { SelectedBaseline } from '../../../comparison/store.ts';
 import { selectBaseline } from '../../../rebuild/select-baseline.ts';
 import type { RunComparison } from '../../../rebuild/task.ts';
 import { runbookOf } from '../state/plan.ts';

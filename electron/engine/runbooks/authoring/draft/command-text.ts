@@ -2,7 +2,7 @@
 import { forEachChild, parse, type SyntaxNode, type Word, type WordPart } from 'unbash';
 import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { parseTemplate, escapeTemplate } from '../../format/template.ts';
+import { parseTemplate, escapeTemplate } from '../../../base/shell/template.ts';
 
 const STOP_AT_ERRORS = 'set -eo pipefail\n';
 const REFERENCE = /(?<!<)<([A-Za-z](?:[\w .,:'’/()-]{0,100}[\w)])?)>|\{\{([a-z][\w.:-]*)((?:\|[a-z]+)*)\}\}/gu;

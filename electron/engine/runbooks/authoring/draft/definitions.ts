@@ -3,7 +3,7 @@ import type { Param } from '../../../../contract/front-matter.ts';
 import { formatHostAddress, parseHostAddress } from '../../../../contract/host-address.ts';
 import { Name } from '../../../../contract/scalars.ts';
 import type { Backup } from '../../../../contract/system.ts';
-import { BUILT_IN_VARIABLES, escapeTemplate } from '../../format/template.ts';
+import { BUILT_IN_VARIABLES, escapeTemplate } from '../../../base/shell/template.ts';
 import { THIS_LAPTOP } from '../../system-file/resolved-targets.ts';
 import { toId } from '../runbook-text.ts';
 import { asFields, type Surroundings } from './surroundings.ts';

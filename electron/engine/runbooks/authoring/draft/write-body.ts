@@ -4,7 +4,7 @@ import { escapeMarkdown, formatFence } from '../../../../contract/editor/markdow
 import { isCode, joinPassages, plainTextOf, toPassage } from '../../../../contract/editor/passages.ts';
 import { findDeepMarkdown } from '../../../../contract/nesting.ts';
 import { parseOutline } from '../../format/outline.ts';
-import { escapeTemplate } from '../../format/template.ts';
+import { escapeTemplate } from '../../../base/shell/template.ts';
 
 const MAY_BE_STRUCTURE = /^[ \t>]*(?:#|=+\s*$|-+\s*$|<)|`{3}|~{3}/mu;
 const BLOCK_INFO = /^ya?ml\b|^(?:step|check)$/iu;

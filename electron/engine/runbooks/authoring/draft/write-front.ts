@@ -1,6 +1,6 @@
 /** Writes the front matter of a draft. Of a saved runbook, only the fields that have changed are written again. */
 import { DEFAULT_INTERVAL, type Facts } from '../../../../contract/editor/draft.ts';
-import { valuesFilledInto } from '../../format/template.ts';
+import { valuesFilledInto } from '../../../base/shell/template.ts';
 import { withList, withMap, withTopField } from '../extend-text.ts';
 import { type Author, formatYaml, shorten } from '../runbook-text.ts';
 import type { RunbookEntries } from './definitions.ts';

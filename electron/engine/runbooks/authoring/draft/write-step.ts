@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { StepForm, StepItem } from '../../../../contract/editor/draft.ts';
 import { COMMON_STEP_FIELDS } from '../../../../contract/step.ts';
 import { isReadOnly } from '../../format/drafts/read-only-commands.ts';
-import { valuesFilledInto, escapeTemplate } from '../../format/template.ts';
+import { valuesFilledInto, escapeTemplate } from '../../../base/shell/template.ts';
 import { THIS_LAPTOP } from '../../system-file/resolved-targets.ts';
 import { REMOVED_SECRET } from '../find-secrets.ts';
 import { asTitle, toId } from '../runbook-text.ts';

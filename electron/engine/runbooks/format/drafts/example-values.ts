@@ -1,7 +1,7 @@
 /** A document shows a backup id or a time only as an example. The operator must supply the one of the day. */
 import type { Param } from '../../../../contract/front-matter.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
-import { valuesFilledInto } from '../template.ts';
+import { valuesFilledInto } from '../../../base/shell/template.ts';
 import { listImportedSteps } from './imported-steps.ts';
 
 const DATE = /(?<!\d)20\d\d([-_/.]?)(?:0[1-9]|1[0-2])\1(?:0[1-9]|[12]\d|3[01])(?:\d{4}|\d{6})?(?!\d)/u;

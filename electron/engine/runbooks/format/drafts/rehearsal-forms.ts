@@ -3,7 +3,7 @@ import type { Param } from '../../../../contract/front-matter.ts';
 import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import { type EnvValue, ownPrograms, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { isRunResource, redirectsRehearsal } from '../rules/rehearsal-rules.ts';
-import { variablesIn } from '../template.ts';
+import { variablesIn } from '../../../base/shell/template.ts';
 import { isImported } from './imported-steps.ts';
 
 type Params = Readonly<Record<string, Param>>;

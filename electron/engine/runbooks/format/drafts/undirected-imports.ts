@@ -4,7 +4,7 @@ import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import { findOmittedDependency, isLeftOut, notVerified } from '../../system-file/rehearsed-steps.ts';
 import { namesOutsideSandbox } from '../own-commands.ts';
 import { isRunResource, redirectsRehearsal } from '../rules/rehearsal-rules.ts';
-import { valuesFilledInto, variablesIn } from '../template.ts';
+import { valuesFilledInto, variablesIn } from '../../../base/shell/template.ts';
 import { type ImportedStep, listImportedSteps, stagesOf } from './imported-steps.ts';
 import { onlyReadsLocally, simpleCommandsOf, withoutSudo } from './read-only-commands.ts';
 import { findRemoteNames } from './remote-names.ts';

@@ -4,7 +4,7 @@ import type { Param } from '../../../../contract/front-matter.ts';
 import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import { isLeftOut } from '../../system-file/rehearsed-steps.ts';
 import { isRunResource, liveValueOf, redirectsRehearsal } from '../rules/rehearsal-rules.ts';
-import { variablesIn } from '../template.ts';
+import { variablesIn } from '../../../base/shell/template.ts';
 import { type ImportedStep, listImportedSteps, stagesOf } from './imported-steps.ts';
 import { onlyReadsLocally, simpleCommandsOf, withoutSudo } from './read-only-commands.ts';
 import { settingsOfForm } from './rehearsal-forms.ts';

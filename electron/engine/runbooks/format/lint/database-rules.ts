@@ -1,5 +1,5 @@
 /** Lint rules for psql, pg_restore and pgbackrest. */
-import { variablesIn } from '../template.ts';
+import { variablesIn } from '../../../base/shell/template.ts';
 import {
   type ProgramUse,
   type CommandRule,

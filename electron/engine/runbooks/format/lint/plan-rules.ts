@@ -1,13 +1,13 @@
 /** Lint rules for the runbook as a whole: time budgets, review dates, lost dependencies and check coverage. */
 import type { LintFinding, Runbook, Step } from '../../../../contract/runbook.ts';
 import { addPeriod, durationSeconds } from '../../../../contract/scalars.ts';
-import { parseSchedule } from '../schedule.ts';
+import { parseSchedule } from '../../../backups/core/parse-schedule.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { warningAt } from '../../../base/files/lint-finding.ts';
 import { ancestorsOf } from '../rules/order-rules.ts';
 import { rehearsalRefusalReason } from '../rules/rehearsal-rules.ts';
 import { listDraftFaults } from '../drafts/draft-faults.ts';
-import { variablesIn } from '../template.ts';
+import { variablesIn } from '../../../base/shell/template.ts';
 import { commandLinesOf } from '../commands.ts';
 import { backTooEarly } from './message-rules.ts';
 import { sequenceRules } from './sequence-rules.ts';

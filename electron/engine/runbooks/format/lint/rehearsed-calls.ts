@@ -4,7 +4,7 @@ import type { StepBlock, StepOf } from '../../../../contract/step.ts';
 import type { FieldPath } from '../../../base/files/lint-finding.ts';
 import { queryCapturesOf } from '../draft.ts';
 import { paramsEscapingRehearsal } from '../rules/rehearsal-rules.ts';
-import { variablesIn } from '../template.ts';
+import { variablesIn } from '../../../base/shell/template.ts';
 
 interface Unrehearsed {
   path: FieldPath;

@@ -5,7 +5,7 @@ import { destructiveEffectOfLine, commandLinesOf } from '../commands.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { errorAt } from '../../../base/files/lint-finding.ts';
 import { rowsOf } from '../table-rows.ts';
-import { variablesIn } from '../template.ts';
+import { variablesIn } from '../../../base/shell/template.ts';
 import type { Param } from '../../../../contract/front-matter.ts';
 
 /** Returns the reason that a step is unsafe to run in a rehearsal, or null if it is safe. Also checked at run time. */

@@ -1,7 +1,7 @@
 /** Command wrappers shared by several target types. */
 import { quoteTemplate, shellCommand } from '../../../../contract/quoting.ts';
 import { type PlacedCommand, asAccount, programOf, withLoadedSecrets } from '../../../base/shell/placed-command.ts';
-import { secretFilesIn } from '../../format/template.ts';
+import { secretFilesIn } from '../../../base/shell/template.ts';
 import { TargetError } from './target-behaviour.ts';
 import { ENTER_ROOTLESS } from '../../../base/shell/enter-rootless.ts';
 

@@ -1,7 +1,7 @@
 /** The target that replaces a system's host in a rehearsal. `sandbox` creates it. */
 import { SANDBOX_ADDRESS } from '../../../../contract/application.ts';
 import { MACHINE_ANSWERS, type TargetBehaviour } from '../../../base/shell/target-behaviour.ts';
-import { secretFilesIn } from '../../format/template.ts';
+import { secretFilesIn } from '../../../base/shell/template.ts';
 import { toArgv } from '../../../base/shell/placed-command.ts';
 import type { ResolvedTarget } from './target-behaviour.ts';
 

@@ -3,7 +3,7 @@ import { describeError, EngineError } from '../../../../contract/errors.ts';
 import { SNAPSHOT_KEY, type Snapshot } from '../../../../contract/snapshot.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import { requireSecret } from '../../../backups/core/context.ts';
-import { listBaselines } from '../../../baselines/catalog.ts';
+import { listBaselines } from '../../../comparison/catalog.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { findIdentity } from '../../store/key.ts';
 import type { OpenedSnapshot } from '../../store/source.ts';

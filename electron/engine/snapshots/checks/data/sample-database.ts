@@ -4,7 +4,7 @@ import type { MasterKey } from '../../../../contract/system.ts';
 import { type DatabaseId, isDatabaseId, ADDRESSING } from '../../../../contract/databases.ts';
 import type { RestoredQuery } from '../../../backups/contents/count-tables.ts';
 import type { DumpToLoad } from '../../../backups/core/context.ts';
-import { FORMATS } from '../../../backups/formats/formats.ts';
+import { FORMATS } from '../../../detection/formats/registry.ts';
 import { engineOfFormat } from '../../../databases/registry.ts';
 import { type EncryptedValues, findEncryptedValues } from '../master-key/find-values.ts';
 

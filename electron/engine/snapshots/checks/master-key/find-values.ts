@@ -1,6 +1,6 @@
 /** Finds values in a restored database that may be encrypted with the master key. */
 import { prefixOf } from '../../../../contract/stored-data.ts';
-import { findByPrefix } from '../../../backups/stored-data/find-by-prefix.ts';
+import { findByPrefix } from '../../../restore/stored-data/find-by-prefix.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import { listColumns, type RestoredQuery, toDisplayName } from '../../../backups/contents/count-tables.ts';
 import type { SqlDialect } from '../../../backups/contents/sql-dialects.ts';
@@ -12,7 +12,7 @@ import type { Scheme } from './scheme.ts';
 import { CIPHERTEXT_STARTS, isCiphertext, schemeOf, SCHEMES } from './schemes.ts';
 import type { CipherName } from '../../../applications/application.ts';
 import { APPLICATIONS } from '../../../applications/catalogue.ts';
-import { POSTGRES } from '../../../backups/contents/postgres/dialect.ts';
+import { POSTGRES } from '../../../databases/postgres/server/dialect.ts';
 
 export interface ColumnValues {
   /** TABLE.COLUMN, or the name of the setting that has the query. */

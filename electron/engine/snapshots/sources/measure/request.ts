@@ -1,6 +1,6 @@
 import type { Deployment } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../../contract/system.ts';
-import type { Measurement } from '../../../baselines/measurement.ts';
+import type { Measurement } from '../../../comparison/measurement.ts';
 import type { SiteHints } from '../site/site-address.ts';
 
 /** The same readers measure production, a rehearsal and a rebuilt server. */

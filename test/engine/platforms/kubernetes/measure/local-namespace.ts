@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { KubernetesSettings } from '../../../../../electron/contract/system.ts';
-import { Measurement } from '../../../../../electron/engine/baselines/measurement.ts';
+import { Measurement } from '../../../../../electron/engine/comparison/measurement.ts';
 import { KUBERNETES_MEASURING } from '../../../../../electron/engine/platforms/kubernetes/measure/measuring.ts';
 import { measureSystem } from '../../../../../electron/engine/platforms/measure-system.ts';
 import { sampleKubernetesReading } from '../../../../support/kubernetes-snapshots.ts';

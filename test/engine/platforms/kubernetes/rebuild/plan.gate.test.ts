@@ -5,7 +5,7 @@ import type { DatabaseServer, Deployment } from '../../../../../electron/contrac
 import { actionsOf } from '../../../../../electron/contract/step.ts';
 import { lintDraft } from '../../../../../electron/engine/runbooks/format/lint.ts';
 import { ancestorsOf } from '../../../../../electron/engine/runbooks/format/rules/order-rules.ts';
-import { fillTemplate } from '../../../../../electron/engine/runbooks/format/template.ts';
+import { fillTemplate } from '../../../../../electron/engine/base/shell/template.ts';
 import { runbookForMode } from '../../../../../electron/engine/recovery/prepare/for-mode.ts';
 import { dataItemOfTarget } from '../../../../../electron/engine/runbooks/system-file/rebuild/data-of-target.ts';
 import { paramsOfAddress } from '../../../../../electron/engine/runbooks/system-file/rebuild/host-params.ts';

@@ -3,7 +3,7 @@ import { isIP, SocketAddress } from 'node:net';
 import { DnsProgram } from '../../../../../contract/dns-correction.ts';
 import { isLoopback, isWildcard } from '../../../../base/platform/socket-address.ts';
 import { scriptFile } from '../../../../base/shell/script-file.ts';
-import type { ServedZone } from '../../../../baselines/host/measured.ts';
+import type { ServedZone } from '../../../../comparison/host/measured.ts';
 import { absoluteName } from '../zones.ts';
 
 export const ZONE_VERBS = scriptFile(new URL('./zones.sh', import.meta.url));

@@ -1,5 +1,5 @@
 /** Finds the records that have an address of a replaced server. No side effects. */
-import type { ServedZone } from '../../../../baselines/host/measured.ts';
+import type { ServedZone } from '../../../../comparison/host/measured.ts';
 import { type AddressMap, hasAddress, replaceAddresses } from '../../../../rebuild/addresses.ts';
 import { reverseNameOf } from '../zones.ts';
 import { type DnsServer, isAddressRecord, type ZoneRecord } from './read-zones.ts';

@@ -2,7 +2,7 @@
 import type { Param, SecretSpec } from '../../../../../contract/front-matter.ts';
 import { Name } from '../../../../../contract/scalars.ts';
 import { isExampleValue } from '../../../format/drafts/example-values.ts';
-import { BUILT_IN_VARIABLES, escapeTemplate } from '../../../format/template.ts';
+import { BUILT_IN_VARIABLES, escapeTemplate } from '../../../../base/shell/template.ts';
 import { findSecrets, isSecretName } from '../../find-secrets.ts';
 import { shorten, toId } from '../../runbook-text.ts';
 import { unmarkPlaceholders } from './placeholders.ts';

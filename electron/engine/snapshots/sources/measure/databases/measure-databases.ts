@@ -7,10 +7,10 @@ import {
   type MeasuredDatabases,
   unmeasuredDatabase,
   withinLimits,
-} from '../../../../baselines/databases/measured.ts';
+} from '../../../../comparison/databases/measured.ts';
 import { wholeServerItem } from '../../../../databases/core/database-reading.ts';
 import { parseFileTimes } from '../../../../databases/core/evidence.ts';
-import type { DatabaseContent } from '../../../../databases/core/measured-content.ts';
+import type { DatabaseContent } from '../../../../backups/core/measured-content.ts';
 import type { DatabaseFile, KeyedDigest, ServerMeasurement } from '../../../../databases/measuring.ts';
 import { engineOf, engineOfServer } from '../../../../databases/registry.ts';
 import { isOn } from '../../../../runbooks/system-file/rebuild/data-of-target.ts';
@@ -18,9 +18,9 @@ import { locateDirectory } from '../../../store/locate-path.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import type { HostAnswer } from '../../script/read-script.ts';
 import type { MeasureRequest } from '../request.ts';
-import { shortDigest } from '../../../../baselines/short-digest.ts';
+import { shortDigest } from '../../../../comparison/short-digest.ts';
 import { CHECK_INTEGRITY, NO_DATABASE } from './verbs.ts';
-import { ROOT_HINT } from '../../../../baselines/root-hint.ts';
+import { ROOT_HINT } from '../../../../comparison/root-hint.ts';
 
 export interface DatabaseAccess {
   /** Runs the engine's measuring script next to the server. Returns null if the server is not running. */

@@ -1,5 +1,5 @@
 /** Parses the answer to `tree` as it arrives. It reads bytes and only decodes the paths, because it runs for every file. */
-import { type Account, FILE_LIMITS, type TreeEntry } from '../../../../baselines/files/measured.ts';
+import { type Account, FILE_LIMITS, type TreeEntry } from '../../../../comparison/files/measured.ts';
 
 export interface ListingHeader {
   at: number;

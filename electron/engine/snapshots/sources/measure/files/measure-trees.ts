@@ -2,22 +2,22 @@
 import type { DataItem, Deployment } from '../../../../../contract/snapshot.ts';
 import { formatDuration } from '../../../../../contract/wording.ts';
 import { lastWords } from '../../../../base/tool/last-words.ts';
-import { keyIdOf, sampleOf } from '../../../../baselines/files/digests.ts';
+import { keyIdOf, sampleOf } from '../../../../comparison/files/digests.ts';
 import {
   type MeasuredFiles,
   type MeasuredTree,
   type TreeEntry,
   treesOf,
   unmeasuredFiles,
-} from '../../../../baselines/files/measured.ts';
-import { lineageOf, nestedItemsOf } from '../../../../baselines/files/paths.ts';
-import { type Budget, FULL_BUDGET, pathsNamedIn, TreeBuilder } from '../../../../baselines/files/tree-builder.ts';
+} from '../../../../comparison/files/measured.ts';
+import { lineageOf, nestedItemsOf } from '../../../../comparison/files/paths.ts';
+import { type Budget, FULL_BUDGET, pathsNamedIn, TreeBuilder } from '../../../../comparison/files/tree-builder.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import type { HostAnswer } from '../../script/read-script.ts';
 import type { MeasureRequest } from '../request.ts';
 import { type ListingHeader, ListingParser } from './listing-parser.ts';
 import { readDetails, type WantedDetails } from './read-details.ts';
-import { ROOT_HINT } from '../../../../baselines/root-hint.ts';
+import { ROOT_HINT } from '../../../../comparison/root-hint.ts';
 
 export interface LocatedItem {
   item: DataItem;

@@ -1,8 +1,8 @@
 /** Reads what is too slow to read for every file: digests, birth times and extended attributes. */
 import { END_BYTES, WHOLE_BYTES } from '../../../../backups/core/content-digest.ts';
-import { keyDigest } from '../../../../baselines/files/digests.ts';
-import { FILE_LIMITS, type TreeEntry } from '../../../../baselines/files/measured.ts';
-import { isLossy } from '../../../../baselines/files/paths.ts';
+import { keyDigest } from '../../../../comparison/files/digests.ts';
+import { FILE_LIMITS, type TreeEntry } from '../../../../comparison/files/measured.ts';
+import { isLossy } from '../../../../comparison/files/paths.ts';
 import type { ProductionHost } from '../../production-host.ts';
 
 /** The script's time for a request grows with the square of its arguments, and a command line has a limit. */

@@ -1,6 +1,6 @@
 /** What a platform reports about its services. The rest of their measurement is the same for all platforms. */
 import { scriptFile } from '../../../../base/shell/script-file.ts';
-import type { MeasuredMount, MeasuredService } from '../../../../baselines/services/measured.ts';
+import type { MeasuredMount, MeasuredService } from '../../../../comparison/services/measured.ts';
 import type { SocketAddress } from '../../../../base/platform/socket-address.ts';
 import type { Listener, ProcessUser } from './processes.ts';
 

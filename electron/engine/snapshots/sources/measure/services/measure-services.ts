@@ -1,12 +1,12 @@
 /** Turns a platform's containers or units into one entry for each service. */
 import type { Deployment } from '../../../../../contract/snapshot.ts';
-import { missingService } from '../../../../baselines/services/judge-state.ts';
+import { missingService } from '../../../../comparison/services/judge-state.ts';
 import {
   type ListeningPort,
   type MeasuredService,
   type MeasuredServices,
   SERVICE_LIMITS,
-} from '../../../../baselines/services/measured.ts';
+} from '../../../../comparison/services/measured.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import { FIRST_EPHEMERAL, isLoopback, type SocketAddress } from '../../../../base/platform/socket-address.ts';
 import type { MeasureRequest } from '../request.ts';

@@ -1,5 +1,5 @@
 /** Reads the users and sockets of a service's processes. */
-import { SERVICE_LIMITS } from '../../../../baselines/services/measured.ts';
+import { SERVICE_LIMITS } from '../../../../comparison/services/measured.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import { parseSocketAddress, type SocketAddress } from '../../../../base/platform/socket-address.ts';
 

@@ -1,10 +1,10 @@
 /** Tests where the users of a service can write in its mounts. */
 import { posix } from 'node:path';
-import { type MeasuredMount, SERVICE_LIMITS, type WriteAccess } from '../../../../baselines/services/measured.ts';
+import { type MeasuredMount, SERVICE_LIMITS, type WriteAccess } from '../../../../comparison/services/measured.ts';
 import { isInside } from '../../host-files.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import type { MeasureRequest } from '../request.ts';
-import { shortDigest } from '../../../../baselines/short-digest.ts';
+import { shortDigest } from '../../../../comparison/short-digest.ts';
 import type { Instance, InstanceMount } from './instance.ts';
 import type { ProcessUser } from './processes.ts';
 

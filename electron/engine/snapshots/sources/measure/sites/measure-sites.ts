@@ -1,12 +1,12 @@
 /** Finds the sites of production, or requests the same ones on a rebuilt host. */
 import { proxiedUrlsOf } from '../../../../../contract/links.ts';
-import { isSameSite } from '../../../../baselines/sites/compare.ts';
+import { isSameSite } from '../../../../comparison/sites/compare.ts';
 import {
   type MeasuredSite,
   type MeasuredSites,
   SITE_LIMITS,
   withinSiteLimit,
-} from '../../../../baselines/sites/measured.ts';
+} from '../../../../comparison/sites/measured.ts';
 import { portOfUrl } from '../../../links/proxy-ports.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import { hostAddressOf } from '../../site/site-address.ts';

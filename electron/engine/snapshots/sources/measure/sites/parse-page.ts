@@ -2,9 +2,9 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { attempt } from '../../../../base/platform/attempt.ts';
-import { steadyText } from '../../../../baselines/sites/compare-pages.ts';
-import { type MeasuredCertificate, type MeasuredPage, SITE_LIMITS } from '../../../../baselines/sites/measured.ts';
-import { shortDigest } from '../../../../baselines/short-digest.ts';
+import { steadyText } from '../../../../comparison/sites/compare-pages.ts';
+import { type MeasuredCertificate, type MeasuredPage, SITE_LIMITS } from '../../../../comparison/sites/measured.ts';
+import { shortDigest } from '../../../../comparison/short-digest.ts';
 
 const HIDDEN_PARTS = /<!--[^]*?(?:-->|$)|<(script|style|svg)\b[^]*?(?:<\/\1>|$)/giu;
 const TAG = /<([a-z][\w-]{0,40})(\s[^<>]*)?\/?>/giu;

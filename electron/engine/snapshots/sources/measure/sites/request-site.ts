@@ -1,7 +1,7 @@
 /** Requests one site on its own host. The address always comes from that host, never from a baseline or a redirect. */
 import { isIP } from 'node:net';
 import type { ProxiedUrl } from '../../../../../contract/links.ts';
-import type { MeasuredSite } from '../../../../baselines/sites/measured.ts';
+import type { MeasuredSite } from '../../../../comparison/sites/measured.ts';
 import { portOfUrl } from '../../../links/proxy-ports.ts';
 import { readHostFacts } from '../../host-facts.ts';
 import type { ProductionHost } from '../../production-host.ts';

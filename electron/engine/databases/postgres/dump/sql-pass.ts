@@ -1,0 +1,150 @@
+/** Passes an SQL dump to psql. Each statement is inspected before it is yielded. */
+import { randomBytes } from 'node:crypto';
+import { POSTGRES_CLIENT } from '../server/postgres-client.ts';
+import type { DumpPass, DumpSelection, DumpFindings } from '../../../backups/formats/dump-pass.ts';
+import { isCountedExactly, UNNAMED } from '../../../backups/core/dump-summary.ts';
+import { askTarget } from './ask-target.ts';
+import { DatabaseText } from './database-text.ts';
+import type { DumpItem } from './dump-item.ts';
+import { DumpSurvey } from './dump-survey.ts';
+import { type DumpScope, requireIntact, serverOf } from './inspect-dump.ts';
+import { blameLoadError } from './load-errors.ts';
+import type { OpenedDump } from './open-dump.ts';
+import { planPostgresSessions } from './plan-sessions.ts';
+import type { SqlDumpNotes } from './sql-dump-notes.ts';
+import { StatementGuard } from './statement-guard.ts';
+import { END_OF_STATEMENT, type Statement } from './statement.ts';
+import { findFileWarnings } from './judge-usable.ts';
+import { createdExtension, DumpRoles } from './dump-roles.ts';
+
+const OF_EVERY_SERVER = ['postgres', 'template1'];
+/**
+ * A new server has nothing to drop, and another host lacks the tablespaces. Roles are created before the dump is
+ * loaded.
+ */
+const NOT_FOR_NEW_SERVER =
+  /^(?:drop (?:database|role)|create role|(?:create|alter|drop|comment on) tablespace|(?:grant|revoke) .*on tablespace|set (?:transaction_timeout|default_tablespace)) /u;
+
+/** Rewrites all databases of a dump for an empty server. */
+class ServerText {
+  readonly #survey: DumpSurvey;
+  readonly #roles = new DumpRoles();
+  readonly #created = new Set<string>();
+
+  constructor(survey: DumpSurvey) {
+    this.#survey = survey;
+  }
+
+  readonly isSelected = (): boolean => true;
+  readonly beforeRows = (): Buffer[] => [];
+  readonly end = (): Buffer[] => [];
+
+  describe(): Pick<DumpFindings, 'owned'> {
+    const connected = [...this.#survey.summarize().databases.keys()].filter((name) => name !== UNNAMED);
+    const databases = connected.filter((name) => !OF_EVERY_SERVER.includes(name));
+    const logins = new Map([...[...this.#created].map((role) => [role, 'NOLOGIN'] as const), ...this.#roles.logins]);
+    const roles = this.#roles.describe(logins);
+    return { owned: { form: 'sql', database: null, ...roles, ...(connected.length === 0 ? {} : { databases }) } };
+  }
+
+  /** An existing role keeps its password, because the next `\connect` could otherwise fail. */
+  rewrite(statement: Statement): Buffer[] {
+    const { sql, head, words } = statement;
+    const name = words[2]?.value ?? '';
+    this.#roles.take(statement);
+    if (head.startsWith('create role ')) this.#created.add(name);
+    // The mode ends with the session, at the next database.
+    if (createdExtension(statement) === 'timescaledb')
+      return [sql, END_OF_STATEMENT, Buffer.from('SET timescaledb.restoring = on;\n')];
+    const createsDatabase = head.startsWith('create database ');
+    if (NOT_FOR_NEW_SERVER.test(head) || (createsDatabase && OF_EVERY_SERVER.includes(name))) return [];
+    const clause = createsDatabase ? 'tablespace' : head.startsWith('alter role ') ? 'password' : null;
+    const first = words.findIndex(({ kind, value }, index) => index > 2 && kind === 'word' && value === clause);
+    if (first < 0) return [sql, END_OF_STATEMENT];
+    const from = words[first - 1]?.value === 'encrypted' ? words[first - 1] : words[first];
+    const to = words[first + (words[first + 1]?.value === '=' ? 2 : 1)];
+    return [sql.subarray(0, from?.start), sql.subarray(to?.end ?? sql.length), END_OF_STATEMENT];
+  }
+}
+
+export function sqlPass(
+  opened: OpenedDump & { notes: SqlDumpNotes },
+  scope: DumpScope,
+  selection: DumpSelection,
+): DumpPass {
+  const survey = new DumpSurvey();
+  const guard = new StatementGuard();
+  const text = selection.kind === 'one' ? new DatabaseText(selection.database, survey) : new ServerText(survey);
+  // This covers text that psql splits differently than Blackstart does.
+  const key = randomBytes(16).toString('hex');
+  const restrict = Buffer.from(`\\restrict ${key}\n`);
+  const unrestrict = Buffer.from(`\\unrestrict ${key}\n`);
+  let hasReachedRows = false;
+  let isSameVersion = false;
+  // The end marker must have the line ending of the rows, and a chunk can end between CR and LF.
+  let lastOfRows = '';
+
+  function rewrite(item: DumpItem): Buffer[] {
+    const statement = survey.take(item);
+    if (selection.kind === 'none' || !text.isSelected()) return [];
+    if (statement !== null) guard.inspect(statement);
+    else if (item.type === 'statement') guard.inspectInsert(item);
+    if (item.type === 'statement' && statement !== null) return text.rewrite(statement);
+    if (item.type === 'statement' || item.type === 'copy') {
+      hasReachedRows = true;
+      return [...text.beforeRows(), item.sql, END_OF_STATEMENT];
+    }
+    if (item.type === 'rows-end') return [Buffer.from(lastOfRows === '\r\n' ? '\\.\r\n' : '\\.\n')];
+    if (item.type !== 'rows') return [];
+    lastOfRows = `${lastOfRows}${item.bytes.subarray(-2).toString('latin1')}`.slice(-2);
+    return [item.bytes];
+  }
+
+  async function* data(): AsyncGenerator<Buffer> {
+    try {
+      yield restrict;
+      for await (const group of opened.items) {
+        if ((opened.notes.command ?? opened.notes.cutOff) !== null) requireIntact(opened, scope);
+        const pieces: Buffer[][] = [];
+        for (const item of group) {
+          pieces.push(rewrite(item));
+          if (item.type !== 'connect' || selection.kind !== 'all') continue;
+          yield Buffer.concat(pieces.splice(0).flat());
+          yield* [unrestrict, Buffer.from(`${POSTGRES_CLIENT.useDatabase(item.database)}\n`), restrict];
+        }
+        yield Buffer.concat(pieces.flat());
+      }
+      requireIntact(opened, scope);
+      yield* text.end();
+    } finally {
+      opened.close?.();
+    }
+  }
+
+  async function* unrestricted(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    for await (const chunk of bytes) if (chunk !== restrict && chunk !== unrestrict) yield chunk;
+  }
+
+  return {
+    data: data(),
+    hasReachedRows: () => hasReachedRows,
+    findings: () => ({ ...survey.summarize(), ...text.describe(), dumpedFrom: serverOf(opened) }),
+    warnings: () => findFileWarnings(opened),
+    inspection: () => requireIntact(opened, scope),
+    async adapt(bytes, query) {
+      const { major, canRestrict, roles } = await askTarget(query);
+      isSameVersion = major !== null && major === opened.notes.writtenBy;
+      if (text instanceof DatabaseText) text.createRolesExcept(roles);
+      return canRestrict ? bytes : unrestricted(bytes);
+    },
+    async planSessions(outline, mayRunInParallel) {
+      const found = this.findings();
+      // The count is inexact if the order of the statements may matter. With pg_cron, the load has the live name.
+      const isIndependent = isCountedExactly(found) && found.owned.extensions?.has('pg_cron') !== true;
+      return planPostgresSessions(outline, mayRunInParallel && selection.kind === 'one' && isIndependent);
+    },
+    blame(printed) {
+      return blameLoadError(printed, this.findings(), isSameVersion);
+    },
+  };
+}
