@@ -34,9 +34,9 @@ const LAYERS = [
   ['features', 'server-login test-targets start-incident rehearsal'],
   [
     'features',
-    'coverage health-checks refresh servers system-plan status recovery-script recovery-plan nightly demo year audit-pack',
+    'coverage health-checks refresh servers system-plan status recovery-script recovery-plan nightly demo annual-summary audit-pack',
   ],
-  ['features', 'escrow test-and-restore editing after-incident'],
+  ['features', 'keys test-and-restore editing after-incident'],
   ['features', 'lost-server catch-up add-system system-settings kit nightly-server'],
   ['features', 'plan-tabletop rebuilt-site return-to-normal editor'],
   ['window-api', ''],
@@ -74,7 +74,7 @@ const STARTS_PROGRAMS = {
   'audit-log/verify/verify-in-child.ts': 'The verifier shares no code with the rest of the engine.',
   'keys/child/call-key-child.ts':
     'Keys pass through its pipes, so they must not be masked and must be wiped afterwards.',
-  'backups/contents/scratch-server.ts':
+  'backups/contents/temp-server.ts':
     'The server runs until it receives its own stop signal, and writes directly to its log.',
 };
 

@@ -20,7 +20,7 @@ const STAGES = [
   { name: 'session', roots: [source('cli/command-line.ts'), source('cli/session.ts')] },
   { name: 'runs', roots: [source('cli/commands/status.ts')] },
   { name: 'systems', roots: [source('cli/show-systems.ts')] },
-  { name: 'escrow', roots: [source('engine/features/status/read-escrowed-keys.ts')] },
+  { name: 'keys', roots: [source('engine/features/status/read-escrowed-keys.ts')] },
   { name: 'data-folder', roots: [source('cli/session-folder.ts')] },
   { name: 'window', roots: [WINDOW, SERVE_SHELL] },
 ];

@@ -19,7 +19,7 @@ export const PICTURES = {
   night: {
     shots: { 'failed-step': 'failed-dark', 'incident-report': 'report-dark' },
   },
-  'escrow-sheets': { shots: { 'read-back': 'typo-dark', ceremony: 'ceremony-dark' } },
+  'keys-sheets': { shots: { 'read-back': 'typo-dark', ceremony: 'ceremony-dark' } },
   editor: { folder: 'editor', shots: { import: 'step-dark' } },
   'plan-tabletop': { isLong: true, shots: { scenarios: 'exercises-dark' } },
   'tabletop-hold': { isLong: true, shots: { inject: 'inject' } },

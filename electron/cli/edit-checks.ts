@@ -14,7 +14,7 @@ import { editChecks } from '../engine/features/system-settings/edit-checks.ts';
 import { viewSettings } from '../engine/features/system-settings/view-settings.ts';
 import { type CheckOptions, readCheck } from './add-system/options.ts';
 import type { CliCommand } from './cli-command.ts';
-import { actorName } from './escrow-input.ts';
+import { actorName } from './keys-input.ts';
 import { printHealthRows } from './health-text.ts';
 import { readVariable } from './secret-input.ts';
 import type { Session } from './session.ts';

@@ -6,7 +6,7 @@ import { invalid } from '../engine/features/editing/edit-system.ts';
 import { editScripts } from '../engine/features/system-settings/edit-scripts.ts';
 import type { CliCommand } from './cli-command.ts';
 import { type CheckListOptions, readScriptOptions } from './edit-checks.ts';
-import { actorName } from './escrow-input.ts';
+import { actorName } from './keys-input.ts';
 import type { Session } from './session.ts';
 
 export interface ScriptOptions extends CheckListOptions {

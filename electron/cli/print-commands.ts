@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { withoutQuotingMarks } from '../contract/quoting.ts';
 import type { Runbook } from '../contract/runbook.ts';
-import { withoutUnsetSshOptions } from '../contract/ssh-place.ts';
+import { withoutUnsetSshOptions } from '../contract/ssh-target.ts';
 import { assertionsIn, ownPrograms } from '../contract/step.ts';
 import { showArgv } from '../engine/recovery/run/rules/template-variables.ts';
 import { resolveParams } from '../engine/runbooks/format/params.ts';

@@ -1,4 +1,4 @@
-import type { UnavailableDependency, Dependent } from '../contract/outage.ts';
+import type { UnavailableDependency, Dependent } from '../contract/service-status.ts';
 import type { Terminal } from './terminal.ts';
 
 export function printDependency(terminal: Terminal, { on, because, dependents }: UnavailableDependency): void {

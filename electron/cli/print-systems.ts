@@ -2,7 +2,7 @@
 import { findSetupStep, printNextStep } from './setup-step.ts';
 import { describeProgress, type HomeView, type SystemRow } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
-import { roundedDuration } from '../contract/outage-times.ts';
+import { roundedDuration } from '../contract/incident-times.ts';
 import { withParts } from '../engine/audit-log/action-items/runbook-parts.ts';
 import { describeInvalidRunbooks, describeMissingPaths } from '../contract/unloaded-words.ts';
 import { formatDuration, pluralize, systemName } from '../contract/wording.ts';

@@ -1,13 +1,13 @@
 /** Formats a run for the terminal: one line per step, followed by the timings. */
-import { describeLateBackup } from '../contract/copies.ts';
+import { describeLateBackup } from '../contract/restore-points.ts';
 import { NOT_ISOLATED } from '../contract/isolation.ts';
 import type { RunDocument, RunStepDocument, RunView, StepStatus } from '../contract/run.ts';
-import { isLineStep, LINE_STATUS_LABELS, linesOfRun, type LineStatus, type RunLine } from '../contract/run/lines.ts';
+import { isLineStep, LINE_STATUS_LABELS, linesOfRun, type LineStatus, type RunLine } from '../contract/run/stages.ts';
 import { formatClock, formatDuration, formatUtcDateTime, formatUtcTime, SPELLED_OUT } from '../contract/wording.ts';
 import { isRecoveryVerified, judgeRun, type RunOutcome } from '../contract/run/outcome.ts';
 import { formatForShell } from './own-command.ts';
 import type { Colour, Terminal } from './terminal.ts';
-import { describeOutageCorrection } from '../contract/outage-correction.ts';
+import { describeOutageCorrection } from '../contract/start-correction.ts';
 import { describeResult, type ExerciseResult } from '../contract/tabletop/result.ts';
 import {
   formatRecoveryTime,

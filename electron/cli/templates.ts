@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
-import type { BackupProof } from '../contract/prove.ts';
+import type { BackupProof } from '../contract/restore-test.ts';
 import {
   listTemplates,
   readTemplate,

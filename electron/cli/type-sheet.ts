@@ -2,7 +2,7 @@
  * Prompts for a share sheet line by line with hidden input. A line that fails its checksum is prompted for again
  * immediately.
  */
-import type { SheetLayout } from '../contract/escrow-sheets.ts';
+import type { SheetLayout } from '../contract/share-sheets.ts';
 import {
   CHECK_DIGITS,
   fitsCheckGroup,

@@ -5,7 +5,7 @@ import { AddSettings, ScanRequest } from './add-system.ts';
 import { ErrorEnvelope } from './errors.ts';
 import { Fingerprint, HostKey } from './host-key.ts';
 import { none, Typed } from './method-shapes.ts';
-import { BackupSource } from './prove.ts';
+import { BackupSource } from './restore-test.ts';
 import { SourceKind } from './system.ts';
 import { KnownSecret, ProposedCheck } from './proposed-check.ts';
 import { SystemAnswers } from './system-answers.ts';

@@ -1,6 +1,6 @@
 /** Adding a system from production: what the scan proposes, and the settings that a person confirms. */
 import { z } from 'zod';
-import { BackupSource, RecognisedBackup } from './prove.ts';
+import { BackupSource, RecognisedBackup } from './restore-test.ts';
 import { Workload } from './snapshot.ts';
 import { answerProblem } from './system-answers.ts';
 import { outsideProblem, OutsideServer, OutsideSettings } from './outside-server.ts';

@@ -1,7 +1,7 @@
 /** The comparison of the latest backups with production, as a part of the result of the Backups check. */
 import { z } from 'zod';
 import { describeDifference, effectOf, isOpenDifference, ProductionComparison } from './production-comparison.ts';
-import { WORST_FIRST } from './proof-tree.ts';
+import { WORST_FIRST } from './restore-test-tree.ts';
 import { type CheckResult, ProbeResult, Evidence } from './readiness.ts';
 import { pluralize } from './wording.ts';
 

@@ -1,6 +1,6 @@
 /** Instead of a registry, this laptop can serve the images of a rebuild to the nodes of its cluster. */
 import { z } from 'zod';
-import { nameSystems } from './outage-open-items.ts';
+import { nameSystems } from './incident-open-items.ts';
 import { shellWord } from './quoting.ts';
 
 /** The value of the parameter `registry` that selects this laptop. `laptop@IP[:PORT]` also sets the address. */

@@ -1,7 +1,7 @@
 /** The pre-flight check of all systems of an incident, and the one rule that may call it ready. */
 import { z } from 'zod';
 import { HostKey } from './host-key.ts';
-import { TargetFinding } from './place-tests.ts';
+import { TargetFinding } from './target-tests.ts';
 import type { PrerequisiteState } from './prerequisites.ts';
 import { OldSiteProbe, RebuildCheck } from './rebuild.ts';
 import { RefusedLogin } from './host-address.ts';

@@ -1,7 +1,7 @@
 /** Judges how an incident ended. It is only a success if every system is verified, met its objectives and has no warning. */
 import type { ClosingAnswers } from './closing.ts';
 import { type Assessment, type IncidentSummary, type IncidentSystem, metRpo, metRto } from './incident-summary.ts';
-import { describeFailedReboots, mergeNotes, nameSystems } from './outage-open-items.ts';
+import { describeFailedReboots, mergeNotes, nameSystems } from './incident-open-items.ts';
 import { isComplete, isLateWithUpload } from './recovery-time.ts';
 import type { RunView } from './run.ts';
 import { judgeHealth } from './run/health.ts';

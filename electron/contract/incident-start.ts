@@ -5,7 +5,7 @@ import { ErrorEnvelope } from './errors.ts';
 import { IncidentCheck } from './incident-check.ts';
 import { IncidentMode, IncidentView, Tampering } from './incident-view.ts';
 import { RebuildCheck, Site } from './rebuild.ts';
-import { Person } from './record.ts';
+import { Person } from './audit-log.ts';
 import { RunPreparation, StartOutlook } from './run-methods.ts';
 import { TransferForecast } from './transfer-forecast.ts';
 

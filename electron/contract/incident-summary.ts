@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { Closing, HealthCheckAnswer } from './closing.ts';
 import { compareCodeUnits } from './compare-code-units.ts';
-import { ChosenRestorePoint, RestoredCopy } from './copies.ts';
+import { ChosenRestorePoint, RestoredCopy } from './restore-points.ts';
 import { HealthReport } from './health-results.ts';
 import { ProductionComparison } from './production-comparison.ts';
 import { SiteHandover } from './rebuild.ts';

@@ -4,7 +4,7 @@ import { Operator } from './run/operator.ts';
 import { ErrorCode } from './errors.ts';
 import { Id } from './scalars.ts';
 import { RunStatus, WaitingFor } from './vocabulary.ts';
-import { OutageCorrection } from './outage-correction.ts';
+import { OutageCorrection } from './start-correction.ts';
 import { FailedTests } from './failed-backup.ts';
 import { Provisioning } from './team-scripts.ts';
 

@@ -3,8 +3,8 @@
  * expires.
  */
 import { z } from 'zod';
-import { SheetLayout } from './escrow-sheets.ts';
-import { EscrowFormat } from './escrow.ts';
+import { SheetLayout } from './share-sheets.ts';
+import { EscrowFormat } from './recovery-keys.ts';
 import { Sha256 } from './scalars.ts';
 
 /** `said` means that a person attested it and nothing was measured. */

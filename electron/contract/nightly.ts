@@ -1,6 +1,6 @@
 /** Schemas for the result of a nightly run and for the search for the first bad backup. */
 import { z } from 'zod';
-import { DatedRestorePoint } from './prove.ts';
+import { DatedRestorePoint } from './restore-test.ts';
 import { ProbeResult } from './readiness.ts';
 import { Timestamp } from './scalars.ts';
 import { DAY_MS } from './wording.ts';

@@ -1,6 +1,6 @@
 /** What is saved from a restore test: the checks proposed from its counts, and the runbook that contains them. */
 import { z } from 'zod';
-import { BackupProof } from './prove.ts';
+import { BackupProof } from './restore-test.ts';
 import { Timestamp } from './scalars.ts';
 import { pluralize } from './wording.ts';
 

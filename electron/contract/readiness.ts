@@ -1,6 +1,6 @@
 /** Readiness results: the outcome of each check and the overall state of a runbook. */
 import { z } from 'zod';
-import { UnavailableDependency } from './outage.ts';
+import { UnavailableDependency } from './service-status.ts';
 import { Id } from './scalars.ts';
 import { ReadinessState } from './vocabulary.ts';
 

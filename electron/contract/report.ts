@@ -23,7 +23,7 @@ import { SignatureState } from './runbook.ts';
 import { ExerciseView, InjectView } from './tabletop/view.ts';
 import { Mode, ReadinessState, RunStatus } from './vocabulary.ts';
 import { TakeoverOrigin } from './run/summary.ts';
-import { OutageCorrection } from './outage-correction.ts';
+import { OutageCorrection } from './start-correction.ts';
 import { IncidentSummary } from './incident-summary.ts';
 import { ExerciseOutcome } from './tabletop/result.ts';
 import { HealthReport } from './health-results.ts';

@@ -15,7 +15,7 @@ import {
 } from './timeline/schemas.ts';
 import { selectForSystem, worstWarningsFirst } from './timeline/select-for-system.ts';
 import { DAY_MS, iso } from './wording.ts';
-import { findingsOfPoint } from './copies.ts';
+import { findingsOfPoint } from './restore-points.ts';
 import { MAX_CLOCK_SKEW_MS } from './wrong-clock.ts';
 
 export * from './timeline/schemas.ts';

@@ -1,6 +1,6 @@
 /** Result of a restore to a permanent target. It contains names and counts, never rows or passwords. */
 import { z } from 'zod';
-import { DatedRestorePoint } from './prove.ts';
+import { DatedRestorePoint } from './restore-test.ts';
 
 const Count = z.int().nonnegative();
 

@@ -1,7 +1,7 @@
 /** RPC methods for runs, incidents and exercises. */
 import { z } from 'zod';
 import { HotWash, RecordedHotWash } from './after-action.ts';
-import { Person } from './record.ts';
+import { Person } from './audit-log.ts';
 import { RunCommand, RunView } from './run.ts';
 import { StepOrTerminal } from './run/unplanned.ts';
 import { InjectBlock, SignatureState } from './runbook.ts';
@@ -10,11 +10,11 @@ import { RunSummary } from './run/summary.ts';
 import { Mode, ReadinessState } from './vocabulary.ts';
 import { none, id } from './method-shapes.ts';
 import { IncidentSummary } from './incident-summary.ts';
-import { OutageCorrectionRequest } from './outage-correction.ts';
-import { BackupSearch, CopySlot } from './copies.ts';
+import { OutageCorrectionRequest } from './start-correction.ts';
+import { BackupSearch, CopySlot } from './restore-points.ts';
 import { ClosingAnswers } from './closing.ts';
-import { TargetTest } from './place-tests.ts';
-import { ExercisePaper } from './tabletop/papers.ts';
+import { TargetTest } from './target-tests.ts';
+import { ExercisePaper } from './tabletop/handouts.ts';
 import { ClusterParams } from './cluster-address.ts';
 import { HostParams } from './host-address.ts';
 import { HostKey } from './host-key.ts';

@@ -14,7 +14,7 @@ import { ExerciseView } from './tabletop/view.ts';
 import { WaitingFor } from './vocabulary.ts';
 import { HostKey } from './host-key.ts';
 import { Closing } from './closing.ts';
-import { ChosenRestorePoint, RestoredCopy } from './copies.ts';
+import { ChosenRestorePoint, RestoredCopy } from './restore-points.ts';
 import { StepPath } from './run/step-path.ts';
 import {
   ChangedValue,

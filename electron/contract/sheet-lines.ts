@@ -1,7 +1,7 @@
 /** The numbered lines of a share sheet. Each line's checksum is a prefix of the SHA-256 of its digits. */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
-import type { SheetLayout } from './escrow-sheets.ts';
+import type { SheetLayout } from './share-sheets.ts';
 
 export const CHECK_DIGITS = 4;
 export const SHARE_LINE_DIGITS = 20;

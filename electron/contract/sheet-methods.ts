@@ -1,7 +1,7 @@
 /** RPC methods for setting up a key escrow. The key and the share sheets stay in the engine's memory. */
 import { z } from 'zod';
-import { EscrowKeyId, ShareResult, StoreOptions, VerificationRecord } from './escrow-register.ts';
-import { MAX_SHEETS, NewKeyKind, SheetTarget } from './escrow-sheets.ts';
+import { EscrowKeyId, ShareResult, StoreOptions, VerificationRecord } from './key-register.ts';
+import { MAX_SHEETS, NewKeyKind, SheetTarget } from './share-sheets.ts';
 import { none } from './method-shapes.ts';
 
 const Bytes = z.instanceof(Uint8Array);

@@ -3,7 +3,7 @@
  * their validation.
  */
 import { z } from 'zod';
-import type { BackupProof } from './prove.ts';
+import type { BackupProof } from './restore-test.ts';
 import { parseTypedDuration } from './typed-duration.ts';
 import { DAY_MS, HOUR_MS } from './wording.ts';
 import { RestoreKind, ADDRESSING } from './databases.ts';

@@ -8,7 +8,7 @@ import { OtherSource } from './check.ts';
 import { HostKey } from './host-key.ts';
 import { none, Typed } from './method-shapes.ts';
 import { Prerequisite } from './prerequisites.ts';
-import { BackupSource } from './prove.ts';
+import { BackupSource } from './restore-test.ts';
 import { SandboxChoice } from './sandbox-choice.ts';
 import { SystemPlace } from './system-view.ts';
 import { MasterKey } from './system.ts';

@@ -2,7 +2,7 @@
 import { escapeInvisible } from '../../electron/contract/escape-invisible.ts';
 import { shellWord, shellCommand, quoteValue } from '../../electron/contract/quoting.ts';
 import { scriptOf } from '../../electron/contract/run/checklist.ts';
-import { withoutUnsetSshOptions } from '../../electron/contract/ssh-place.ts';
+import { withoutUnsetSshOptions } from '../../electron/contract/ssh-target.ts';
 
 export interface CommandPiece {
   kind: 'text' | 'secret' | 'param';

@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
-import { verifyRecord } from '../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import {
   benchSize,
   makeBenchFolder,

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { ActionItem } from '../../electron/contract/after-action.ts';
-import { DrillResult } from '../../electron/contract/drill.ts';
+import { DrillResult } from '../../electron/contract/exercises.ts';
 import { Report } from '../../electron/contract/report.ts';
-import { YearReport } from '../../electron/contract/year.ts';
+import { YearReport } from '../../electron/contract/annual-summary.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 

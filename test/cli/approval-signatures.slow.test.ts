@@ -4,7 +4,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { RecordVerification } from '../../electron/contract/record.ts';
+import { RecordVerification } from '../../electron/contract/audit-log.ts';
 import { Report } from '../../electron/contract/report.ts';
 import { ReportVerification } from '../../electron/contract/report-signature.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';

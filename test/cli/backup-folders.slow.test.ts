@@ -4,7 +4,7 @@ import { copyFileSync, linkSync, mkdirSync, symlinkSync, utimesSync } from 'node
 import { dirname } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { BackupProof } from '../../electron/contract/prove.ts';
+import { BackupProof } from '../../electron/contract/restore-test.ts';
 import { DAY_MS, iso } from '../../electron/contract/wording.ts';
 import { splitIntoSeries } from '../../electron/engine/backups/names/successors.ts';
 import { RestoreBench } from '../support/restore-step.ts';

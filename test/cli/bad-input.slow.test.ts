@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { RecordVerification } from '../../electron/contract/record.ts';
+import { RecordVerification } from '../../electron/contract/audit-log.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { BLACKSTART, type CommandResult } from '../integration/command-line.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { ReadinessReport } from '../../electron/contract/readiness.ts';
-import { RecordVerification } from '../../electron/contract/record.ts';
+import { RecordVerification } from '../../electron/contract/audit-log.ts';
 import { Report } from '../../electron/contract/report.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { LintReport } from '../../electron/contract/runbook.ts';

@@ -8,7 +8,7 @@ import { bySnapshot } from '../../electron/engine/features/coverage/by-snapshot.
 import { judgeCover } from '../../electron/engine/features/coverage/judge-cover.ts';
 import { listKnownBackups } from '../../electron/engine/features/coverage/known-backups.ts';
 import { readDeployment } from '../../electron/engine/features/coverage/read-deployment.ts';
-import { SHOP_PROOF } from '../engine/reports/signed-pages/shop-proof.ts';
+import { SHOP_PROOF } from '../engine/reports/signed-pages/shop-restore-test.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { sampleKubernetesReading } from '../support/kubernetes-snapshots.ts';
 import { storeSnapshot } from '../support/snapshots.ts';

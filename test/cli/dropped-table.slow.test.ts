@@ -1,7 +1,7 @@
 // @needs postgres
 /** Brings one dropped table back from a point in time, with the command that the recovery offers. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { TargetFinding } from '../../electron/contract/place-tests.ts';
+import type { TargetFinding } from '../../electron/contract/target-tests.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { ShopWithOrders } from '../support/dropped-table.ts';
 import { restoreIn } from '../support/restore.ts';

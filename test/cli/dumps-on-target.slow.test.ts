@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { startScratchMariaDb } from '../../electron/engine/databases/mysql/server/scratch-mariadb.ts';
+import { startScratchMariaDb } from '../../electron/engine/databases/mysql/server/temp-mariadb.ts';
 import { listAddedServers } from '../../electron/engine/backups/servers/added-servers.ts';
 import { DOWNLOAD_MS } from '../support/conda-programs.ts';
 import { folderWithServer } from '../support/kit-server.ts';

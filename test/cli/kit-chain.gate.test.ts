@@ -5,7 +5,7 @@ import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { z } from 'zod';
-import { SampleProof } from '../../electron/contract/escrow-register.ts';
+import { SampleProof } from '../../electron/contract/key-register.ts';
 import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
 import { bareLaptop, pack, printSnapshotKey, writeSheets } from '../support/second-laptop.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';

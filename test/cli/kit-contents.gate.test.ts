@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { PackedKit } from '../../electron/contract/kit.ts';
 import type { Snapshot } from '../../electron/contract/snapshot.ts';
 import { listFiles } from '../../electron/engine/base/files/file-access.ts';
-import { kitRoot } from '../../electron/engine/base/files/kit-place.ts';
+import { kitRoot } from '../../electron/engine/base/files/kit-folder.ts';
 import { kitPathOfBlob } from '../../electron/engine/snapshots/store/images.ts';
 import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { EscrowView } from '../../electron/contract/escrow-register.ts';
+import { EscrowView } from '../../electron/contract/key-register.ts';
 import { wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { typedPage } from '../support/paper-sheets.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';

@@ -1,7 +1,7 @@
 /** Follows one unattended recovery through the terminal, the JSON output, the report and the annual summary. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { formatDuration } from '../../electron/contract/wording.ts';
-import { YearReport } from '../../electron/contract/year.ts';
+import { YearReport } from '../../electron/contract/annual-summary.ts';
 import { RunAnswer } from '../integration/command-line.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';

@@ -11,7 +11,7 @@ import { NightlyResult } from '../../electron/contract/nightly.ts';
 import { listFiles } from '../../electron/engine/base/files/file-access.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
-import { proveAll } from '../../electron/engine/features/nightly/prove-all.ts';
+import { proveAll } from '../../electron/engine/features/nightly/run-nightly.ts';
 import { addWithoutSource } from '../../electron/engine/features/add-system/add-without-source.ts';
 import { offerParts } from '../../electron/engine/features/system-plan/offer-parts.ts';
 import { listKitBackups } from '../../electron/engine/runbooks/kit/kit-contents.ts';

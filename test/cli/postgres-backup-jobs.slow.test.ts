@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished 
 import { z } from 'zod';
 import { SystemProposal } from '../../electron/contract/add-system.ts';
 import { DAY_MS, HOUR_MS, iso } from '../../electron/contract/wording.ts';
-import { startScratchPostgres } from '../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import { startScratchPostgres } from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { type Source, startSource } from '../support/postgres.ts';
 import { makeBench } from '../support/probe.ts';
 import { RestoreBench } from '../support/restore-step.ts';

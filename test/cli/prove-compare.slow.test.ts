@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { NightlyResult } from '../../electron/contract/nightly.ts';
-import { BackupProof } from '../../electron/contract/prove.ts';
+import { BackupProof } from '../../electron/contract/restore-test.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { proveIn } from '../support/prove.ts';
 import { filesWith } from '../support/secret-traces.ts';

@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { createCipheriv, createHmac, randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { BackupProof } from '../../electron/contract/prove.ts';
+import { BackupProof } from '../../electron/contract/restore-test.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { makeBench } from '../support/probe.ts';
 import { proveIn } from '../support/prove.ts';

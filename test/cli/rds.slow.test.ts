@@ -10,7 +10,7 @@ import { z } from 'zod';
 import {
   type ScratchPostgres,
   startScratchPostgres,
-} from '../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+} from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { sealValue } from '../../electron/engine/features/demo/seal-value.ts';
 import { readKitContents } from '../../electron/engine/runbooks/kit/kit-contents.ts';
 import { ROOT } from '../../scripts/places.mjs';

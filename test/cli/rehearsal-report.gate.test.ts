@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
 import { Report } from '../../electron/contract/report.ts';
-import { YearReport } from '../../electron/contract/year.ts';
+import { YearReport } from '../../electron/contract/annual-summary.ts';
 import { commandFolder } from '../support/command-folder.ts';
 
 test('the rehearsal that saves a system knows the earlier restore test', { timeout: 120_000 }, async () => {

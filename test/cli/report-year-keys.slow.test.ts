@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { YearReport } from '../../electron/contract/year.ts';
+import { YearReport } from '../../electron/contract/annual-summary.ts';
 import { unzip } from '../support/audit-pack.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { ageBackup, typedPage } from '../support/paper-sheets.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { YearReport } from '../../electron/contract/year.ts';
+import { YearReport } from '../../electron/contract/annual-summary.ts';
 import { accountName } from '../../electron/engine/base/platform/account-name.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 

@@ -9,7 +9,7 @@ import { KeptRunbook } from '../../electron/contract/proposed-check.ts';
 import {
   requirePostgres,
   startScratchPostgres,
-} from '../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+} from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { baseBackupSample, pgBackRestSample } from '../engine/backups/conformance/server-samples.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { DOWNLOAD_MS, installPrograms } from '../support/conda-programs.ts';

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSy
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import { EscrowView } from '../../electron/contract/escrow-register.ts';
+import { EscrowView } from '../../electron/contract/key-register.ts';
 import { SystemRow } from '../../electron/contract/home.ts';
 import { KitOverview, KitStatus, type PackedKit } from '../../electron/contract/kit.ts';
 import { parseRegisterCopy, planRegisterCopy } from '../../electron/engine/keys/register/copy-register.ts';

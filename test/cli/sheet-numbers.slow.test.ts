@@ -3,7 +3,7 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { EscrowView } from '../../electron/contract/escrow-register.ts';
+import { EscrowView } from '../../electron/contract/key-register.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { ageBackup, linesOfPage, typedPage } from '../support/paper-sheets.ts';
 import { useCheapCommitmentsStandIn } from '../support/scrypt.ts';

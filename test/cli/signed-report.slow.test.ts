@@ -6,7 +6,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { RecordMatch } from '../../electron/contract/record.ts';
+import { RecordMatch } from '../../electron/contract/audit-log.ts';
 import { ReportStatus, ReportVerification } from '../../electron/contract/report-signature.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';

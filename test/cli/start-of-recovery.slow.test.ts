@@ -2,12 +2,12 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { recommendRestorePoint, warnOfNewerMatch } from '../../electron/contract/copies.ts';
-import { listFindings } from '../../electron/contract/place-tests.ts';
+import { recommendRestorePoint, warnOfNewerMatch } from '../../electron/contract/restore-points.ts';
+import { listFindings } from '../../electron/contract/target-tests.ts';
 import { parseDatabase, withDatabaseLogin } from '../../electron/contract/system-answers.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
-import { proveOfferedRestorePoint } from '../../electron/engine/features/test-and-restore/prove-offered-restore-point.ts';
+import { proveOfferedRestorePoint } from '../../electron/engine/features/test-and-restore/test-offered-restore-point.ts';
 import { testTargets } from '../../electron/engine/features/test-targets/test-targets.ts';
 import type { RestorePointListings } from '../../electron/engine/recovery/point-selection/offer-restore-points.ts';
 import { type CommandFolder, errorOf } from '../support/command-folder.ts';

@@ -9,7 +9,7 @@ import { SystemRow } from '../../electron/contract/home.ts';
 import { NightlyResult } from '../../electron/contract/nightly.ts';
 import { proposeRestorePoint, selectRestorePoint } from '../../electron/contract/restore-timeline.ts';
 import { DAY_MS, iso } from '../../electron/contract/wording.ts';
-import { proveOfferedRestorePoint } from '../../electron/engine/features/test-and-restore/prove-offered-restore-point.ts';
+import { proveOfferedRestorePoint } from '../../electron/engine/features/test-and-restore/test-offered-restore-point.ts';
 import { prepareIncident } from '../../electron/engine/features/start-incident/prepare-incident.ts';
 import { recordStart } from '../../electron/engine/features/start-incident/record-start.ts';
 import { findIncident } from '../../electron/engine/recovery/incident/incidents.ts';

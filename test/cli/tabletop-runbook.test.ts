@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ImprovementPlan } from '../../electron/contract/after-action.ts';
 import { Report } from '../../electron/contract/report.ts';
 import { proposeDueDate } from '../../electron/contract/tabletop/plan.ts';
-import { fitScenario } from '../../renderer/src/screens/drills/plan/fit-scenario.ts';
+import { fitScenario } from '../../renderer/src/screens/exercises/plan/fit-scenario.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 import { runbookText, systemText } from '../support/system-folder.ts';
 

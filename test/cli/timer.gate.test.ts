@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { readTimer, valuesOfFlag } from '../../electron/engine/data-folder/open/read-timer.ts';
-import { dryRunSchedule } from '../../electron/engine/features/nightly/try-night.ts';
+import { dryRunSchedule } from '../../electron/engine/features/nightly/try-schedule.ts';
 import { callCommand } from '../support/call-command.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 import { nightlyRunbook } from '../support/nightly-runbook.ts';

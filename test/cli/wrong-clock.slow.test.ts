@@ -1,7 +1,7 @@
 /** Only `Date` is changed, so the uptime shows that the clock was set, as it does on a real laptop. */
 import { truncateSync } from 'node:fs';
 import { afterEach, expect, it, vi } from 'vitest';
-import { FUTURE_BACKUP, LATE_BACKUP } from '../../electron/contract/copies.ts';
+import { FUTURE_BACKUP, LATE_BACKUP } from '../../electron/contract/restore-points.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import { prepareLedger } from '../support/ledger.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';

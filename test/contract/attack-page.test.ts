@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { IncidentFacts } from '../../electron/contract/incident-summary.ts';
 import { listKeepOffers } from '../../electron/contract/keep-offers.ts';
-import { listOpenItems } from '../../electron/contract/outage-open-items.ts';
+import { listOpenItems } from '../../electron/contract/incident-open-items.ts';
 import { summariseIncident } from '../../electron/contract/summarise-incident.ts';
-import { describeOutage } from '../../electron/contract/outage-words.ts';
+import { describeOutage } from '../../electron/contract/incident-page.ts';
 import type { RunView } from '../../electron/contract/run.ts';
 import { at, nightClosing, nightFacts, nightRun } from '../support/attack-night.ts';
 import { stepView } from '../support/run-view.ts';

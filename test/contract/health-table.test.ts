@@ -3,7 +3,7 @@ import { findTargetToChange } from '../../electron/contract/cutover.ts';
 import type { HealthRow } from '../../electron/contract/health-results.ts';
 import { listFailedTogether } from '../../electron/contract/failed-checks.ts';
 import { describeProduction, nameRow, splitRows, toHealthList } from '../../electron/contract/health-table.ts';
-import { describeOutage } from '../../electron/contract/outage-words.ts';
+import { describeOutage } from '../../electron/contract/incident-page.ts';
 import type { RunView } from '../../electron/contract/run.ts';
 import { summariseIncident } from '../../electron/contract/summarise-incident.ts';
 import { checkedRun, ofScript, proposed } from '../support/health-rows.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type Closing, NOTHING_SAID } from '../../electron/contract/closing.ts';
 import { judgeIncident, proposeStatuses } from '../../electron/contract/incident-outcome.ts';
 import { type IncidentFacts, metRto } from '../../electron/contract/incident-summary.ts';
-import { describeOutage } from '../../electron/contract/outage-words.ts';
+import { describeOutage } from '../../electron/contract/incident-page.ts';
 import type { RunView } from '../../electron/contract/run.ts';
 import { judgeHealth } from '../../electron/contract/run/health.ts';
 import { summariseIncident } from '../../electron/contract/summarise-incident.ts';

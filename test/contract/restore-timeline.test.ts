@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { warnOfSuspectSlot } from '../../electron/contract/copies.ts';
+import { warnOfSuspectSlot } from '../../electron/contract/restore-points.ts';
 import {
   createTimeline,
   listRestorePoints,

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { WITHOUT_SANDBOX } from '../../electron/contract/add-system.ts';
 import { FIELDS } from '../../renderer/src/components/texts.ts';
 import { ADD_SYSTEM, ADDED, DATA, NIGHTLY, SETTINGS, SOURCE } from '../../renderer/src/screens/add-system/texts.ts';
-import { ACCESS } from '../../renderer/src/screens/prove/texts.ts';
+import { ACCESS } from '../../renderer/src/screens/restore-test/texts.ts';
 import { CLUSTER } from '../../renderer/src/screens/start/target/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { spawnInTerminal } from '../support/at-terminal.ts';

@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
-import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
+import { CREDENTIALS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { SERVER } from '../../renderer/src/screens/start/target/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';

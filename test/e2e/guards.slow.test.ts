@@ -15,7 +15,7 @@ import { expectAccessible, takePictures } from '../support/look.ts';
 import { filesWith, wholePage } from '../support/secret-traces.ts';
 import { openedByAge } from '../support/open-by-age.ts';
 import { TEXTS } from '../support/texts.ts';
-import { ADD_CREDENTIAL, CREDENTIALS, KEYS, UNLOCK } from '../../renderer/src/screens/record/texts.ts';
+import { ADD_CREDENTIAL, CREDENTIALS, KEYS, UNLOCK } from '../../renderer/src/screens/audit-log/texts.ts';
 import { FIELDS } from '../../renderer/src/components/texts.ts';
 import { goTo } from '../support/go-to.ts';
 import { enterToHide, enterToShow } from '../support/press-once.ts';

@@ -9,7 +9,7 @@ import { HEALTH_TEXTS } from '../../electron/contract/health-table.ts';
 import { STORE } from '../../renderer/src/components/texts.ts';
 import { HEALTH } from '../../renderer/src/screens/health/texts.ts';
 import { INTERRUPTED } from '../../renderer/src/screens/incident/texts.ts';
-import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
+import { CREDENTIALS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { CHECKS, EDIT, NEW_CHECK, ROWS } from '../../renderer/src/screens/system/settings/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { FIELDS, REBUILT_SITE } from '../../renderer/src/components/texts.ts';
-import { SHEET } from '../../renderer/src/screens/escrow/sheet/texts.ts';
+import { SHEET } from '../../renderer/src/screens/keys/sheet/texts.ts';
 import { FROM_KIT, SIGNER } from '../../renderer/src/screens/recover-from-kit/texts.ts';
 import { HANDOVER, STOLEN } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { LOGIN, PREFLIGHT, SERVER } from '../../renderer/src/screens/start/target/texts.ts';

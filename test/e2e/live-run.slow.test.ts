@@ -20,7 +20,7 @@ import { TEXTS } from '../support/texts.ts';
 import { PYTHON } from '../support/python.ts';
 import { APPROVAL, MANUAL, NO_RETURN, OUTCOME } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { ACTIONS, CLOCKS, NEXT_ACTION, SIDE_PANEL } from '../../renderer/src/screens/run/texts.ts';
-import { CHECKPOINT } from '../../renderer/src/screens/record/texts.ts';
+import { CHECKPOINT } from '../../renderer/src/screens/audit-log/texts.ts';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';

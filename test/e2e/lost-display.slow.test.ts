@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { RecordVerification } from '../../electron/contract/record.ts';
+import { RecordVerification } from '../../electron/contract/audit-log.ts';
 import { ensureBuilt } from '../../scripts/build.mjs';
 import { ROOT, blackstart, type CommandResult } from '../integration/command-line.ts';
 import { driveRun, DEMO_DRIVE_OPTIONS, primaryLabel, stepHeading } from '../support/drive-console.ts';

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { CHOICE, EDITOR, FACTS, INVITE, PLANNER, PREVIEW } from '../../renderer/src/screens/drills/plan/texts.ts';
+import { CHOICE, EDITOR, FACTS, INVITE, PLANNER, PREVIEW } from '../../renderer/src/screens/exercises/plan/texts.ts';
 import { INJECT_FORM } from '../../renderer/src/screens/tabletop/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';

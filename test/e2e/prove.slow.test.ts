@@ -21,7 +21,7 @@ import {
   STOP,
   TABLES,
   TREE,
-} from '../../renderer/src/screens/prove/texts.ts';
+} from '../../renderer/src/screens/restore-test/texts.ts';
 import { CHECKLIST } from '../../renderer/src/screens/home/texts.ts';
 import { NIGHTLY } from '../../renderer/src/screens/laptop/texts.ts';
 import { RESTORE_TESTS } from '../../renderer/src/screens/reports/texts.ts';

@@ -9,7 +9,7 @@ import { CLOSING } from '../../renderer/src/screens/completion/close/texts.ts';
 import { HOME } from '../../renderer/src/screens/home/texts.ts';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { INTERRUPTED } from '../../renderer/src/screens/incident/texts.ts';
-import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
+import { CREDENTIALS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/target/texts.ts';
 import { CONFIRM, HEADLINE, MODES, OUTAGE } from '../../renderer/src/screens/start/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';

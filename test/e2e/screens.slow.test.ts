@@ -32,7 +32,7 @@ import { FORM } from '../../renderer/src/components/texts.ts';
 import { FAILED_SCREEN } from '../../renderer/src/app/texts.ts';
 import { showExamples } from '../support/start-run.ts';
 import { goTo, goToChecks, goToRunbook, goToTab } from '../support/go-to.ts';
-import { LINES } from '../../renderer/src/screens/run/lines/texts.ts';
+import { LINES } from '../../renderer/src/screens/run/stages/texts.ts';
 import { press, write } from '../support/fill-in.ts';
 import { awaitEnterReady, enterToHide, enterToShow, pressEnter } from '../support/press-once.ts';
 

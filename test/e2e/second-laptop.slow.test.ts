@@ -7,7 +7,7 @@ import type { Page } from 'playwright';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { SIGNER_MISMATCH } from '../../electron/contract/kit-import.ts';
 import { FIELDS } from '../../renderer/src/components/texts.ts';
-import { SHEET } from '../../renderer/src/screens/escrow/sheet/texts.ts';
+import { SHEET } from '../../renderer/src/screens/keys/sheet/texts.ts';
 import { CONTENTS, DRIVE, HEADLINE, KIT, PACK, STATES } from '../../renderer/src/screens/kit/texts.ts';
 import { FROM_KIT, NEEDS, SIGNER } from '../../renderer/src/screens/recover-from-kit/texts.ts';
 import { LOCATE } from '../../renderer/src/screens/start/texts.ts';

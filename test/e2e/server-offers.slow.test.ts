@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Locator } from 'playwright';
 import { expect, it, onTestFinished } from 'vitest';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
-import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
+import { CREDENTIALS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { tabTo } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';

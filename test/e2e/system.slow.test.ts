@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Page } from 'playwright';
 import { ROOT } from '../../scripts/places.mjs';
-import { PRACTISE } from '../../renderer/src/screens/drills/texts.ts';
+import { PRACTISE } from '../../renderer/src/screens/exercises/texts.ts';
 import { SYSTEMS } from '../../renderer/src/screens/home/texts.ts';
 import { NIGHTS, PAPER, SYSTEM } from '../../renderer/src/screens/system/texts.ts';
 import { commandFolder } from '../support/command-folder.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { INVITE, PLANNER } from '../../renderer/src/screens/drills/plan/texts.ts';
+import { INVITE, PLANNER } from '../../renderer/src/screens/exercises/plan/texts.ts';
 import { END, PEOPLE } from '../../renderer/src/screens/tabletop/dialogs/texts.ts';
 import { ACTIONS, DEBRIEF, NOTE } from '../../renderer/src/screens/tabletop/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';

@@ -17,10 +17,10 @@ import { ADD_INJECT, APPROVE, END, PLAN } from '../../renderer/src/screens/table
 import { ENDED, FACTS } from '../../renderer/src/wall/texts.ts';
 import { MAX_PLAN_BYTES } from '../../electron/contract/tabletop/plan.ts';
 import { expectNothingCut } from '../support/projector.ts';
-import { CHOICE, INVITE } from '../../renderer/src/screens/drills/plan/texts.ts';
-import { PRACTISE } from '../../renderer/src/screens/drills/texts.ts';
+import { CHOICE, INVITE } from '../../renderer/src/screens/exercises/plan/texts.ts';
+import { PRACTISE } from '../../renderer/src/screens/exercises/texts.ts';
 import { SYSTEMS } from '../../renderer/src/screens/home/texts.ts';
-import { ASSIGN, REPORT, SIGN_REPORT } from '../../renderer/src/screens/record/texts.ts';
+import { ASSIGN, REPORT, SIGN_REPORT } from '../../renderer/src/screens/audit-log/texts.ts';
 import { PLAN_ONLY } from '../../renderer/src/screens/system/texts.ts';
 import { FORM } from '../../renderer/src/components/texts.ts';
 import { commandFolder } from '../support/command-folder.ts';

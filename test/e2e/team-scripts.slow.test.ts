@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { STORE } from '../../renderer/src/components/texts.ts';
-import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
+import { CREDENTIALS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { SERVER } from '../../renderer/src/screens/start/target/texts.ts';
 import { CONFIRM, PROVISION } from '../../renderer/src/screens/start/texts.ts';

@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { NOT_ISOLATED } from '../../electron/contract/isolation.ts';
 import { readProcess } from '../../electron/engine/base/tool/process-table.ts';
-import { CHOOSE, CHOSEN, KEEP } from '../../renderer/src/screens/prove/texts.ts';
+import { CHOOSE, CHOSEN, KEEP } from '../../renderer/src/screens/restore-test/texts.ts';
 import { MISSING, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';

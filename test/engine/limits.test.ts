@@ -13,14 +13,14 @@ const CUTS_TEXT =
 
 /** These only shorten a display, a history or a batch, and decide no result. */
 const DISPLAY_ONLY = [
-  'comparison/previous/compare-copies.ts',
+  'comparison/previous/compare-counts.ts',
   'comparison/previous/kept-counts.ts',
   'comparison/previous/rows/judge-rows.ts',
   'backups/formats/borg/borg.ts',
   'backups/formats/stream-selection.ts',
   'restore/plan/plan.ts',
   'detection/restore-points/detect-other-content.ts',
-  'detection/restore-points/missing-copies.ts',
+  'detection/restore-points/missing-backups.ts',
   'restore/staging/prepare-database.ts',
   'restore/stored-data/verify-chain.ts',
   'comparison/catalog.ts',

@@ -5,7 +5,7 @@
 import { cpSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { kitRoot } from '../../electron/engine/base/files/kit-place.ts';
+import { kitRoot } from '../../electron/engine/base/files/kit-folder.ts';
 import { blackstart } from '../integration/command-line.ts';
 import { asLabAccount, giveToLab } from './lab-account.ts';
 import type { RehearsalPlace } from './rehearsal.ts';

@@ -3,7 +3,7 @@
  * Tests that a release's systems, snapshots, baselines, kit, recovery plan and audit pack still work. They were
  * recorded by `record-systems.ts`. Nothing here connects to production.
  */
-import { EscrowView } from '../../electron/contract/escrow-register.ts';
+import { EscrowView } from '../../electron/contract/key-register.ts';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';

@@ -15,7 +15,7 @@ const pathsOf = (files: readonly { path: string }[]): string[] => files.map(({ p
 describe('areas', () => {
   it('select every unit, command line and window test whose path contains the word', () => {
     const escrow = pathsOf(filesOfArea('escrow', FILES));
-    expect(escrow).toEqual(expect.arrayContaining(['test/cli/escrow.slow.test.ts', 'test/e2e/escrow.slow.test.ts']));
+    expect(escrow).toEqual(expect.arrayContaining(['test/cli/keys.slow.test.ts', 'test/e2e/keys.slow.test.ts']));
     expect(escrow.some((path) => path.startsWith('test/engine/keys/'))).toBe(true);
     expect(escrow.some((path) => path.startsWith('test/shipping/'))).toBe(false);
     expect(filesOfArea('no-such-thing', FILES)).toEqual([]);

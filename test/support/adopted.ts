@@ -14,7 +14,7 @@ import type { SystemPlan } from '../../electron/engine/features/system-plan/syst
 import { parsePlanned, writePlan } from '../../electron/engine/features/system-plan/write-plan.ts';
 import { NOT_SURVEYED } from '../../electron/engine/snapshots/sources/survey-server.ts';
 import type { Reading } from '../../electron/engine/snapshots/store/source.ts';
-import { SHOP_PROOF } from '../engine/reports/signed-pages/shop-proof.ts';
+import { SHOP_PROOF } from '../engine/reports/signed-pages/shop-restore-test.ts';
 
 interface Options {
   /** Defaults to the example's name. */

@@ -4,7 +4,7 @@ import { appendFileSync, chmodSync, chownSync, mkdtempSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runAsAccount, serverAccount } from '../../electron/engine/backups/contents/account.ts';
-import { requirePostgres } from '../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import { requirePostgres } from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
 
 export class ArchivingServer {
   readonly home = mkdtempSync(join(tmpdir(), 'wal-'));

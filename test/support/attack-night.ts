@@ -1,6 +1,6 @@
 /** The runs and facts of an incident in which ransomware hit every system on one server. */
 import { type Closing, NOTHING_SAID } from '../../electron/contract/closing.ts';
-import type { ChosenRestorePoint } from '../../electron/contract/copies.ts';
+import type { ChosenRestorePoint } from '../../electron/contract/restore-points.ts';
 import type { IncidentFacts } from '../../electron/contract/incident-summary.ts';
 import type { RunView } from '../../electron/contract/run.ts';
 import { runView, stepView } from './run-view.ts';

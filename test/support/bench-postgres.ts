@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { runAsAccount, serverAccount } from '../../electron/engine/backups/contents/account.ts';
 import { findPostgres } from '../../electron/engine/databases/postgres/server/find-postgres.ts';
-import { makeScratchFolder } from '../../electron/engine/backups/contents/scratch-folder.ts';
+import { makeScratchFolder } from '../../electron/engine/backups/contents/temp-folder.ts';
 import { startPostgresServer } from '../../electron/engine/databases/postgres/server/server.ts';
 import { benchSize, makeBenchFolder, say } from './bench-figures.ts';
 import { timeAgainstBaseline, measureProof, runShell, sayAtMost } from './bench-proof.ts';

@@ -1,5 +1,5 @@
 /** Reads the record of a ceremony as an auditor does, with `keys record`. */
-import { VerificationRecord } from '../../electron/contract/escrow-register.ts';
+import { VerificationRecord } from '../../electron/contract/key-register.ts';
 import { callCommand } from './call-command.ts';
 
 export async function readCeremonyRecord(dataDir: string, id: string): Promise<VerificationRecord> {

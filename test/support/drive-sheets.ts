@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import type { Page } from 'playwright';
 import { FIELDS } from '../../renderer/src/components/texts.ts';
-import { PEOPLE, PRINT, READ } from '../../renderer/src/screens/escrow/make/texts.ts';
+import { PEOPLE, PRINT, READ } from '../../renderer/src/screens/keys/create/texts.ts';
 
 /** Returns the lines of sheet `x`, each with its checksum. */
 export function linesOfPdf(pdf: string, x: number): string[] {

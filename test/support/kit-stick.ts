@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { dirname, join } from 'node:path';
 import { signNote, type Signer } from '../../electron/engine/base/signed-note/note.ts';
 import { signKit } from '../../electron/engine/runbooks/kit/sign-kit.ts';
-import { kitRoot, kitsFolder } from '../../electron/engine/base/files/kit-place.ts';
+import { kitRoot, kitsFolder } from '../../electron/engine/base/files/kit-folder.ts';
 import { diskFolder } from './record/disk-folder.ts';
 import { wikiRunbook, wikiStep } from './command-folder.ts';
 import { generateSigner } from './generate-signer.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { requireMariaDb } from '../../electron/engine/databases/mysql/server/find-mariadb.ts';
-import { startScratchServer, readServerLog } from '../../electron/engine/backups/contents/scratch-server.ts';
+import { startScratchServer, readServerLog } from '../../electron/engine/backups/contents/temp-server.ts';
 import { serverAccount, runAsAccount } from '../../electron/engine/backups/contents/account.ts';
 
 export interface MariaDbSource {

@@ -38,7 +38,7 @@ const rememberingScryptSync = (password, salt, length, cost) => {
 /** @param {unknown} args */
 function withPreload(args) {
   if (scryptModes.has('unchanged-key-process')) return args;
-  if (!Array.isArray(args) || !/escrow-child\.\w+$/u.test(String(args.at(-1)))) return args;
+  if (!Array.isArray(args) || !/quorum-child\.\w+$/u.test(String(args.at(-1)))) return args;
   const preload = new URL('./remember-scrypt.mjs', import.meta.url);
   if (scryptModes.has('cheap-commitments')) preload.search = 'stand-in';
   return args.toSpliced(-1, 0, `--import=${preload.href}`);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import {
   startScratchPostgres,
   type ScratchPostgres,
-} from '../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+} from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import type { Bench } from './probe.ts';
 
 export interface Source {

@@ -1,6 +1,6 @@
 /** Runs `blackstart prove --json` and parses its output. */
 import { z } from 'zod';
-import { BackupProof } from '../../electron/contract/prove.ts';
+import { BackupProof } from '../../electron/contract/restore-test.ts';
 import { commandFolder, type CommandFolder } from './command-folder.ts';
 
 const Answer = z.object({

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { TargetTest } from '../../electron/contract/place-tests.ts';
+import type { TargetTest } from '../../electron/contract/target-tests.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { testTargets } from '../../electron/engine/features/test-targets/test-targets.ts';

@@ -6,7 +6,7 @@ import Database from 'better-sqlite3';
 import { onTestFinished } from 'vitest';
 import { z } from 'zod';
 import type { Comparison } from '../../electron/contract/comparison.ts';
-import type { CountedTable } from '../../electron/contract/prove.ts';
+import type { CountedTable } from '../../electron/contract/restore-test.ts';
 import { compareWithReference } from '../../electron/engine/comparison/previous/compare-with-reference.ts';
 import type { CountedCopy } from '../../electron/engine/comparison/previous/counts.ts';
 import { CountsStore } from '../../electron/engine/comparison/previous/kept-counts.ts';

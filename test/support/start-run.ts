@@ -2,8 +2,8 @@
 import type { Locator, Page } from 'playwright';
 import { vi } from 'vitest';
 import type { StartMode } from '../../renderer/src/app/route.ts';
-import { INVITE, PLANNER } from '../../renderer/src/screens/drills/plan/texts.ts';
-import { PRACTISE } from '../../renderer/src/screens/drills/texts.ts';
+import { INVITE, PLANNER } from '../../renderer/src/screens/exercises/plan/texts.ts';
+import { PRACTISE } from '../../renderer/src/screens/exercises/texts.ts';
 import { setExamplesHidden } from '../../electron/engine/runbooks/format/examples.ts';
 import { EXAMPLES } from '../../renderer/src/screens/home/texts.ts';
 import { PREFLIGHT } from '../../renderer/src/screens/start/target/texts.ts';

@@ -1,10 +1,10 @@
 /** Product messages that more than one test expects, so that rewording one only changes one line here. */
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
 import { FIELDS, FORM } from '../../renderer/src/components/texts.ts';
-import { VERIFICATION } from '../../renderer/src/screens/record/texts.ts';
-import { NEW_BAG, SEAL, SIGN } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
-import { START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
-import { ITEM_FORM } from '../../renderer/src/screens/findings/texts.ts';
+import { VERIFICATION } from '../../renderer/src/screens/audit-log/texts.ts';
+import { NEW_BAG, SEAL, SIGN } from '../../renderer/src/screens/keys/ceremony/texts.ts';
+import { START_CEREMONY } from '../../renderer/src/screens/keys/dialogs/texts.ts';
+import { ITEM_FORM } from '../../renderer/src/screens/action-items/texts.ts';
 import { GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 
 export const TEXTS = {

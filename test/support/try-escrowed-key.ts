@@ -1,6 +1,6 @@
 /** Enrolls a passphrase in a new data folder and tests it against a backup location. */
 import { z } from 'zod';
-import { SampleProof } from '../../electron/contract/escrow-register.ts';
+import { SampleProof } from '../../electron/contract/key-register.ts';
 import { commandFolder } from './command-folder.ts';
 
 /** @param place the arguments after `--backups` */

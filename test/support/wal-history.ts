@@ -7,7 +7,7 @@ import { appendFileSync, chmodSync, chownSync, mkdtempSync, rmSync, writeFileSyn
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { runAsAccount, serverAccount } from '../../electron/engine/backups/contents/account.ts';
-import { requirePostgres } from '../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import { requirePostgres } from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
 
 export const REPOSITORY_PASSPHRASE = 'a passphrase for the repository';
 

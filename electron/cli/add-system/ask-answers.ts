@@ -1,7 +1,7 @@
 /** Asks what a scan of production would have found. Enter accepts the default. */
 import { dirname } from 'node:path';
 import { describeError, EngineError } from '../../contract/errors.ts';
-import type { BackupProof } from '../../contract/prove.ts';
+import type { BackupProof } from '../../contract/restore-test.ts';
 import {
   answerProblem,
   isOnServer,

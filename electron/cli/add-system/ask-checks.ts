@@ -6,7 +6,7 @@ import {
   type KnownSecret,
   type ProposedCheck,
 } from '../../contract/proposed-check.ts';
-import { type BackupProof, ownTables, unitsOf } from '../../contract/prove.ts';
+import { type BackupProof, ownTables, unitsOf } from '../../contract/restore-test.ts';
 import type { BackupToKeep } from '../../engine/features/system-plan/try-checks.ts';
 import type { Dialog } from '../prove/dialog.ts';
 

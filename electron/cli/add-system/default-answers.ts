@@ -1,6 +1,6 @@
 /** The answers that Enter gives at every prompt of `system add` without a source. */
 import { posix } from 'node:path';
-import type { BackupProof } from '../../contract/prove.ts';
+import type { BackupProof } from '../../contract/restore-test.ts';
 import {
   isAtUrl,
   type PartAnswer,

@@ -7,7 +7,7 @@ import { type SourceOptions, withSourceOptions } from '../prove/open-backup.ts';
 import { namesSnapshot, optionsOfServer, withLogin, withNamedSnapshot } from './outside-options.ts';
 import { DEFAULT_TOKEN_HEADER } from '../../contract/application.ts';
 import { type CheckSettings, isSameCheck, NO_CHECK, pickCheck } from '../../contract/check-settings.ts';
-import { SOURCE_FLAGS } from '../prove/keep-proving.ts';
+import { SOURCE_FLAGS } from '../prove/repeated-tests.ts';
 import { parseHostAddress } from '../../contract/host-address.ts';
 import { Example } from '../../contract/demo.ts';
 

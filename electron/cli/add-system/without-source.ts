@@ -10,14 +10,14 @@ import {
   type KnownSecret,
   type ProposedCheck,
 } from '../../contract/proposed-check.ts';
-import type { BackupProof } from '../../contract/prove.ts';
+import type { BackupProof } from '../../contract/restore-test.ts';
 import { addWithoutSource, type KeepRequest } from '../../engine/features/add-system/add-without-source.ts';
 import { proposeNightly } from '../../engine/features/add-system/nightly-offer.ts';
 import { isServersOwn, offerParts, proposeSystemName } from '../../engine/features/system-plan/offer-parts.ts';
 import { proposeChecks, proposeRowCount } from '../../engine/features/system-plan/propose-checks.ts';
 import { isRehearsalUnisolated } from '../../engine/features/system-plan/rehearse-saved.ts';
 import type { BackupToKeep } from '../../engine/features/system-plan/try-checks.ts';
-import { requireTable } from '../../engine/features/test-and-restore/prove.ts';
+import { requireTable } from '../../engine/features/test-and-restore/test-backup.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { findBackupContaining } from './ask-checks.ts';

@@ -14,10 +14,10 @@ import { verifyRecordInChild } from '../../engine/audit-log/verify/verify-in-chi
 import { EXIT } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { readPassphrase } from '../passphrase.ts';
-import { recordKeyCommand, recordProtectKeyCommand } from './record-key.ts';
+import { recordKeyCommand, recordProtectKeyCommand } from './audit-log-key.ts';
 import type { Session } from '../session.ts';
 import type { Terminal } from '../terminal.ts';
-import type { RecordMatch, RecordVerification } from '../../contract/record.ts';
+import type { RecordMatch, RecordVerification } from '../../contract/audit-log.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
 import { openDeviceKey } from '../../engine/audit-log/journal/inspect-device-key.ts';

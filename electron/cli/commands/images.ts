@@ -20,7 +20,7 @@ import { liveFolder } from '../../engine/snapshots/image-server/live-state.ts';
 import { describeSetting } from '../../engine/snapshots/image-server/node-setting.ts';
 import { CliCommand } from '../cli-command.ts';
 import { agrees, needsConsent, YES_OPTION } from '../consent.ts';
-import { actorName } from '../escrow-input.ts';
+import { actorName } from '../keys-input.ts';
 import { BY_OPTION } from '../option-values.ts';
 import type { Session } from '../session.ts';
 

@@ -8,7 +8,7 @@ import { fetchKit } from '../../engine/features/nightly-server/fetch-kit.ts';
 import { acceptKitChanges, reviewKit } from '../../engine/features/nightly-server/review-kit.ts';
 import { CliCommand } from '../cli-command.ts';
 import { agrees } from '../consent.ts';
-import { actorName } from '../escrow-input.ts';
+import { actorName } from '../keys-input.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION, parseTimeOption } from '../option-values.ts';
 import type { Session } from '../session.ts';

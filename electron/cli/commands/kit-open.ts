@@ -1,12 +1,12 @@
 /** `kit open` reconstructs the key of the imported kit from key shares. */
 import { describeError, EngineError } from '../../contract/errors.ts';
-import { ShareScheme } from '../../contract/escrow.ts';
+import { ShareScheme } from '../../contract/recovery-keys.ts';
 import type { KitKey, OpenedKit } from '../../contract/kit.ts';
 import { joinWithAnd, pluralize } from '../../contract/wording.ts';
 import { openKit, type OpenRequest } from '../../engine/features/kit/set-up-kit.ts';
 import { readImportedKit } from '../../engine/data-folder/open/kit-status.ts';
 import { CliCommand } from '../cli-command.ts';
-import { actorName, readKeyInput, readOrTypeShares } from '../escrow-input.ts';
+import { actorName, readKeyInput, readOrTypeShares } from '../keys-input.ts';
 import { BY_OPTION } from '../option-values.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from '../run-in-terminal/questions.ts';

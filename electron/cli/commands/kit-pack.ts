@@ -1,12 +1,12 @@
 /** `kit pack` writes and signs a complete recovery kit. */
-import { isWrittenInKit } from '../../engine/base/files/kit-place.ts';
+import { isWrittenInKit } from '../../engine/base/files/kit-folder.ts';
 import type { PackedKit } from '../../contract/kit.ts';
 import { formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { findWindowContext, findWindowProblem } from '../../engine/data-folder/installation/find-window.ts';
 import { packKit } from '../../engine/features/kit/pack-kit.ts';
 import { keyFingerprint } from '../../engine/audit-log/journal/hash-to-words.ts';
 import { CliCommand } from '../cli-command.ts';
-import { actorName } from '../escrow-input.ts';
+import { actorName } from '../keys-input.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';
 import type { Session } from '../session.ts';

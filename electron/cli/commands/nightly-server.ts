@@ -23,7 +23,7 @@ import { requireOwnSystem } from '../../engine/features/recovery-plan/build-plan
 import { installReadOnlyAccess } from '../../engine/features/servers/install-access.ts';
 import { CliCommand } from '../cli-command.ts';
 import { agrees, needsConsent } from '../consent.ts';
-import { actorName } from '../escrow-input.ts';
+import { actorName } from '../keys-input.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';
 import { withNightlyOptions } from '../prove/nightly-options.ts';

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { requireBackupJobs, runBackupJobs } from '../../engine/features/return-to-normal/run-backup-jobs.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
-import { nameSystems } from '../../contract/outage-open-items.ts';
+import { nameSystems } from '../../contract/incident-open-items.ts';
 import { describeReboot, isRoutineJob, type ReturnToNormal } from '../../contract/return-to-normal.ts';
 import { compareWithGit } from '../../engine/features/return-to-normal/compare-with-git.ts';
 import { confirmItem } from '../../engine/features/return-to-normal/confirm-item.ts';
@@ -17,7 +17,7 @@ import { refreshNewSite, verifyNewBackups } from '../../engine/features/return-t
 import { releaseJob } from '../../engine/features/return-to-normal/release-job.ts';
 import type { SiteJournal } from '../../engine/recovery/incident/new-sites.ts';
 import { CliCommand } from '../cli-command.ts';
-import { actorName } from '../escrow-input.ts';
+import { actorName } from '../keys-input.ts';
 import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { printNormalList, withCommands } from '../normal-text.ts';
 import { BY_OPTION, parseValue } from '../option-values.ts';

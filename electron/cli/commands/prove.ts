@@ -11,14 +11,14 @@ import {
   runNightlyTests,
   searchSinceWhen,
   withKeepProvingOptions,
-} from '../prove/keep-proving.ts';
+} from '../prove/repeated-tests.ts';
 import { printRestoreTestList } from '../prove/print-restore-test.ts';
 import { parsePageFile, writePages } from '../prove/write-page.ts';
 import type { Session } from '../session.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
 import { parseRecoveryTimeOption, TIME_OPTION } from '../option-values.ts';
-import { printSummary, type ProveOptions, provePaths } from '../prove/prove-paths.ts';
+import { printSummary, type ProveOptions, provePaths } from '../prove/test-paths.ts';
 
 type Options = ProveOptions & KeepProvingOptions & CompareOptions & { list?: boolean };
 

@@ -9,7 +9,7 @@ import { isReadyToRun, type ReadinessState } from '../../contract/vocabulary.ts'
 import { findWindowContext, findWindowProblem } from '../../engine/data-folder/installation/find-window.ts';
 import { findMissingPrograms } from '../../engine/checks/readiness/missing-programs.ts';
 import { parseAnswers, type Answers } from '../../engine/recovery/run/manager/answers.ts';
-import type { EscrowAccess } from '../../engine/audit-log/credentials/escrow-access.ts';
+import type { EscrowAccess } from '../../engine/audit-log/credentials/recovery-key-access.ts';
 import { storeSecret } from '../../engine/audit-log/credentials/obtain-secret.ts';
 import { createSecretStore } from '../../engine/base/secrets/secret-store.ts';
 import type { SecretStore } from '../../engine/base/secrets/secret.ts';

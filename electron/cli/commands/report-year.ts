@@ -1,13 +1,13 @@
 import { EngineError } from '../../contract/errors.ts';
-import type { PeriodRequest } from '../../contract/year.ts';
+import type { PeriodRequest } from '../../contract/annual-summary.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { signPaper } from '../../engine/reports/signed-pages/paper.ts';
-import { readSummary } from '../../engine/features/year/read-summary.ts';
-import { resolvePeriod } from '../../engine/features/year/report-period.ts';
-import { NO_CLAIM } from '../../engine/features/year/requirements.ts';
-import { yearCsv } from '../../engine/features/year/year-csv.ts';
-import { readYearSources } from '../../engine/features/year/year-sources.ts';
-import { nameSystems, summariseYear, yearPaper } from '../../engine/features/year/year-page.ts';
+import { readSummary } from '../../engine/features/annual-summary/read-summary.ts';
+import { resolvePeriod } from '../../engine/features/annual-summary/report-period.ts';
+import { NO_CLAIM } from '../../engine/features/annual-summary/requirements.ts';
+import { yearCsv } from '../../engine/features/annual-summary/summary-csv.ts';
+import { readYearSources } from '../../engine/features/annual-summary/summary-sources.ts';
+import { nameSystems, summariseYear, yearPaper } from '../../engine/features/annual-summary/summary-page.ts';
 import { CliCommand } from '../cli-command.ts';
 
 export function withPeriod(command: CliCommand): CliCommand {

@@ -22,7 +22,7 @@ import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
 import type { ReportFormat } from '../../engine/reports/run-report/render-report.ts';
 import { printPackVerification, reportPackCommand } from './report-pack.ts';
-import { reportProofCommand } from './report-proof.ts';
+import { reportProofCommand } from './report-restore-test.ts';
 import { reportYearCommand } from './report-year.ts';
 import { wholeNumber } from '../option-values.ts';
 import { notEndedRefusal } from '../../engine/reports/run-report/reports.ts';

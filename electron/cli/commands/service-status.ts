@@ -1,4 +1,4 @@
-import type { ServiceStatusView } from '../../contract/outage.ts';
+import type { ServiceStatusView } from '../../contract/service-status.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { printDependent } from '../print-dependency.ts';
 import type { Terminal } from '../terminal.ts';

@@ -19,7 +19,7 @@ import {
   type RoleOptions,
   sshLoginOf,
 } from '../../engine/features/servers/install-access.ts';
-import { actorName } from '../escrow-input.ts';
+import { actorName } from '../keys-input.ts';
 import { BY_OPTION } from '../option-values.ts';
 import type { Session } from '../session.ts';
 import { isCluster, parseClusterAddress } from '../../contract/cluster-address.ts';

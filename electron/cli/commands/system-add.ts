@@ -25,12 +25,12 @@ import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { type AddContext, contextOf } from '../add-system/context.ts';
-import { provePaths } from '../prove/prove-paths.ts';
+import { provePaths } from '../prove/test-paths.ts';
 import { splitList } from '../../contract/system-answers.ts';
 import { findExisting } from '../../engine/features/add-system/scan-production.ts';
 import { placeSystem, systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
 import { ensureSnapshotKey } from '../../engine/features/refresh/snapshot-key.ts';
-import { actorName } from '../escrow-input.ts';
+import { actorName } from '../keys-input.ts';
 import { resolveServerPart } from '../../engine/data-folder/open/server-parts.ts';
 
 export function systemAddCommand(): CliCommand {

@@ -6,7 +6,7 @@ import { systemName } from '../../contract/wording.ts';
 import { decideFindings, readComparedSystem } from '../../engine/features/status/decide-findings.ts';
 import { CliCommand } from '../cli-command.ts';
 import { printComparisons } from '../comparison-text.ts';
-import { actorName } from '../escrow-input.ts';
+import { actorName } from '../keys-input.ts';
 import { BY_OPTION, parseValue } from '../option-values.ts';
 import { paintAnswer } from '../print-systems.ts';
 import { requireSystem } from '../system-argument.ts';

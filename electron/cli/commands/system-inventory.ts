@@ -10,7 +10,7 @@ import {
 } from '../../engine/features/servers/server-status.ts';
 import { ownRunbooksIn } from '../../engine/runbooks/format/examples.ts';
 import { CliCommand } from '../cli-command.ts';
-import { actorName } from '../escrow-input.ts';
+import { actorName } from '../keys-input.ts';
 import { formatColumns } from '../format-columns.ts';
 import { BY_OPTION } from '../option-values.ts';
 import type { Terminal } from '../terminal.ts';

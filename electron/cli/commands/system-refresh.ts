@@ -15,7 +15,7 @@ import { compareSnapshots } from '../../engine/snapshots/store/changes.ts';
 import { loadHome } from '../../engine/features/status/collect-home.ts';
 import type { CopyProgress } from '../../engine/snapshots/store/write-snapshot.ts';
 import { CliCommand } from '../cli-command.ts';
-import { actorName } from '../escrow-input.ts';
+import { actorName } from '../keys-input.ts';
 import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';
 import type { Session } from '../session.ts';

@@ -5,7 +5,7 @@ import { findSystem, listSystems } from '../../engine/data-folder/open/find-syst
 import { planRemoval, removeSystem } from '../../engine/features/system-settings/remove-system.ts';
 import { contextOf } from '../add-system/context.ts';
 import { CliCommand } from '../cli-command.ts';
-import { actorName } from '../escrow-input.ts';
+import { actorName } from '../keys-input.ts';
 import { BY_OPTION } from '../option-values.ts';
 
 export function systemRemoveCommand(): CliCommand {

@@ -19,7 +19,7 @@ import { appendParam, parseChoice, parseValue } from '../option-values.ts';
 import { printScenario } from '../print-scenario.ts';
 import { runInTerminal } from '../run-in-terminal.ts';
 import type { Session } from '../session.ts';
-import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../write-papers.ts';
+import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../write-handouts.ts';
 import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
 import { findSystem, listSystems } from '../../engine/data-folder/open/find-system.ts';
 import { RUNBOOK_SUFFIX, runbooksIn } from '../../engine/runbooks/format/library.ts';

@@ -11,7 +11,7 @@ import { readWebhook } from '../../engine/features/nightly/webhook.ts';
 import { CliCommand } from '../cli-command.ts';
 import { formatForShell } from '../own-command.ts';
 import { withNightlyOptions } from '../prove/nightly-options.ts';
-import { isNightlyRunSuccessful, outcomeSign, printNightlyResult } from '../prove/print-night.ts';
+import { isNightlyRunSuccessful, outcomeSign, printNightlyResult } from '../prove/print-nightly-run.ts';
 import type { Session } from '../session.ts';
 import {
   composeTimer,

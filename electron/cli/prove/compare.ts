@@ -1,8 +1,8 @@
 /** Implements `prove --compare` and `prove --accept`. */
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
-import type { BackupProof, RecognisedBackup } from '../../contract/prove.ts';
-import { compareTwoCopies } from '../../engine/features/test-and-restore/prove.ts';
+import type { BackupProof, RecognisedBackup } from '../../contract/restore-test.ts';
+import { compareTwoCopies } from '../../engine/features/test-and-restore/test-backup.ts';
 import type { CliCommand } from '../cli-command.ts';
 import type { Session } from '../session.ts';
 import { openBackup, refuseSeveral, type OpenedBackup, sourceOf, type SourceOptions } from './open-backup.ts';

@@ -1,7 +1,7 @@
 /** Resolves command-line arguments to a recognised backup, prompting only for what is missing. */
 import { existsSync } from 'node:fs';
 import { EngineError } from '../../contract/errors.ts';
-import type { BackupSource, RecognisedBackup } from '../../contract/prove.ts';
+import type { BackupSource, RecognisedBackup } from '../../contract/restore-test.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { MIN_SECRET_BYTES } from '../../engine/base/secrets/mask-forms.ts';
 import type { CliCommand } from '../cli-command.ts';

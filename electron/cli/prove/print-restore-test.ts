@@ -6,7 +6,7 @@ import {
   type TableGroup,
   findLatestEntry,
   titleOfGroup,
-} from '../../contract/prove.ts';
+} from '../../contract/restore-test.ts';
 import { NOT_ISOLATED } from '../../contract/isolation.ts';
 import {
   formatEstimate,
@@ -20,7 +20,12 @@ import {
 import type { AmendedRestoreTest } from '../../engine/checks/restore-test/verified-system.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
-import { describeNodeOutcome, flattenTree, type RestoreTestNode, partDisplayName } from '../../contract/proof-tree.ts';
+import {
+  describeNodeOutcome,
+  flattenTree,
+  type RestoreTestNode,
+  partDisplayName,
+} from '../../contract/restore-test-tree.ts';
 import {
   CHANGES_SHOWN,
   type Comparison,

@@ -2,11 +2,11 @@
 import { join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
-import type { BackupProof } from '../../contract/prove.ts';
+import type { BackupProof } from '../../contract/restore-test.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { createPrivateFolder, withDiskErrors } from '../../engine/base/files/durable-file.ts';
 import { signPaper } from '../../engine/reports/signed-pages/paper.ts';
-import { restoreTestPaper } from '../../engine/reports/signed-pages/proof-page.ts';
+import { restoreTestPaper } from '../../engine/reports/signed-pages/restore-test-page.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import type { Session } from '../session.ts';
 

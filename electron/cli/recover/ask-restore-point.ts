@@ -7,7 +7,7 @@ import {
   warnOfNewerMatch,
   whyLossUnknown,
   lacksData,
-} from '../../contract/copies.ts';
+} from '../../contract/restore-points.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 import { LATEST, type SystemOutlook } from '../../contract/incident-start.ts';
 import {

@@ -1,5 +1,5 @@
 /** Tests the default restore point before a recovery starts, so that one that fails gives way to an earlier one. */
-import { isLateBackup } from '../../contract/copies.ts';
+import { isLateBackup } from '../../contract/restore-points.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 import { LATEST } from '../../contract/incident-start.ts';
@@ -15,7 +15,7 @@ import { pickBackups } from '../../contract/timeline/pick-backups.ts';
 import { findNextTest, keyOfCopy, listUntested } from '../../contract/timeline/test-points.ts';
 import { systemName } from '../../contract/wording.ts';
 import type { IncidentPlan } from '../../engine/features/start-incident/plan-incident.ts';
-import { proveOfferedRestorePoint } from '../../engine/features/test-and-restore/prove-offered-restore-point.ts';
+import { proveOfferedRestorePoint } from '../../engine/features/test-and-restore/test-offered-restore-point.ts';
 import { commonRestorePoint } from '../../engine/recovery/incident/view-conduct.ts';
 import { namesEarlierBase } from '../../engine/features/start-incident/named-base-backups.ts';
 import { interruptible } from '../interruptible.ts';

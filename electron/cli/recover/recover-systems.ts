@@ -32,7 +32,7 @@ import { judgeClock } from '../../engine/audit-log/journal/judge-clock.ts';
 import { warnOfClock } from '../../contract/wrong-clock.ts';
 import { consentToPackages } from './ask-packages.ts';
 import { askImageSources } from './ask-image-source.ts';
-import { describeSearch } from '../../contract/copies.ts';
+import { describeSearch } from '../../contract/restore-points.ts';
 import { locateBackups } from '../../engine/features/test-and-restore/locate-backups.ts';
 import { fetchPublishedKit } from './fetch-published-kit.ts';
 import { findDefaultPoint } from './find-default-point.ts';

@@ -2,7 +2,7 @@
 import type { RunView, StepView } from '../../contract/run.ts';
 import { countedApprovers, eligibleApprovers, missingApprovals } from '../../contract/run/approvals.ts';
 import { approvalScope } from '../../contract/run/approval-scope.ts';
-import { cannotBeUndone } from '../../contract/run/lines.ts';
+import { cannotBeUndone } from '../../contract/run/stages.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { askReason, showCommands, type TerminalPrompt, type PromptResult, askPassphrase } from './terminal-prompt.ts';
 import { chooseFrom } from './choose-from.ts';

@@ -9,7 +9,7 @@ import {
   describeBackupSize,
   describeRestorePointStatus,
   explainRestorePoint,
-} from '../../contract/copies.ts';
+} from '../../contract/restore-points.ts';
 import { formatDataLoss, formatUtcDateTime } from '../../contract/wording.ts';
 import type { Questions } from './questions.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';

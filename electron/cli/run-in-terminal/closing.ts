@@ -3,7 +3,7 @@ import { type ClosingAnswers, NOTHING_SAID, type HealthCheckAnswer } from '../..
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { listKeepOffers } from '../../contract/keep-offers.ts';
 import { listRebuildItems, listRolesToFix } from '../../contract/summarise-incident.ts';
-import { describeFigures, describeOutage } from '../../contract/outage-words.ts';
+import { describeFigures, describeOutage } from '../../contract/incident-page.ts';
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
 import { systemName, joinWithAnd } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';

@@ -1,7 +1,7 @@
 /** Defines the terminal prompt for each kind of waiting step. Typing `?` shows the other actions. */
 import type { RunView, StepView } from '../../contract/run.ts';
 import { requireStep } from '../../engine/recovery/run/state/state.ts';
-import { destructiveEffectOfStep } from '../../engine/recovery/run/rules/line-gate.ts';
+import { destructiveEffectOfStep } from '../../engine/recovery/run/rules/stage-gate.ts';
 import { chooseFrom } from './choose-from.ts';
 import {
   askPassphrase,

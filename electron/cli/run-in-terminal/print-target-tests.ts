@@ -1,5 +1,5 @@
 /** Prints the results of the target tests, one line per result. */
-import type { TargetFinding } from '../../contract/place-tests.ts';
+import type { TargetFinding } from '../../contract/target-tests.ts';
 import { capitalize } from '../../contract/wording.ts';
 import { formatForShell } from '../own-command.ts';
 import type { Questions } from './questions.ts';

@@ -1,6 +1,6 @@
 /** Prompt for starting a stage. Shows the run's progress and the steps that will run, then waits for Enter. */
 import type { RunView, StepView } from '../../contract/run.ts';
-import { linesOfRun, needsPerson, openSteps } from '../../contract/run/lines.ts';
+import { linesOfRun, needsPerson, openSteps } from '../../contract/run/stages.ts';
 import { formatStage } from '../run-text.ts';
 import { showCommandPreview, type PromptResult, type TerminalPrompt } from './terminal-prompt.ts';
 

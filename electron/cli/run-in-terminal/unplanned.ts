@@ -2,7 +2,7 @@
  * Dialogs for ad-hoc actions: changing a parameter or restore point, running a command, opening a terminal and writing
  * a status update.
  */
-import { listFindings } from '../../contract/place-tests.ts';
+import { listFindings } from '../../contract/target-tests.ts';
 import type { RunCommand, RunView, StepView } from '../../contract/run.ts';
 import { sortValues } from '../../contract/run/sort-values.ts';
 import { describeDueAudiences, draftStatus } from '../../contract/run/status-text.ts';

@@ -2,7 +2,7 @@
 import type { RunStepDocument } from '../../contract/run.ts';
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
 import { isWithinStep } from '../../contract/run/events.ts';
-import { hasLines } from '../../engine/recovery/run/state/line-pace.ts';
+import { hasLines } from '../../engine/recovery/run/state/stage-pace.ts';
 import { isRebuild } from '../../contract/step.ts';
 import { systemName } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';

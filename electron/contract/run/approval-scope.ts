@@ -1,6 +1,6 @@
 /** Computes what an approval covers: the earlier decisions, and the steps that run before the next approval. */
 import type { RunView, StepView } from '../run.ts';
-import { cannotBeUndone, isLineStep } from './lines.ts';
+import { cannotBeUndone, isLineStep } from './stages.ts';
 
 /** Number of upcoming steps to show. Irreversible steps are always shown. */
 const NEXT = 3;

@@ -1,5 +1,5 @@
 /** Determines which approvals count and who can still approve. */
-import type { Person } from '../record.ts';
+import type { Person } from '../audit-log.ts';
 import type { StepView } from '../run.ts';
 
 type Given = readonly Pick<StepView['approvals'][number], 'by' | 'verdict'>[];

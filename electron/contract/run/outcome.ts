@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import type { HealthCheckAnswer } from '../closing.ts';
-import { describeLateBackup } from '../copies.ts';
+import { describeLateBackup } from '../restore-points.ts';
 import { exampleOfDemo } from '../demo.ts';
 import { EXIT, type ExitStatus } from '../exit-codes.ts';
 import type { RunView, StepView } from '../run.ts';

@@ -1,6 +1,6 @@
 /** Drafts status updates during a run: what is down, since when, the data loss, and the time of the next update. */
-import { secondsLostWith } from '../copies.ts';
-import { roundedDuration, timeInOutage } from '../outage-times.ts';
+import { secondsLostWith } from '../restore-points.ts';
+import { roundedDuration, timeInOutage } from '../incident-times.ts';
 import type { RunView } from '../run.ts';
 import { markExerciseMessage } from '../tabletop/mask-contacts.ts';
 import { systemName, toSentence } from '../wording.ts';

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { Id, Sha256, Timestamp } from '../scalars.ts';
 import { Mode, RunStatus } from '../vocabulary.ts';
-import { OutageCorrection } from '../outage-correction.ts';
+import { OutageCorrection } from '../start-correction.ts';
 import { TabletopSummary } from '../tabletop/result.ts';
 import { RunCoverage } from '../recovery-time.ts';
 import { RunResult } from '../results.ts';

@@ -1,6 +1,6 @@
 /** Operator actions outside the runbook: parameter changes, ad-hoc commands, terminals and status updates. */
 import { z } from 'zod';
-import { ChosenRestorePoint } from '../copies.ts';
+import { ChosenRestorePoint } from '../restore-points.ts';
 import { Sha256 } from '../scalars.ts';
 import { defineEvent } from './define-event.ts';
 import { StepPath } from './step-path.ts';

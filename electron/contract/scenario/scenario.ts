@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { ErrorEnvelope } from '../errors.ts';
 import { none } from '../method-shapes.ts';
 import { Id } from '../scalars.ts';
-import { ExercisePaper } from '../tabletop/papers.ts';
+import { ExercisePaper } from '../tabletop/handouts.ts';
 import { ExerciseInject, Participant } from '../tabletop/plan.ts';
 import { Facts, GivenFacts } from './facts.ts';
 

@@ -1,6 +1,6 @@
 /** The data of the restore point timeline, and of a selection from it. */
 import { z } from 'zod';
-import { OfferedRestorePoint, TAMPERING_LABELS } from '../copies.ts';
+import { OfferedRestorePoint, TAMPERING_LABELS } from '../restore-points.ts';
 import { CoveredRange } from '../point-in-time.ts';
 import { Timestamp } from '../scalars.ts';
 import { DatedSnapshot } from '../snapshot-pairing.ts';

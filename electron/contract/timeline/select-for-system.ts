@@ -1,5 +1,5 @@
 /** Turns the picked backups of one system into its run parameters, data loss and warnings. */
-import { isLateBackup, secondsLostWith, findingsOfPoint } from '../copies.ts';
+import { isLateBackup, secondsLostWith, findingsOfPoint } from '../restore-points.ts';
 import { RECOVERY_TIME } from '../point-in-time.ts';
 import { pairSnapshots } from '../snapshot-pairing.ts';
 import { describeSuspicion, findSuspicion } from '../suspicion.ts';

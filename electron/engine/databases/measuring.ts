@@ -2,7 +2,7 @@
  * The part of `DatabaseEngine` that measures a database for a baseline. Measuring changes nothing, waits only briefly for
  * a lock, and reads a bounded sample of each table. Any I/O goes through a callback.
  */
-import type { Units } from '../../contract/prove.ts';
+import type { Units } from '../../contract/restore-test.ts';
 import type {
   DatabaseContent,
   MeasuredObject,

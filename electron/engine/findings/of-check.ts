@@ -4,7 +4,7 @@ import { ComparedEvidence } from '../../contract/backup-comparison.ts';
 import { findAlarm } from '../../contract/comparison.ts';
 import { type Finding, type FindingLevel, Observation } from '../../contract/findings.ts';
 import { type Fix, PREREQUISITE_NOUNS, prerequisiteOf } from '../../contract/prerequisites.ts';
-import { WORST_FIRST } from '../../contract/proof-tree.ts';
+import { WORST_FIRST } from '../../contract/restore-test-tree.ts';
 import { BackupFault, type CheckResult, type Evidence } from '../../contract/readiness.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { actionFor, createFinding, type FindingDraft } from './create-finding.ts';

@@ -6,7 +6,7 @@ import { type RdsSource, SeenDatabases } from '../../contract/rds.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import { writeFileDurably } from '../base/files/durable-file.ts';
 import { tryReadText } from '../base/files/file-access.ts';
-import { kitRoot } from '../base/files/kit-place.ts';
+import { kitRoot } from '../base/files/kit-folder.ts';
 import { parseJson } from '../base/platform/attempt.ts';
 import { readKitContents } from '../runbooks/kit/kit-contents.ts';
 

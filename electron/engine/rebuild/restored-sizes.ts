@@ -3,7 +3,7 @@
  * missing. No side effects.
  */
 import { type BackupFacts, factsOf } from '../../contract/backup-facts.ts';
-import type { CopySlot } from '../../contract/copies.ts';
+import type { CopySlot } from '../../contract/restore-points.ts';
 import { describeLaptopShortage, RESERVE } from '../../contract/disk-space.ts';
 import type { CheckResult } from '../../contract/readiness.ts';
 import { isRemoteLocation } from '../../contract/repository-address.ts';

@@ -21,7 +21,7 @@ import type { TaskArgs, TaskGroups, TaskName } from '../runbooks/system-file/reb
 import type { Finding } from '../../contract/findings.ts';
 import type { RefusedLogin } from '../../contract/host-address.ts';
 import type { CatchUpRequest, CaughtUp } from './catch-up.ts';
-import type { CopySlot } from '../../contract/copies.ts';
+import type { CopySlot } from '../../contract/restore-points.ts';
 import type { RunClients } from './run-clients.ts';
 import type { Examination } from './restored-secrets.ts';
 

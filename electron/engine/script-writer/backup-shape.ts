@@ -2,8 +2,8 @@
 import { factsOf } from '../../contract/backup-facts.ts';
 import type { BackupEngine } from '../../contract/check.ts';
 import { isVerified } from '../../contract/nightly.ts';
-import type { RestoreTestNode } from '../../contract/proof-tree.ts';
-import type { BackupProof } from '../../contract/prove.ts';
+import type { RestoreTestNode } from '../../contract/restore-test-tree.ts';
+import type { BackupProof } from '../../contract/restore-test.ts';
 import type { ManualStaging } from '../databases/core/manual-staging.ts';
 import { FILES } from '../backups/contents/content.ts';
 import { ENGINES, FORMATS } from '../detection/formats/registry.ts';

@@ -1,14 +1,14 @@
 /** IPC handlers for the summary of a period and the audit pack. */
-import type { PeriodRequest, YearReport } from '../../contract/year.ts';
+import type { PeriodRequest, YearReport } from '../../contract/annual-summary.ts';
 import { writeReport } from '../reports/run-report/write-report.ts';
 import { signPaper } from '../reports/signed-pages/paper.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import { exportAuditPack } from '../features/audit-pack/export-audit-pack.ts';
-import { readSummary } from '../features/year/read-summary.ts';
-import { resolvePeriod } from '../features/year/report-period.ts';
-import { yearCsv } from '../features/year/year-csv.ts';
-import { yearPaper } from '../features/year/year-page.ts';
-import { withYearSources } from '../features/year/year-sources.ts';
+import { readSummary } from '../features/annual-summary/read-summary.ts';
+import { resolvePeriod } from '../features/annual-summary/report-period.ts';
+import { yearCsv } from '../features/annual-summary/summary-csv.ts';
+import { yearPaper } from '../features/annual-summary/summary-page.ts';
+import { withYearSources } from '../features/annual-summary/summary-sources.ts';
 import type { Handlers } from './serve-page.ts';
 
 export function auditHandlers(folder: DataFolder) {

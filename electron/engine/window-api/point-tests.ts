@@ -1,6 +1,6 @@
 /** Runs the restore tests of the start form, and stops them when the form or the engine no longer needs them. */
 import { keyOfCopy } from '../../contract/timeline/test-points.ts';
-import { proveOfferedRestorePoint } from '../features/test-and-restore/prove-offered-restore-point.ts';
+import { proveOfferedRestorePoint } from '../features/test-and-restore/test-offered-restore-point.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import type { Handlers } from './serve-page.ts';
 

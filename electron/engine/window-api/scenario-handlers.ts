@@ -1,5 +1,5 @@
 /** IPC handlers for planning a tabletop exercise. */
-import { exercisePaper } from '../recovery/tabletop/exercise-papers.ts';
+import { exercisePaper } from '../recovery/tabletop/exercise-handouts.ts';
 import { toPaperSource } from '../recovery/tabletop/scenario/scenario-exercise.ts';
 import {
   findScenario,

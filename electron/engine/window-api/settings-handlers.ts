@@ -1,6 +1,6 @@
 /** IPC handlers for the settings of a system. The features are imported lazily, because they would slow down startup. */
 import type { LongTasks } from './long-tasks.ts';
-import type { RestoreTestProgress } from '../../contract/prove.ts';
+import type { RestoreTestProgress } from '../../contract/restore-test.ts';
 import { joinWithAnd, systemName } from '../../contract/wording.ts';
 import { EngineError } from '../../contract/errors.ts';
 import type { LocationEdit, SystemEdit } from '../../contract/system-settings.ts';

@@ -2,7 +2,7 @@
  * IPC handlers for creating an escrow. Only one draft exists at a time, and it is wiped after an hour of inactivity.
  */
 import { describeError, EngineError } from '../../contract/errors.ts';
-import type { SheetTarget } from '../../contract/escrow-sheets.ts';
+import type { SheetTarget } from '../../contract/share-sheets.ts';
 import type { EscrowSetupView, SHEET_METHODS } from '../../contract/sheet-methods.ts';
 import { HOUR_MS, iso } from '../../contract/wording.ts';
 import { defineBackupSet } from '../keys/register/backup-sets.ts';
@@ -10,8 +10,8 @@ import { SheetReadBack, verifySheet } from '../keys/register/read-back.ts';
 import { listPrinters } from '../keys/sheet/print-sheets.ts';
 import { requireSplitProgram } from '../keys/sheet/split-key.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
-import { chooseEscrowKey, type ChosenKey } from '../features/escrow/choose-escrow-key.ts';
-import { draftEscrow, type EscrowDraft, sampleSheetHtml } from '../features/escrow/escrow-draft.ts';
+import { chooseEscrowKey, type ChosenKey } from '../features/keys/choose-recovery-key.ts';
+import { draftEscrow, type EscrowDraft, sampleSheetHtml } from '../features/keys/shares-draft.ts';
 import type { Handlers } from './serve-page.ts';
 
 export class SheetHandlers {

@@ -4,7 +4,7 @@
 import type { HomeView } from '../../../electron/contract/home.ts';
 import { isKitCurrent } from '../../../electron/contract/kit.ts';
 import { Glyph, type GlyphShape } from '../components/Glyph.tsx';
-import { useEscrow } from '../screens/escrow/use-escrow.ts';
+import { useEscrow } from '../screens/keys/use-key-register.ts';
 import { NAVIGATION } from './texts.ts';
 import { isOutage } from '../../../electron/contract/incident-view.ts';
 

@@ -2,9 +2,9 @@ import type { ServerStatus } from '../../../electron/contract/not-protected.ts';
 import type { Example } from '../../../electron/contract/demo.ts';
 import type { EditorSource } from '../../../electron/contract/editor/methods.ts';
 import type { HomeView } from '../../../electron/contract/home.ts';
-import type { BackupSource } from '../../../electron/contract/prove.ts';
+import type { BackupSource } from '../../../electron/contract/restore-test.ts';
 import type { Mode } from '../../../electron/contract/vocabulary.ts';
-import type { PeriodRequest } from '../../../electron/contract/year.ts';
+import type { PeriodRequest } from '../../../electron/contract/annual-summary.ts';
 import type { Fix } from '../../../electron/contract/prerequisites.ts';
 
 export const SYSTEM_TABS = ['overview', 'comparison', 'runbooks', 'history', 'settings'] as const;

@@ -37,11 +37,13 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     entry: 'systems',
   },
   prove: {
-    component: lazyScreen(async () => (await import('../screens/prove/ProveScreen.tsx')).ProveScreen),
+    component: lazyScreen(async () => (await import('../screens/restore-test/TestBackupScreen.tsx')).ProveScreen),
     entry: 'systems',
   },
   proof: {
-    component: lazyScreen(async () => (await import('../screens/prove/RestoreTestScreen.tsx')).RestoreTestScreen),
+    component: lazyScreen(
+      async () => (await import('../screens/restore-test/RestoreTestScreen.tsx')).RestoreTestScreen,
+    ),
     entry: 'systems',
   },
   start: {
@@ -67,19 +69,19 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     entry: null,
   },
   drills: {
-    component: lazyScreen(async () => (await import('../screens/drills/ExercisesScreen.tsx')).ExercisesScreen),
+    component: lazyScreen(async () => (await import('../screens/exercises/ExercisesScreen.tsx')).ExercisesScreen),
     entry: 'exercises',
   },
   escrow: {
-    component: lazyScreen(async () => (await import('../screens/escrow/EscrowScreen.tsx')).EscrowScreen),
+    component: lazyScreen(async () => (await import('../screens/keys/KeysScreen.tsx')).EscrowScreen),
     entry: 'keys',
   },
   'make-escrow': {
-    component: lazyScreen(async () => (await import('../screens/escrow/make/MakeEscrowScreen.tsx')).MakeEscrowScreen),
+    component: lazyScreen(async () => (await import('../screens/keys/create/CreateSharesScreen.tsx')).MakeEscrowScreen),
     entry: 'keys',
   },
   ceremony: {
-    component: lazyScreen(async () => (await import('../screens/escrow/ceremony/CeremonyScreen.tsx')).CeremonyScreen),
+    component: lazyScreen(async () => (await import('../screens/keys/ceremony/CeremonyScreen.tsx')).CeremonyScreen),
     entry: null,
   },
   reports: {
@@ -91,11 +93,13 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     entry: 'reports',
   },
   report: {
-    component: lazyScreen(async () => (await import('../screens/record/ReportScreen.tsx')).ReportScreen),
+    component: lazyScreen(async () => (await import('../screens/audit-log/ReportScreen.tsx')).ReportScreen),
     entry: 'reports',
   },
   findings: {
-    component: lazyScreen(async () => (await import('../screens/findings/ActionItemsScreen.tsx')).ActionItemsScreen),
+    component: lazyScreen(
+      async () => (await import('../screens/action-items/ActionItemsScreen.tsx')).ActionItemsScreen,
+    ),
     entry: 'reports',
   },
   laptop: {

@@ -1,6 +1,6 @@
 /** Name input for audit log entries. It accepts any name, not only those of enrolled users. */
 import { useEffect, useEffectEvent, useState } from 'react';
-import type { Person } from '../../../electron/contract/record.ts';
+import type { Person } from '../../../electron/contract/audit-log.ts';
 import { useQuery } from '../engine-context.ts';
 import { TextField, type TextFieldProps } from './Fields.tsx';
 import { FIELDS } from './texts.ts';

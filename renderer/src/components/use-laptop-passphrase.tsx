@@ -1,7 +1,7 @@
 /** Asks for the passphrase of the credential file. For someone who works alone, it is their only passphrase. */
 import { useState } from 'react';
 import type { CredentialsView } from '../../../electron/contract/credentials.ts';
-import type { Person } from '../../../electron/contract/record.ts';
+import type { Person } from '../../../electron/contract/audit-log.ts';
 import { useEngine } from '../engine-context.ts';
 import { CheckField, PassphraseField, usePassphrase } from './Fields.tsx';
 import { firstMissing } from './FormDialog.tsx';

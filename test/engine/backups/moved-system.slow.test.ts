@@ -9,7 +9,7 @@ import { HOUR_MS, iso } from '../../../electron/contract/wording.ts';
 import { stageForStep } from '../../../electron/engine/restore/step/stage-for-step.ts';
 import { plainRestore, type StepRestore } from '../../../electron/engine/restore/step/step-restore.ts';
 import { createSecretStore } from '../../../electron/engine/base/secrets/secret-store.ts';
-import { recogniseOwnBackup } from '../../../electron/engine/data-folder/open/list-copies.ts';
+import { recogniseOwnBackup } from '../../../electron/engine/data-folder/open/list-restore-points.ts';
 import { findFirstNewBackup } from '../../../electron/engine/features/status/first-new-backup.ts';
 import { hostsOfSystem } from '../../../electron/engine/snapshots/store/catalog.ts';
 import { CheckedSystem, hoursAgo } from '../../support/checked-system.ts';

@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it } from 'vitest';
-import type { CountedTable } from '../../../electron/contract/prove.ts';
+import type { CountedTable } from '../../../electron/contract/restore-test.ts';
 import { countTables } from '../../../electron/engine/backups/contents/count-tables.ts';
 import { SQLITE } from '../../../electron/engine/databases/sqlite/file/dialect.ts';
 

@@ -12,7 +12,7 @@ import { type Rotation, withSharedReads } from '../../../electron/engine/backups
 import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import type { DataFolder } from '../../../electron/engine/data-folder/open/open-data-folder.ts';
-import { proveAll } from '../../../electron/engine/features/nightly/prove-all.ts';
+import { proveAll } from '../../../electron/engine/features/nightly/run-nightly.ts';
 import { commandFolder } from '../../support/command-folder.ts';
 import { flipped } from '../../support/damage.ts';
 import { nightlyRunbook } from '../../support/nightly-runbook.ts';

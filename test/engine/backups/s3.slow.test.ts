@@ -14,7 +14,7 @@ import {
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
 import { serverAccount, runAsAccount } from '../../../electron/engine/backups/contents/account.ts';
-import { requirePostgres } from '../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import { requirePostgres } from '../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { flipped } from '../../support/damage.ts';
 import { startMariaDbSource } from '../../support/mariadb.ts';
 import { mongoArchive, writeMongoFolder } from '../../support/mongo-dump.ts';

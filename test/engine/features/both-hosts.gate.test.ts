@@ -9,7 +9,11 @@ import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { findInstallation } from '../../../electron/engine/base/tool/installation.ts';
 import { openDataFolder, type DataFolder } from '../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { runReadinessChecks } from '../../../electron/engine/data-folder/open/run-readiness-checks.ts';
-import { findSinceWhen, proveBackup, requireTable } from '../../../electron/engine/features/test-and-restore/prove.ts';
+import {
+  findSinceWhen,
+  proveBackup,
+  requireTable,
+} from '../../../electron/engine/features/test-and-restore/test-backup.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../../support/command-folder.ts';
 
 const STEPS = `## Restore\n${wikiStep('look', 'kind: manual\nconfirm: Seen.')}`;

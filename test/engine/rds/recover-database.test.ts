@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { RdsRestore, RdsSource } from '../../../electron/contract/rds.ts';
-import { kitRoot } from '../../../electron/engine/base/files/kit-place.ts';
+import { kitRoot } from '../../../electron/engine/base/files/kit-folder.ts';
 import type { RunTool } from '../../../electron/engine/base/tool/tool.ts';
 import { RdsRecords } from '../../../electron/engine/rds/records.ts';
 import { recoverDatabase } from '../../../electron/engine/rds/recover-database.ts';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { requireMariaDb } from '../../../electron/engine/databases/mysql/server/find-mariadb.ts';
 import { runAsAccount, serverAccount } from '../../../electron/engine/backups/contents/account.ts';
-import { requirePostgres } from '../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import { requirePostgres } from '../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { mysqlStateQuery } from '../../../electron/engine/databases/mysql/prepare.ts';
 import { postgresStateQuery } from '../../../electron/engine/databases/postgres/prepare.ts';
 

@@ -4,7 +4,7 @@ import { isComplete } from '../../../electron/contract/recovery-time.ts';
 import { projectRehearsal } from '../../../electron/contract/run/checklist.ts';
 import { judgeRun } from '../../../electron/contract/run/outcome.ts';
 import type { WalkAnswer } from '../../../electron/contract/run/walk.ts';
-import { listDueExercises } from '../../../electron/engine/data-folder/exercises/due-drills.ts';
+import { listDueExercises } from '../../../electron/engine/data-folder/exercises/due-exercises.ts';
 import { toRunSummary } from '../../../electron/engine/recovery/run/state/run-document.ts';
 import { readReport } from '../../../electron/engine/reports/run-report/read-report.ts';
 import { renderReport } from '../../../electron/engine/reports/run-report/render-report.ts';

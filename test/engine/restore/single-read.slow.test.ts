@@ -11,7 +11,7 @@ import { InconclusiveError } from '../../../electron/engine/backups/core/outcome
 import type { BackupSpec } from '../../../electron/engine/backups/core/spec.ts';
 import { ByteSource } from '../../../electron/engine/backups/layers/byte-source.ts';
 import { prepareFileSums } from '../../../electron/engine/restore/read/file-sums.ts';
-import { readCopy } from '../../../electron/engine/restore/read/read-copy.ts';
+import { readCopy } from '../../../electron/engine/restore/read/read-backup.ts';
 import { VerifiedStream } from '../../../electron/engine/restore/read/verified-stream.ts';
 import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
 import { flipped } from '../../support/damage.ts';

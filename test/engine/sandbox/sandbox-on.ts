@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { TARGET_OPTION } from '../../../electron/contract/ssh-place.ts';
+import { TARGET_OPTION } from '../../../electron/contract/ssh-target.ts';
 import { runTool } from '../../../electron/engine/base/tool/run-tool.ts';
 import { SshTransport } from '../../../electron/engine/base/tool/ssh/ssh-transport.ts';
 import { Machine } from '../../../electron/engine/sandbox/machine.ts';

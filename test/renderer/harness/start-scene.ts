@@ -3,7 +3,7 @@ import type { HomeView } from '../../../electron/contract/home.ts';
 import type { IncidentCheck } from '../../../electron/contract/incident-check.ts';
 import type { IncidentOutlook } from '../../../electron/contract/incident-start.ts';
 import type { RebuildFinding } from '../../../electron/contract/rebuild.ts';
-import type { Person } from '../../../electron/contract/record.ts';
+import type { Person } from '../../../electron/contract/audit-log.ts';
 import { createTimeline, type PointStatus, type RestoreTimeline } from '../../../electron/contract/restore-timeline.ts';
 import type { Suspicion } from '../../../electron/contract/suspicion.ts';
 import { HOUR_MS, iso } from '../../../electron/contract/wording.ts';

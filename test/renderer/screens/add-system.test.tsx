@@ -11,7 +11,7 @@ import { BackupLocation } from '../../../renderer/src/screens/add-system/BackupL
 import { SettingsCard } from '../../../renderer/src/screens/add-system/SettingsCard.tsx';
 import { SETTINGS } from '../../../renderer/src/screens/add-system/texts.ts';
 import { DataCard } from '../../../renderer/src/screens/add-system/DataCard.tsx';
-import { ACCESS } from '../../../renderer/src/screens/prove/texts.ts';
+import { ACCESS } from '../../../renderer/src/screens/restore-test/texts.ts';
 import { sampleProposal } from '../../support/sample-proposal.ts';
 import { markupOf, textOf } from '../../support/static-screen.tsx';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { CHOSEN } from '../../../renderer/src/screens/prove/texts.ts';
+import { CHOSEN } from '../../../renderer/src/screens/restore-test/texts.ts';
 
 it('does not call a backup a database before it is unlocked', () => {
   expect(CHOSEN.steps({ engine: null }).join(' ')).not.toMatch(/database|table/u);

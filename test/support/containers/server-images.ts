@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createHash } from 'node:crypto';
-import { requirePostgres } from '../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import { requirePostgres } from '../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 
 export const postgresMajor = (): number => requirePostgres({}).major;
 

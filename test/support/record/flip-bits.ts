@@ -9,7 +9,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { verifyBundle } from '../../../electron/engine/audit-log/verify/verify-bundle.ts';
-import { verifyRecord } from '../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 
 const [, , kind = '', folder = '', name = '', from = '0', to = '0', step = '1'] = process.argv;
 const path = join(folder, name);

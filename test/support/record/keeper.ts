@@ -11,9 +11,9 @@ import { createPrivateFolder, syncFolder, writeFileDurably } from '../../../elec
 import { parseVerifier } from '../../../electron/engine/base/signed-note/note.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { writeReport } from '../../../electron/engine/reports/run-report/write-report.ts';
-import { chooseEscrowKey } from '../../../electron/engine/features/escrow/choose-escrow-key.ts';
+import { chooseEscrowKey } from '../../../electron/engine/features/keys/choose-recovery-key.ts';
 import { editSystem } from '../../../electron/engine/features/editing/edit-system.ts';
-import { draftEscrow } from '../../../electron/engine/features/escrow/escrow-draft.ts';
+import { draftEscrow } from '../../../electron/engine/features/keys/shares-draft.ts';
 import { SheetReadBack } from '../../../electron/engine/keys/register/read-back.ts';
 import { savePlan } from '../../../electron/engine/features/system-plan/save-plan.ts';
 import { planTemplate } from '../../../electron/engine/features/system-plan/templates/plan-template.ts';

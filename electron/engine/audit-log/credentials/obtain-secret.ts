@@ -1,7 +1,7 @@
 /** Loads a secret into the store from the first source that has it, or from user input. */
 import { escrowSourcesOf } from '../../../contract/front-matter.ts';
 import type { SecretSource, SecretSpec } from '../../../contract/front-matter.ts';
-import type { EscrowAccess, EscrowKeyRequest } from './escrow-access.ts';
+import type { EscrowAccess, EscrowKeyRequest } from './recovery-key-access.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
 import { requireFingerprint } from '../../base/secrets/fingerprint.ts';
 import { readSecretSource, type SecretSourceResult, type SecretSourceContext } from './read-source.ts';

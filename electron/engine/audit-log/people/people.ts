@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import { Person } from '../../../contract/record.ts';
+import { Person } from '../../../contract/audit-log.ts';
 import type { Journal, JournalEvent, JournalReader } from '../journal/journal.ts';
 import { normalizePassphrase } from '../../base/files/typed-secret.ts';
 import {

@@ -1,7 +1,7 @@
 /** Pure functions that find which parts of a runbook depend on a service, and what their fallbacks are. */
 import { describeVaultSecret } from '../../../contract/vault.ts';
 import type { SecretSource } from '../../../contract/front-matter.ts';
-import type { UnavailableDependency, Dependent } from '../../../contract/outage.ts';
+import type { UnavailableDependency, Dependent } from '../../../contract/service-status.ts';
 import type { Audience, Runbook, Step } from '../../../contract/runbook.ts';
 import { describeFallback, stageRequestOf } from '../../../contract/step.ts';
 

@@ -1,5 +1,5 @@
 /** Collects verification problems up to a limit, so a malicious audit log cannot exhaust memory. */
-import type { RecordVerification } from '../../../contract/record.ts';
+import type { RecordVerification } from '../../../contract/audit-log.ts';
 
 export type ProblemKind =
   | 'database.missing'

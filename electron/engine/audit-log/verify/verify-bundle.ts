@@ -2,7 +2,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import type { BundleVerification } from '../../../contract/record.ts';
+import type { BundleVerification } from '../../../contract/audit-log.ts';
 import { APPROVAL_NOTE_BYTES } from './approvals.ts';
 import { BundleFiles, DEFAULT_LIMITS, type BundleLimits } from './bundle-files.ts';
 import { checkStatement, readCheckpoint, type CheckpointStatement } from './checkpoint-files.ts';

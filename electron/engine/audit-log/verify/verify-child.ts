@@ -3,8 +3,8 @@
  * `verify-child verify DATA_DIR [ANCHOR]…` or `verify-child match DATA_DIR TEXT [WITNESS]…`
  */
 import { toEnvelope } from '../../../contract/errors.ts';
-import { matchRecord } from './match-record.ts';
-import { verifyRecord } from './verify-record.ts';
+import { matchRecord } from './match-audit-log.ts';
+import { verifyRecord } from './verify-audit-log.ts';
 import type { VerifierReply } from './verify-in-child.ts';
 
 async function answer(task: string, dataDir: string, rest: readonly string[]): Promise<VerifierReply> {

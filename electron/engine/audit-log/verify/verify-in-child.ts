@@ -3,8 +3,8 @@ import { EngineError, ErrorEnvelope, fromEnvelope } from '../../../contract/erro
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { RecordMatch, RecordVerification } from '../../../contract/record.ts';
-import type { VerifyRecordOptions } from './verify-record.ts';
+import { RecordMatch, RecordVerification } from '../../../contract/audit-log.ts';
+import type { VerifyRecordOptions } from './verify-audit-log.ts';
 
 const VerifierReply = z.union([
   z.object({ verification: RecordVerification }),

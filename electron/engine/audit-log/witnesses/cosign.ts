@@ -7,12 +7,12 @@
  */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
-import type { CosignedCheckpoint, RecordMatch } from '../../../contract/record.ts';
+import type { CosignedCheckpoint, RecordMatch } from '../../../contract/audit-log.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { Journal, JournalReader } from '../journal/journal.ts';
 import { cosignerVkey, cosignNote, openNote, parseVerifier, type Verifier } from '../../base/signed-note/note.ts';
 import type { People } from '../people/people.ts';
-import { parsePrintedCheckpoint } from '../verify/match-record.ts';
+import { parsePrintedCheckpoint } from '../verify/match-audit-log.ts';
 
 const Blob = z.object({ sha256: z.string(), size: z.int() });
 const WitnessedCheckpoint = z.object({

@@ -1,5 +1,5 @@
 /** Commands for standard tools, as printed in a plan. */
-import type { BackupSource } from '../../../contract/prove.ts';
+import type { BackupSource } from '../../../contract/restore-test.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { shellWord } from '../../../contract/quoting.ts';
 import type { DatabaseId } from '../../../contract/databases.ts';

@@ -1,5 +1,5 @@
 /** Content types of a restored backup: tables with rows, collections with documents, or folders with files. */
-import type { CountedTable, Units } from '../../../contract/prove.ts';
+import type { CountedTable, Units } from '../../../contract/restore-test.ts';
 import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { type FileList, listChildren } from '../core/file-list.ts';
 import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';

@@ -1,6 +1,6 @@
 /** Lists the tables of a restored database with exact row counts and latest timestamps. Each table is scanned once. */
 import { z } from 'zod';
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import { CREATED, isPlanned, WRITTEN } from './row-dates.ts';
 import type { SqlDialect } from './sql-dialects.ts';
 

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { runBlocking } from '../../base/tool/run-blocking.ts';
-import type { ScratchFolder } from './scratch-folder.ts';
+import type { ScratchFolder } from './temp-folder.ts';
 
 /** Programs, libraries, locales and dictionaries. The rest of /etc stays hidden. */
 const SYSTEM = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/nix/store'];

@@ -5,7 +5,7 @@
  *   count GROUP   number of keys in the group
  */
 import { z } from 'zod';
-import type { Units } from '../../../contract/prove.ts';
+import type { Units } from '../../../contract/restore-test.ts';
 import { type Content, databaseContent } from './content.ts';
 import { toDisplayName, type RestoredQuery } from './count-tables.ts';
 import { QueryFailed } from '../core/restored.ts';

@@ -9,9 +9,9 @@ import { ENGINE_MS, findContainerSetup } from '../servers/container-engine.ts';
 import type { AddedImage } from '../servers/added-images.ts';
 import { withoutNetwork } from './isolation.ts';
 import { runAsAccount, type SystemAccount } from './account.ts';
-import type { ScratchFolder } from './scratch-folder.ts';
+import type { ScratchFolder } from './temp-folder.ts';
 import { runProgram } from '../core/run-program.ts';
-import { readServerLog, startScratchServer, type ScratchHost } from './scratch-server.ts';
+import { readServerLog, startScratchServer, type ScratchHost } from './temp-server.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { serverEnded } from '../core/laptop-faults.ts';
 

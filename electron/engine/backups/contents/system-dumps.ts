@@ -2,7 +2,7 @@
  * Handles dumps that are legitimately empty. A script that dumps every database or table also dumps roles, system
  * databases and empty tables.
  */
-import type { CountedTable, RecognisedBackup } from '../../../contract/prove.ts';
+import type { CountedTable, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { backupName } from '../names/series.ts';
 import { warn, pass, type CheckVerdict } from '../core/outcome.ts';
 

@@ -11,7 +11,7 @@ import type { StoredCredentials } from './credential-lookup.ts';
 import { InconclusiveError } from './outcome.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { RestoredContent } from './restored.ts';
 import type { ProgressTracker } from './track-progress.ts';
 import type { ProductionImages } from '../servers/production-image.ts';

@@ -1,5 +1,5 @@
 /** The tables of one database, with the rows that were counted while its dump was read. */
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 
 export interface DumpedTable {
   name: string;

@@ -1,6 +1,6 @@
 /** The results of reading a backup in full. */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { StatedBackupTime } from '../names/made-at.ts';
 import type { DumpSummary } from './dump-summary.ts';
 import type { LevelResult } from './ladder.ts';

@@ -1,6 +1,6 @@
 /** Specifies a backup to open: its location, its decryption secret and the verification level. */
 import type { BackupEngine, ProbeOf } from '../../../contract/check.ts';
-import { type BackupSource, locationOf } from '../../../contract/prove.ts';
+import { type BackupSource, locationOf } from '../../../contract/restore-test.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { StoredBytes } from './backup-input.ts';
 

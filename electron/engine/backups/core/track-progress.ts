@@ -2,7 +2,7 @@
  * Converts reader reports into restore test progress: the level, the tables, and the time remaining in the current
  * stage.
  */
-import type { RestoreTestProgress } from '../../../contract/prove.ts';
+import type { RestoreTestProgress } from '../../../contract/restore-test.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 

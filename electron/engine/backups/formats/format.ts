@@ -3,7 +3,7 @@ import type { BackupContext } from '../core/context.ts';
 import { levelFailed } from '../core/ladder.ts';
 import type { StatedBackupTime } from '../names/made-at.ts';
 import type { FoundFault } from '../core/fault.ts';
-import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import type { BackupSource, RecognisedBackup } from '../../../contract/restore-test.ts';
 import type { CoveredRange } from '../../../contract/point-in-time.ts';
 import type { Content } from '../contents/content.ts';
 import type { BackupLocation } from '../sources/location.ts';

@@ -13,7 +13,7 @@ import type { SecretHandle } from '../../base/secrets/secret.ts';
 import { pipeThroughProgram } from '../../base/tool/pipe-through.ts';
 import type { SampleVerdict } from '../../keys/verify/judge-plain.ts';
 import { type DecryptionFault, NOT_DECRYPTED } from '../../keys/verify/known-answer-protocol.ts';
-import { findSystemError, GPG_HEAD_BYTES, GpgSession, judgeMessage } from '../core/prove-by-gpg.ts';
+import { findSystemError, GPG_HEAD_BYTES, GpgSession, judgeMessage } from '../core/test-key-by-gpg.ts';
 import { requireProgram } from '../core/run-program.ts';
 import { ByteSource } from './byte-source.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';

@@ -3,7 +3,7 @@
  * can reset.
  */
 import { parseTimeInName } from '../../base/files/date-in-name.ts';
-import type { DatedRestorePoint } from '../../../contract/prove.ts';
+import type { DatedRestorePoint } from '../../../contract/restore-test.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 
 /** Value of `dated_by` in the evidence. */

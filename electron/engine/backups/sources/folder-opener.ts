@@ -1,6 +1,6 @@
 /** Opens folders of plain files on this laptop, in a bucket, on a remote or in a recovery kit. */
 import { relative } from 'node:path';
-import { storeSettingsOf } from '../../../contract/prove.ts';
+import { storeSettingsOf } from '../../../contract/restore-test.ts';
 import { listFiles } from '../../base/files/file-access.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
 import type { BackupContext } from '../core/context.ts';

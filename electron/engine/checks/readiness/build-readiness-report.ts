@@ -3,7 +3,7 @@ import { listDraftFaults } from '../../runbooks/format/drafts/draft-faults.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import type { CheckBlock, ProbeOf } from '../../../contract/check.ts';
 import type { CheckResult, ProbeResult, ReadinessReport } from '../../../contract/readiness.ts';
-import type { UnavailableDependency } from '../../../contract/outage.ts';
+import type { UnavailableDependency } from '../../../contract/service-status.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import type { ReadinessState } from '../../../contract/vocabulary.ts';
 import { findDownDependencies, blocksRecovery } from '../../audit-log/service-status/dependencies.ts';

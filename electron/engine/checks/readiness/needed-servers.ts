@@ -9,7 +9,7 @@ import { type AddedImage, listPostgresImages, readAddedImage } from '../../backu
 import { listAddedServers } from '../../backups/servers/added-servers.ts';
 import { mariaDbAdvice, mongoDbAdvice, postgresAdvice } from '../../backups/servers/install-advice.ts';
 import { findMySqlFor, requireMariaDb } from '../../databases/mysql/server/find-mariadb.ts';
-import { findMongoDb } from '../../databases/mongodb/server/scratch-mongodb.ts';
+import { findMongoDb } from '../../databases/mongodb/server/temp-mongodb.ts';
 import { findImagesForDump, findPostgresForDump } from '../../databases/postgres/server/find-postgres.ts';
 import { scratchServerLimit } from '../../backups/core/system-limits.ts';
 import { describeError } from '../../../contract/errors.ts';

@@ -1,6 +1,6 @@
 /** Input and result types for probes. A probe examines one thing and is read-only. */
 import type { CheckKind, ProbeOf } from '../../../contract/check.ts';
-import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
+import type { EscrowKeyView } from '../../../contract/key-register.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { SystemFile } from '../../../contract/system.ts';

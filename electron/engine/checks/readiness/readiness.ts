@@ -6,14 +6,14 @@ import { isRemoteVariable } from '../../backups/sources/remote/remote-address.ts
 import { availableParallelism } from 'node:os';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import type { CheckBlock, Probe } from '../../../contract/check.ts';
-import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
+import type { EscrowKeyView } from '../../../contract/key-register.ts';
 import { EngineError, describeError } from '../../../contract/errors.ts';
 import type { CheckProgress, Evidence, ProbeResult, ReadinessReport } from '../../../contract/readiness.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { EventData, EventValue, Journal, JournalEvent, NewEvent } from '../../audit-log/journal/journal.ts';
 import { withAddedServers } from '../../databases/postgres/server/find-postgres.ts';
-import { findContactsFile, toolboxFolders } from '../../base/files/kit-place.ts';
+import { findContactsFile, toolboxFolders } from '../../base/files/kit-folder.ts';
 import { stockToolFolders } from '../../runbooks/kit/kit-layout.ts';
 import { reducePinEvents, KIT_PINNED, type PinnedTools } from '../../runbooks/kit/pins.ts';
 import {
@@ -21,7 +21,7 @@ import {
   ALL_SERVICES_UP,
   SERVICE_STATUS_EVENT_TYPE,
   type OutageStatus,
-} from '../../audit-log/service-status/outage.ts';
+} from '../../audit-log/service-status/service-status.ts';
 import { attestationRefusal } from '../../audit-log/people/attestation-refusal.ts';
 import { readPeople } from '../../audit-log/people/people.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
@@ -34,7 +34,7 @@ import type { CheckScope, ValuesByName } from './check-scopes.ts';
 import { type CheckPlan, chooseChecks, planChecks, type PlannedCheck } from './plan-checks.ts';
 import { nameInRecord, NOTHING_RECORDED, reduceReadinessEvents, READINESS_EVENTS } from './recorded-checks.ts';
 import { removeLeftoverTemporaryFolders } from '../../base/tool/temporary-folder.ts';
-import { removeLeftoverScratchFolders } from '../../backups/contents/scratch-folder.ts';
+import { removeLeftoverScratchFolders } from '../../backups/contents/temp-folder.ts';
 import { probeOf } from './probe-of.ts';
 import { runBackupProbe, runProbe } from './run-probe.ts';
 import type { Clock } from '../../base/platform/clock.ts';

@@ -1,7 +1,7 @@
 /** A full rehearsal in a sandbox completes the test of a Velero backup, or of a dump that this laptop cannot load. */
 import { z } from 'zod';
 import { factsOf, NOT_LOADED_SUBJECT } from '../../../contract/backup-facts.ts';
-import { RestoredCopy } from '../../../contract/copies.ts';
+import { RestoredCopy } from '../../../contract/restore-points.ts';
 import { SNAPSHOT_CHECK_PREFIX } from '../../../contract/prerequisites.ts';
 import { NEEDS_VELERO } from '../../../contract/velero.ts';
 import type { CheckResult, Evidence } from '../../../contract/readiness.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { namesInFolder } from '../../base/files/file-access.ts';
-import { removeLeftoverScratchFolders } from '../../backups/contents/scratch-folder.ts';
+import { removeLeftoverScratchFolders } from '../../backups/contents/temp-folder.ts';
 import { removeLeftoverHosts } from '../../base/tool/subordinate-ids.ts';
 import { removeLeftoverTemporaryFolders } from '../../base/tool/temporary-folder.ts';
 

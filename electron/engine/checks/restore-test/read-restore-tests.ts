@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
-import { BackupProof } from '../../../contract/prove.ts';
+import { BackupProof } from '../../../contract/restore-test.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { parseJson } from '../../base/platform/attempt.ts';

@@ -2,7 +2,7 @@
 import { mkdirSync, rmdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { DatedRestorePoint } from '../../../contract/prove.ts';
+import type { DatedRestorePoint } from '../../../contract/restore-test.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { listFiles } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -42,7 +42,7 @@ import { verdictFromError } from '../../backups/core/finding-of.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { buildSpec } from '../../detection/recognise/build-spec.ts';
 import { engineOf } from '../../databases/registry.ts';
-import type { RestoreTestRequest } from './restore-copy.ts';
+import type { RestoreTestRequest } from './test-restore-point.ts';
 import { BY_FILE_TIME } from '../../backups/names/made-at.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';

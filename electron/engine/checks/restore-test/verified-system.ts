@@ -1,7 +1,7 @@
 /** Treats the backups tested by one command as one system. Cross-backup checks can only run after the last test. */
-import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
+import type { RestoreTestNode } from '../../../contract/restore-test-tree.ts';
 import { isVerified } from '../../../contract/nightly.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import { Inventory } from '../../restore/consistency/inventory.ts';
 import { type JudgingContext, judgeTogether, withProblems } from '../../restore/consistency/judge-together.ts';
 import { hasSystemDumpName } from '../../backups/contents/system-dumps.ts';

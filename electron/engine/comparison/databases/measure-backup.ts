@@ -1,7 +1,7 @@
 /** Measures one database of a backup while a restore test has it open. */
 import { statSync } from 'node:fs';
 import { z } from 'zod';
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { DataItem } from '../../../contract/snapshot.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import { type RestoredQuery, toDisplayName } from '../../backups/contents/count-tables.ts';

@@ -7,10 +7,10 @@ import {
   describeChange,
   hasRansomware,
 } from '../../../contract/comparison.ts';
-import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
+import type { RestoreTestNode } from '../../../contract/restore-test-tree.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { compareCopies, examineFirstCopy, type SelectChanges } from './compare-copies.ts';
+import { compareCopies, examineFirstCopy, type SelectChanges } from './compare-counts.ts';
 import type { CountedCopy } from './counts.ts';
 import { isTrusted, type CountsStore, type Judgement, type KeptCopy } from './kept-counts.ts';
 import type { SeriesPast } from './rows/compare-rows.ts';

@@ -1,6 +1,6 @@
 /** Counts stored for a tested backup as the reference backup for the next one. They form the same tree as the test result. */
 import { z } from 'zod';
-import { Units } from '../../../contract/prove.ts';
+import { Units } from '../../../contract/restore-test.ts';
 import { TableDigests } from './rows/digests.ts';
 
 /** Counts are recursive and exclude parts and transient files. */

@@ -1,5 +1,5 @@
 /** Collects the counts of a backup, or of one of its parts, during a restore test. */
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
 import type { RestoredContent } from '../../backups/core/restored.ts';
 import type { Content } from '../../backups/contents/content.ts';

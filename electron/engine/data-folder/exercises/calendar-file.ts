@@ -6,7 +6,7 @@ import {
   describeEmulation,
   type ScheduledCeremony,
   type ScheduledExercise,
-} from '../../../contract/drill.ts';
+} from '../../../contract/exercises.ts';
 import { DAY_S } from '../../../contract/wording.ts';
 
 const REMINDER_S = 7 * DAY_S;

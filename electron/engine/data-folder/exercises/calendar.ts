@@ -7,13 +7,13 @@ import {
   type TriggeredExercise,
   type ScheduledExercise,
   sortByDueDate,
-} from '../../../contract/drill.ts';
+} from '../../../contract/exercises.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod, optionalSeconds } from '../../../contract/scalars.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import { type KeySchedule, listDueCeremonies } from './due-ceremonies.ts';
-import { describeExercise, listDueExercises, findLastExercise, isEmulatedRun } from './due-drills.ts';
+import { describeExercise, listDueExercises, findLastExercise, isEmulatedRun } from './due-exercises.ts';
 import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
 import { isPassed } from '../../../contract/tabletop/result.ts';
 import {

@@ -1,6 +1,6 @@
 /** Turns the due verifications of the escrowed keys into calendar entries. No side effects. */
-import type { ScheduledCeremony } from '../../../contract/drill.ts';
-import { type EscrowKeyView, type EscrowView, judgeVerification } from '../../../contract/escrow-register.ts';
+import type { ScheduledCeremony } from '../../../contract/exercises.ts';
+import { type EscrowKeyView, type EscrowView, judgeVerification } from '../../../contract/key-register.ts';
 
 export type KeySchedule = Pick<EscrowView, 'keys' | 'history'>;
 

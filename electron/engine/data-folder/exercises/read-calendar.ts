@@ -1,4 +1,4 @@
-import type { ExerciseCalendar } from '../../../contract/drill.ts';
+import type { ExerciseCalendar } from '../../../contract/exercises.ts';
 import type { DataFolderReader } from '../open/read-data-folder.ts';
 import { createExerciseCalendar } from './calendar.ts';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { hashFile } from '../../base/files/hash-file.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import { refuseKit } from '../../runbooks/kit/kit-manifest.ts';
 import {

@@ -4,7 +4,7 @@ import { valid } from 'semver';
 import type { KitFile } from '../../../contract/kit.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { isFile } from '../../base/files/file-access.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { installedKitImport, openInstalledKit } from '../../runbooks/kit/judge-kit.ts';
 import { readKitState } from '../../runbooks/kit/kit-state.ts';
 import { compareVersions } from '../../base/platform/chosen-program.ts';

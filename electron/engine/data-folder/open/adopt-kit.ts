@@ -9,7 +9,7 @@ import { rememberStoreAddresses } from '../../backups/sources/store-addresses.ts
 import { rememberJumpHosts } from '../../backups/sources/store-jump-hosts.ts';
 import { createPrivateFolder, syncFile, syncFolder, withDiskErrors } from '../../base/files/durable-file.ts';
 import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
-import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
+import { activeKitName, kitRoot } from '../../base/files/kit-folder.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import { parseRegisterCopy, planRegisterCopy } from '../../keys/register/copy-register.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';

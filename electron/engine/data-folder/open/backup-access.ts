@@ -1,6 +1,6 @@
 /** Lets the escrow register find and decrypt backups with the same code as `prove`. */
-import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
-import { locationOf } from '../../backups/../../contract/prove.ts';
+import { keyOfBackup } from '../../checks/restore-test/test-context.ts';
+import { locationOf } from '../../../contract/restore-test.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
 import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';

@@ -1,7 +1,7 @@
 /** The verifier ignores the index, but all other code reads the audit log through it, so it needs its own check. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RecordVerification } from '../../../contract/record.ts';
+import type { RecordVerification } from '../../../contract/audit-log.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 
 const FALSE_INDEX = {

@@ -12,7 +12,7 @@ import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
 import { type EditableFolder, RunbookFileEditor } from './edit-own-files.ts';
 import { syncFile, withDiskErrors } from '../../base/files/durable-file.ts';
 import { listFiles } from '../../base/files/file-access.ts';
-import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
+import { activeKitName, kitRoot } from '../../base/files/kit-folder.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import { runbookOf } from '../../recovery/run/state/plan.ts';
 import { listKeptData } from '../../recovery/run/state/kept-data.ts';

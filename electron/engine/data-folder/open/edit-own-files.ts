@@ -5,7 +5,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
 import { withRunbooksLast, writeAllOrNone } from '../../runbooks/authoring/save-runbook.ts';
 import { isExample, withoutReplacedExamples } from '../../runbooks/format/examples.ts';

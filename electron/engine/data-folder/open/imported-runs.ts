@@ -1,5 +1,5 @@
 /** Views and takes over runs that were imported from other laptops as evidence bundles. */
-import type { ImportedRun, RecordVerification } from '../../../contract/record.ts';
+import type { ImportedRun, RecordVerification } from '../../../contract/audit-log.ts';
 import type { RunView } from '../../../contract/run.ts';
 import {
   openImportedRun,

@@ -8,10 +8,10 @@ import { openKitManifest, readKitManifestNote } from '../../runbooks/kit/kit-man
 import { readTrustedKeys } from './trusted-keys.ts';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ChainStep } from '../../../contract/escrow-register.ts';
+import type { ChainStep } from '../../../contract/key-register.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import { missPlace, viewBackupsAt } from '../../restore/key-trial/try-key.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';

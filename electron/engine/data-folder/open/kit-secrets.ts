@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import type { Keychain, KeychainResult, KitSecrets } from '../../base/secrets/keychain.ts';
 import { findSecretFile, findStorageFile, type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';

@@ -4,7 +4,7 @@ import { readFileSync, statSync } from 'node:fs';
 import type { KitChange, KitStatus } from '../../../contract/kit.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { formatAgo, joinWithAnd } from '../../../contract/wording.ts';
-import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
+import { activeKitName, kitRoot } from '../../base/files/kit-folder.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { CREDENTIAL_CHANGE_FINISHED } from '../../audit-log/credentials/credentials-state.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';

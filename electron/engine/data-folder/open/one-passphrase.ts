@@ -1,7 +1,7 @@
 /** One passphrase for someone who works alone: it signs as that person, and unlocks the laptop's secrets. */
 import { existsSync } from 'node:fs';
 import { EngineError } from '../../../contract/errors.ts';
-import { Person } from '../../../contract/record.ts';
+import { Person } from '../../../contract/audit-log.ts';
 import type { Credentials } from '../../audit-log/credentials/credentials.ts';
 import type { People } from '../../audit-log/people/people.ts';
 import type { DeviceKeyKeeper } from './device-key-keeper.ts';

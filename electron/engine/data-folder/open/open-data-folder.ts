@@ -15,11 +15,11 @@ import { withNodeLauncher } from '../../base/tool/installation.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import { openJournal } from '../../audit-log/journal/open-journal.ts';
 import { recoverKeyChange } from '../../audit-log/journal/protect-device-key.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { createKitManager, type KitManager } from '../../runbooks/kit/kits.ts';
 import { recoverImport } from '../../runbooks/kit/recover-import.ts';
 import { createPeople, type People } from '../../audit-log/people/people.ts';
-import { BackupRestoreTests } from '../../checks/restore-test/proofs.ts';
+import { BackupRestoreTests } from '../../checks/restore-test/run-restore-test.ts';
 import { backupFaultsOf } from '../../checks/readiness/known-faults.ts';
 import { createReadinessChecks, withToolbox, type ReadinessChecks } from '../../checks/readiness/readiness.ts';
 import { RunManager } from '../../recovery/run/manager/run-manager.ts';
@@ -30,7 +30,7 @@ import type { DataFolderOptions } from './folder-options.ts';
 import { openImportedRuns, type WritableImportedRuns } from './imported-runs.ts';
 import { kitPlaceFacts } from './kit-facts.ts';
 import { createReportReader, type ReportReader } from './read-reports.ts';
-import { createRecordKeeper, type RecordKeeper } from './record-keeper.ts';
+import { createRecordKeeper, type RecordKeeper } from './audit-log-keeper.ts';
 import {
   acceptLatestVersion,
   libraryOptions,
@@ -41,8 +41,8 @@ import {
 import { ReportManager } from '../../reports/run-report/reports.ts';
 import { exportPaper } from '../../reports/signed-pages/paper.ts';
 import type { Paper } from '../../base/document/paper.ts';
-import type { EscrowAccess } from '../../audit-log/credentials/escrow-access.ts';
-import { createEscrowAccess } from '../../keys/register/escrow-access.ts';
+import type { EscrowAccess } from '../../audit-log/credentials/recovery-key-access.ts';
+import { createEscrowAccess } from '../../keys/register/recovery-key-access.ts';
 import { SshTransport } from '../../base/tool/ssh/ssh-transport.ts';
 import { createHostKeyReader } from '../../audit-log/journal/host-keys.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -51,7 +51,7 @@ import { forReadiness } from '../../recovery/prepare/open-values.ts';
 import type { CheckPlan } from '../../checks/readiness/plan-checks.ts';
 import { createRebuildRecords } from './conclude-rebuild.ts';
 import { raiseRotationWhenRestored } from './raise-rotation.ts';
-import { listRestorePoints } from './list-copies.ts';
+import { listRestorePoints } from './list-restore-points.ts';
 import { createBackupAccess } from './backup-access.ts';
 import { readSuspicions } from './read-suspicions.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';

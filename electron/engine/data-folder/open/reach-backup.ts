@@ -1,5 +1,5 @@
 /** Reaches a backup for a key test. A system's backup has its own secrets, and may have further locations. */
-import type { ChainStep } from '../../../contract/escrow-register.ts';
+import type { ChainStep } from '../../../contract/key-register.ts';
 import { escrowSourcesOf } from '../../../contract/front-matter.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
@@ -7,11 +7,11 @@ import { type KeyTrial, tryKeyAt } from '../../restore/key-trial/try-key.ts';
 import { selectableLocationsOf } from '../../detection/recognise/backup-locations.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
-import type { BackupRestoreTests } from '../../checks/restore-test/proofs.ts';
+import type { BackupRestoreTests } from '../../checks/restore-test/run-restore-test.ts';
 import type { BackupPlace, TriedKey } from '../../keys/register/backup-access.ts';
 import { afterSteps } from '../../keys/register/chain-steps.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
-import { laptopOf } from './list-copies.ts';
+import { laptopOf } from './list-restore-points.ts';
 import { type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
 import { listSystemBackups, type PlacedSystemBackup, placeOf, type SystemSources } from './system-backups.ts';
 

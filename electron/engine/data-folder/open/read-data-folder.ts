@@ -1,19 +1,19 @@
 /** A data folder opened read-only. Any number of processes can read while another one writes. */
 import { join } from 'node:path';
 import type { DeviceKeyView } from '../../../contract/credentials.ts';
-import type { EscrowView, VerificationRecord } from '../../../contract/escrow-register.ts';
+import type { EscrowView, VerificationRecord } from '../../../contract/key-register.ts';
 import type { EscrowRegisterState } from '../../keys/register/register-state.ts';
 import { readRegister, readVerificationRecord, viewEscrowRegister } from '../../keys/register/register.ts';
 import { inspectDeviceKey } from '../../audit-log/journal/inspect-device-key.ts';
 import { findRestoreTest, readRestoreTests } from '../../checks/restore-test/read-restore-tests.ts';
-import type { BackupRestoreTests } from '../../checks/restore-test/proofs.ts';
+import type { BackupRestoreTests } from '../../checks/restore-test/run-restore-test.ts';
 import type { Credentials } from '../../audit-log/credentials/credentials.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import { readImportedRuns, type ImportedRuns } from './imported-runs.ts';
 import { viewKit } from './kit-facts.ts';
 import { createReportReader, type ReportReader } from './read-reports.ts';
 import { readSystems, type SystemsReader } from './systems-reader.ts';
-import { createRecordReader, type RecordReader } from './record-keeper.ts';
+import { createRecordReader, type RecordReader } from './audit-log-keeper.ts';
 import { readDeviceVkey } from './trusted-keys.ts';
 import type { KitOverview } from '../../../contract/kit.ts';
 import { withSystemSets } from '../../keys/register/backup-sets.ts';

@@ -5,7 +5,7 @@ import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { listSystemBackups } from '../../recovery/point-selection/backup-series.ts';
-import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { readRestoreTestMarks } from '../../recovery/point-selection/test-results.ts';
 import { spreadSuspicion, type Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { readIncidents } from '../../recovery/incident/read-incidents.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';

@@ -1,7 +1,7 @@
 /** A read-only view of a data folder with what the status of its systems depends on. It loads no backup formats. */
 import type { ImprovementPlan } from '../../../contract/after-action.ts';
 import type { ReadinessReport } from '../../../contract/readiness.ts';
-import type { Person } from '../../../contract/record.ts';
+import type { Person } from '../../../contract/audit-log.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import {
   createImprovementPlan,
@@ -11,7 +11,7 @@ import {
 import { actionItemWarnings } from '../../audit-log/action-items/warnings.ts';
 import { createIncidentReader, type IncidentReader } from '../../recovery/incident/create-incidents.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
-import { type OutageStatus, readOutageStatus } from '../../audit-log/service-status/outage.ts';
+import { type OutageStatus, readOutageStatus } from '../../audit-log/service-status/service-status.ts';
 import { withoutKeys, readPeople } from '../../audit-log/people/people.ts';
 import { buildReadinessReport } from '../../checks/readiness/build-readiness-report.ts';
 import { reduceReadinessEvents, READINESS_EVENTS } from '../../checks/readiness/recorded-checks.ts';

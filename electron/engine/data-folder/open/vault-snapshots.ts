@@ -10,14 +10,14 @@ import { type NamedBackup, sourcesOf } from '../../detection/recognise/recognise
 import { NO_TARGET } from '../../restore/step/discarding-target.ts';
 import { plainRestore } from '../../restore/step/step-restore.ts';
 import { stageForStep } from '../../restore/step/stage-for-step.ts';
-import { withPlace } from '../../detection/restore-points/with-place.ts';
+import { withPlace } from '../../detection/restore-points/with-location.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
-import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
+import { keyOfBackup } from '../../checks/restore-test/test-context.ts';
 import { STAGED } from '../../databases/core/load-target.ts';
 import type { BackupPlace, VaultSnapshot } from '../../keys/register/backup-access.ts';
 import { VAULT_SNAPSHOT } from '../../keys/vault/open-snapshot.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
-import { laptopOf, recogniseOwnBackup } from './list-copies.ts';
+import { laptopOf, recogniseOwnBackup } from './list-restore-points.ts';
 import { type AccessSources, describeDetour, findSystemBackup, withSecretsOf } from './reach-backup.ts';
 import type { PlacedSystemBackup } from './system-backups.ts';
 

@@ -1,5 +1,5 @@
 /** Identifies the application behind a restored database from its table names. */
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import { faultTruncated, type FoundFault } from '../../backups/core/fault.ts';
 import type { Application } from '../../applications/application.ts';
 import { APPLICATIONS } from '../../applications/catalogue.ts';

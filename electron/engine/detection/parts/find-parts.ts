@@ -8,7 +8,7 @@ import { possiblePieces } from '../restore-points/split-file.ts';
 import { type FileList, filesWithPrefix, findFile, namesOfFiles } from '../../backups/core/file-list.ts';
 import { commonFolder, isAvailable, listWholeBackup, type RestoredFiles } from '../../backups/core/restored-files.ts';
 import { FORMATS, repositoryOf } from '../formats/registry.ts';
-import { isOfWorkingCopy } from '../../backups/formats/git/scratch-repository.ts';
+import { isOfWorkingCopy } from '../../backups/formats/git/temp-repository.ts';
 import { endsIn, hasBackupName, kindOfEnding } from '../../backups/names/endings.ts';
 import { FOREIGN_FOLDERS } from '../../backups/names/folders.ts';
 import { BACKUP_WORD, marksProject, MAY_BE_PART, UNNAMED_DUMP } from '../../backups/names/part-names.ts';

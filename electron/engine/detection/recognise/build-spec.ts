@@ -1,16 +1,16 @@
 /** Builds the spec for testing one restore point of a recognised backup series. */
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { checkUnopened } from '../restore-points/check-unopened.ts';
 import { withWalArchive } from '../restore-points/detect-content.ts';
 import { findRestorePoints } from '../restore-points/find-restore-points.ts';
-import { identifyCopy, resultOfUnopened } from '../restore-points/identify-copy.ts';
+import { identifyCopy, resultOfUnopened } from '../restore-points/identify-restore-point.ts';
 import { backupFailed } from '../../backups/core/fault.ts';
 import { repositoryOf } from '../formats/registry.ts';
 import { hasPassword } from './describe-backup.ts';
 import { BACKUP_SECRET, specFor, type BackupSpec } from '../../backups/core/spec.ts';
-import { withPlace } from '../restore-points/with-place.ts';
+import { withPlace } from '../restore-points/with-location.ts';
 import { unknown, type CheckVerdict } from '../../backups/core/outcome.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 

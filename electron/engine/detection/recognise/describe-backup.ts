@@ -1,5 +1,5 @@
 /** Formats a one-line backup summary, such as "PostgreSQL 16 dump, 1.2 GB, created 9 h ago; 41 older backups". */
-import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { formatAgo, formatBytes, countOf } from '../../../contract/wording.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import { FORMATS, repositoryOf } from '../formats/registry.ts';

@@ -1,6 +1,6 @@
 /** Joins the backups at an address that contains a host name, such as /nas/srv1-*.tar, with those of the system's other hosts. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { RecognisedBackup } from '../../../contract/prove.ts';
+import type { RecognisedBackup } from '../../../contract/restore-test.ts';
 import {
   describeMove,
   groupByStay,

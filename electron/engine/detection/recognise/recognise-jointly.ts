@@ -1,5 +1,5 @@
 /** Recognises a repository once for all steps of a run that restore from it. */
-import type { RecognisedBackup } from '../../../contract/prove.ts';
+import type { RecognisedBackup } from '../../../contract/restore-test.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { JointAnswers } from '../../backups/core/joint-read.ts';
 import type { CheckVerdict } from '../../backups/core/outcome.ts';

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { ProbeOf } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import { type BackupSource, type RecognisedBackup, locationOf } from '../../../contract/prove.ts';
+import { type BackupSource, type RecognisedBackup, locationOf } from '../../../contract/restore-test.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
 import { type BackupContext, findMissingKeyPart } from '../../backups/core/context.ts';

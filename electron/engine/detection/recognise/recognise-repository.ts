@@ -1,6 +1,6 @@
 /** Recognises a repository by listing it with its own tool. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import type { BackupSource, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { type BackupContext } from '../../backups/core/context.ts';
 import { describeBackup, traitsOf } from './describe-backup.ts';
 import { backupTitle } from '../restore-points/detect-content.ts';

@@ -7,7 +7,7 @@ import {
   describeSkippedFiles,
   type SkippedFiles,
   type RecognisedBackup,
-} from '../../../contract/prove.ts';
+} from '../../../contract/restore-test.ts';
 import { errorMessage } from '../../../contract/error-message.ts';
 import { errorCode } from '../../base/platform/attempt.ts';
 import { dateBackup } from '../../backups/names/made-at.ts';
@@ -29,15 +29,15 @@ import {
 } from '../restore-points/passed-over.ts';
 import { isGrowing } from '../../base/files/unfinished.ts';
 import { withWalArchive } from '../restore-points/detect-content.ts';
-import { type IdentifiedCopy, identifyCopy } from '../restore-points/identify-copy.ts';
+import { type IdentifiedCopy, identifyCopy } from '../restore-points/identify-restore-point.ts';
 import type { BackupLocation } from '../../backups/sources/location.ts';
-import { withPlace, normalizeAddress } from '../restore-points/with-place.ts';
+import { withPlace, normalizeAddress } from '../restore-points/with-location.ts';
 import { refuseCertificate } from './refuse-certificate.ts';
 import { recogniseRepository } from './recognise-repository.ts';
 import { backupName, isPattern, isDated } from '../../backups/names/series.ts';
 import { claimedType } from '../../backups/file-types/file-types.ts';
 import { FORMATS, KINDS_READ } from '../formats/registry.ts';
-import { warnOfMissingCopies, warnOfStoppedJob } from '../restore-points/missing-copies.ts';
+import { warnOfMissingCopies, warnOfStoppedJob } from '../restore-points/missing-backups.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 import { joinPlainFolders } from '../restore-points/plain-folders.ts';
 import { hasBackupName } from '../../backups/names/endings.ts';

@@ -1,6 +1,6 @@
 /** A restore test covers every backup at a location, but other operations must not guess which one is meant. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { RecognisedBackup } from '../../../contract/prove.ts';
+import type { RecognisedBackup } from '../../../contract/restore-test.ts';
 import { quoteArgument } from '../../../contract/quoting.ts';
 
 export function requireOneBackup({ source, pattern, others }: RecognisedBackup): void {

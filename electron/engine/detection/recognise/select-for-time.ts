@@ -1,6 +1,6 @@
 /** Selects the restore point for a point in time. Used by the commands, the `restore` step and the start of a run. */
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
-import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
 import {
   describeUncovered,
@@ -9,7 +9,7 @@ import {
   type TimeLimit,
   timeWithin,
 } from '../../databases/postgres/replay/covered-ranges.ts';
-import { withPlace } from '../restore-points/with-place.ts';
+import { withPlace } from '../restore-points/with-location.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { BACKUP_SECRET, type BackupSpec, specFor } from '../../backups/core/spec.ts';
 import { repositoryOf } from '../formats/registry.ts';

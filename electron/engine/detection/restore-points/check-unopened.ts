@@ -15,7 +15,7 @@ import { detectEncryption, firstBytes } from '../../backups/layers/detect-encryp
 import { decryptSealedBackup } from '../../backups/layers/open-seal.ts';
 import type { BackupLocation } from '../../backups/sources/location.ts';
 import type { FoundRestorePoint } from './find-restore-points.ts';
-import type { IdentifiedCopy } from './identify-copy.ts';
+import type { IdentifiedCopy } from './identify-restore-point.ts';
 import { writeJoined } from './split-file.ts';
 import { withoutWrapping } from '../../backups/names/endings.ts';
 

@@ -2,7 +2,7 @@
 import { closeSync, ftruncateSync, mkdirSync, openSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import type { BackupSource, RecognisedBackup } from '../../../contract/restore-test.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { backupFailed } from '../../backups/core/fault.ts';
 import type { RepositoryRestorePoint, RepositoryFormat, RepositoryListing } from '../../backups/formats/format.ts';

@@ -3,7 +3,7 @@
  * silently.
  */
 import { posix } from 'node:path';
-import { SkippedFiles } from '../../../contract/prove.ts';
+import { SkippedFiles } from '../../../contract/restore-test.ts';
 import { toDisplayName } from '../../backups/contents/count-tables.ts';
 import type { FoundRestorePoint } from './find-restore-points.ts';
 import { isDated, seriesPattern } from '../../backups/names/series.ts';

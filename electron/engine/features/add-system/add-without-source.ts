@@ -7,7 +7,7 @@ import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import { actionsOf, type StepBlock } from '../../../contract/step.ts';
 import type { SystemAnswers } from '../../../contract/system-answers.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';

@@ -2,10 +2,10 @@
 import { type BucketCopy, OtherSource } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { type Need, needsOf } from '../../../contract/links.ts';
-import type { BackupSource } from '../../../contract/prove.ts';
+import type { BackupSource } from '../../../contract/restore-test.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { seriesPattern } from '../../backups/names/series.ts';
-import { normalizeAddress } from '../../detection/restore-points/with-place.ts';
+import { normalizeAddress } from '../../detection/restore-points/with-location.ts';
 import { isS3Address, readS3Address } from '../../backups/sources/s3/s3-address.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { exclusionOf } from '../../snapshots/links/describe-need.ts';

@@ -4,7 +4,13 @@ import { resolve } from 'node:path';
 import type { FoundBackup } from '../../../contract/add-system.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
-import { type BackupSource, ownTables, type RecognisedBackup, unitsOf, locationOf } from '../../../contract/prove.ts';
+import {
+  type BackupSource,
+  ownTables,
+  type RecognisedBackup,
+  unitsOf,
+  locationOf,
+} from '../../../contract/restore-test.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
@@ -26,7 +32,7 @@ import { isInside, type OfferedBackup } from '../system-plan/offer-backups.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
-import { otherSources, proveBackup } from '../test-and-restore/prove.ts';
+import { otherSources, proveBackup } from '../test-and-restore/test-backup.ts';
 import { isInDump } from '../system-plan/health-check/search-dump.ts';
 import { listSessionCredentials, withShellSettings } from './nightly-access.ts';
 import { report, STAGES } from './report-progress.ts';

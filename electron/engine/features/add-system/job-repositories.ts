@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ProposedBackup } from '../../../contract/add-server.ts';
-import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import type { BackupSource, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { hasSecret } from '../../backups/sources/repository/login-text.ts';
 import { entryOfRepository, supplyLogin } from '../../backups/sources/repository/repository-login.ts';
 import type { Runbook } from '../../../contract/runbook.ts';

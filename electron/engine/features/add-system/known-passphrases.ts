@@ -1,6 +1,6 @@
 /** Finds backup passphrases that nobody has to type again. */
 import { hash } from 'node:crypto';
-import type { RecognisedBackup } from '../../../contract/prove.ts';
+import type { RecognisedBackup } from '../../../contract/restore-test.ts';
 import { backupName } from '../../backups/names/series.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { toId } from '../../runbooks/authoring/runbook-text.ts';

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { FoundBackup } from '../../../contract/add-system.ts';
 import { mainCheckOf } from '../../../contract/health-checks.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import { type BackupSource, storeSettingsOf } from '../../../contract/prove.ts';
+import { type BackupSource, storeSettingsOf } from '../../../contract/restore-test.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { isS3Address, readS3Address } from '../../backups/sources/s3/s3-address.ts';
 import { entryOfBucket } from '../../backups/sources/s3/stored-credentials.ts';

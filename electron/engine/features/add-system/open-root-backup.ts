@@ -2,11 +2,11 @@
 import { requireOneBackup, requireOneSeries } from '../../detection/recognise/require-one.ts';
 import { report } from './report-progress.ts';
 import { type RunningCopy, startServerCopy } from '../lost-server/server-copy.ts';
-import type { BackupSource } from '../../../contract/prove.ts';
+import type { BackupSource } from '../../../contract/restore-test.ts';
 import { type BackupSearch, unlockerOf } from './found-backups.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { RootBackup } from '../../../contract/add-system.ts';
-import { chooseRestorePoint } from '../../checks/restore-test/proofs.ts';
+import { chooseRestorePoint } from '../../checks/restore-test/run-restore-test.ts';
 
 export interface LostServer {
   copy: RunningCopy;

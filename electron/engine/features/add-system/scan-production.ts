@@ -3,7 +3,7 @@ import { dirname, sep } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { ScanRequest } from '../../../contract/add-system.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import type { RestoreTestProgress } from '../../../contract/prove.ts';
+import type { RestoreTestProgress } from '../../../contract/restore-test.ts';
 import { answerProblem } from '../../../contract/system-answers.ts';
 import { isFromLocalFile, type Target, type SnapshotSettings } from '../../../contract/system.ts';
 import { isExample } from '../../runbooks/format/examples.ts';

@@ -5,7 +5,7 @@
 import { type AddedServer, listChanged, selectedDetails, type ServerProposal } from '../../../contract/add-server.ts';
 import { type AddSettings, hasSearched, type ScanRequest, uncoveredData } from '../../../contract/add-system.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
-import type { BackupSource } from '../../../contract/prove.ts';
+import type { BackupSource } from '../../../contract/restore-test.ts';
 import type { RehearsedPart } from '../../backups/core/shared-reads.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';

@@ -12,7 +12,7 @@ import {
 import { type ClientCheck, listHealthChecks, mainCheckOf, titleOfCheck } from '../../../contract/health-checks.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { shellWord } from '../../../contract/quoting.ts';
-import type { BackupSource } from '../../../contract/prove.ts';
+import type { BackupSource } from '../../../contract/restore-test.ts';
 import { isOnCluster, type TargetOf } from '../../../contract/system.ts';
 import { seriesPattern } from '../../backups/names/series.ts';
 import { freeBytes } from '../../base/files/file-access.ts';

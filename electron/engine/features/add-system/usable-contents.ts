@@ -1,7 +1,7 @@
 /** Decides what a system may restore from a backup that has failed its test as a whole. No side effects. */
 import { AWAITS_REHEARSAL, factsOf } from '../../../contract/backup-facts.ts';
 import { isVerified } from '../../../contract/nightly.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import { STILL_SEALED } from '../../../contract/vault.ts';
 import { NEEDS_VELERO } from '../../../contract/velero.ts';

@@ -11,7 +11,7 @@ import {
   formatUtcDateTime,
   PROOF_LEVEL_NAMES,
 } from '../../../contract/wording.ts';
-import type { RecordedTest } from '../../../contract/year.ts';
+import type { RecordedTest } from '../../../contract/annual-summary.ts';
 import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { renderPairs, renderTable } from '../../base/document/render-part.ts';

@@ -1,6 +1,6 @@
 /** One row of the pack's index, and the rule that keeps a year of nightly tests small enough to send. */
-import type { BackupProof } from '../../../contract/prove.ts';
-import type { RecordedTest, TestKind } from '../../../contract/year.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RecordedTest, TestKind } from '../../../contract/annual-summary.ts';
 
 /** The folders of the pack, in the order of the index. */
 export const SECTIONS = ['restore-tests', 'recoveries', 'exercises', 'keys'] as const;

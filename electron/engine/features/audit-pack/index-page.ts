@@ -2,14 +2,14 @@
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { pluralize } from '../../../contract/wording.ts';
-import type { RecordedTest, YearReport } from '../../../contract/year.ts';
+import type { RecordedTest, YearReport } from '../../../contract/annual-summary.ts';
 import { statusMark } from '../../base/document/block.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { renderStatus, renderTable, type TableCell } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
 import { section } from '../../reports/signed-pages/paper.ts';
-import { NO_CLAIM } from '../year/requirements.ts';
-import { resultMark } from '../year/year-page.ts';
+import { NO_CLAIM } from '../annual-summary/requirements.ts';
+import { resultMark } from '../annual-summary/summary-page.ts';
 import { SECTION_OF_TEST, SECTIONS, type Grouping, type Section, type SelectedEvidence } from './evidence.ts';
 import { Grade, nameResult } from '../../../contract/results.ts';
 

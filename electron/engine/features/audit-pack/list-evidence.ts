@@ -1,12 +1,12 @@
 /** Lists what happened in a period, whether it passed or failed. Examples are not evidence, and are left out. */
-import { describeVerification, judgeVerification } from '../../../contract/escrow-register.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
-import type { RecordedTest, YearReport } from '../../../contract/year.ts';
+import { describeVerification, judgeVerification } from '../../../contract/key-register.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RecordedTest, YearReport } from '../../../contract/annual-summary.ts';
 import { CeremonyBegunEvent, CeremonyEndedEvent } from '../../keys/register/events.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
-import { isInPeriod } from '../year/report-period.ts';
-import { nameSystems } from '../year/year-page.ts';
-import type { YearSources } from '../year/year-sources.ts';
+import { isInPeriod } from '../annual-summary/report-period.ts';
+import { nameSystems } from '../annual-summary/summary-page.ts';
+import type { YearSources } from '../annual-summary/summary-sources.ts';
 import { SECTION_OF_TEST, type Evidence } from './evidence.ts';
 
 const NO_RESULT = 'The audit log has no result: the test was interrupted, or its stored result is missing or corrupt.';

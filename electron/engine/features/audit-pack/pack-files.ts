@@ -5,7 +5,7 @@ import { ZipFile } from 'yazl';
 import { EngineError } from '../../../contract/errors.ts';
 import { formatManifest, MANIFEST_PATH, parseManifest } from '../../../verifier/manifest.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
-import type { ReportPeriod } from '../year/report-period.ts';
+import type { ReportPeriod } from '../annual-summary/report-period.ts';
 
 /** Windows limits a path to 260 characters, including the folder that the auditor extracts to. */
 const MAX_NAME_LENGTH = 70;

@@ -13,7 +13,7 @@ import { repositoryOf } from '../../detection/formats/registry.ts';
 import { packListing, unpackListing } from '../../comparison/host/disk-listing.ts';
 import type { Measurement } from '../../comparison/measurement.ts';
 import { BaselineStore } from '../../comparison/store.ts';
-import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
+import { keyOfBackup } from '../../checks/restore-test/test-context.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { openSource } from '../../platforms/open-source.ts';
 import { serverOf, setupOf } from '../../platforms/server/rebuild/server-snapshot.ts';
@@ -33,7 +33,7 @@ import { startServerCopy } from '../lost-server/server-copy.ts';
 import { withoutCredentials } from '../recovery-plan/safe-text.ts';
 import { measureProduction } from '../refresh/record-baseline.ts';
 import { takeSnapshot } from '../refresh/take-snapshot.ts';
-import { type OpenRestorePoint, withOfferedRestorePoint } from '../test-and-restore/prove-offered-restore-point.ts';
+import { type OpenRestorePoint, withOfferedRestorePoint } from '../test-and-restore/test-offered-restore-point.ts';
 import { completeCopy, completePartialCopy } from './complete-copy.ts';
 import { listBackup } from './list-backup.ts';
 import {

@@ -1,6 +1,6 @@
 /** The backups and checks that have results on this laptop. Built-in examples never count towards coverage. */
 import { matchesGlob } from 'node:path';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';

@@ -12,7 +12,7 @@ import { toArgv } from '../../base/shell/placed-command.ts';
 import { Machine } from '../../sandbox/machine.ts';
 import { readGuest, startHost, spaceForGuests } from '../../sandbox/rebuild-host.ts';
 import { hostSpecOf, listChoices, readGraph } from '../start-incident/select-systems.ts';
-import { fillCommand } from '../test-targets/place-access.ts';
+import { fillCommand } from '../test-targets/target-access.ts';
 import { editSystemFile } from './edit-system.ts';
 import { dependsOnAll } from '../../../contract/recovery-order.ts';
 import { freeBytes } from '../../base/files/file-access.ts';

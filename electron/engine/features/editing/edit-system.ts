@@ -20,7 +20,7 @@ import { paramValueProblem } from '../../runbooks/format/params.ts';
 import { withExposedParams } from '../../recovery/prepare/open-values.ts';
 import { entriesOfSystem, RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { findPlannedRehearsal } from '../../data-folder/exercises/due-drills.ts';
+import { findPlannedRehearsal } from '../../data-folder/exercises/due-exercises.ts';
 import {
   defaultsOf,
   followHost,

@@ -11,7 +11,7 @@ import {
 } from '../../../contract/editor/runbook-parts.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
 import { SystemEntries } from '../../runbooks/authoring/draft/definitions.ts';
 import {

@@ -1,6 +1,6 @@
 /** Lists the backups whose restore can be inserted into a runbook. */
 import { isVerified } from '../../../contract/nightly.ts';
-import { type BackupProof, locationOf, unitsOf } from '../../../contract/prove.ts';
+import { type BackupProof, locationOf, unitsOf } from '../../../contract/restore-test.ts';
 import { Backup } from '../../../contract/system.ts';
 import { engineOfFormat } from '../../databases/registry.ts';
 import type { TestedBackup } from '../../runbooks/authoring/draft/definitions.ts';

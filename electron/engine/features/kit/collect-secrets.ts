@@ -8,7 +8,7 @@ import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { NamedBackup } from '../../detection/recognise/recognise-named.ts';
 import { isFile } from '../../base/files/file-access.ts';
-import { isWrittenInKit } from '../../base/files/kit-place.ts';
+import { isWrittenInKit } from '../../base/files/kit-folder.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { obtainSecret } from '../../audit-log/credentials/obtain-secret.ts';

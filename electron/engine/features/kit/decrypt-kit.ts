@@ -8,7 +8,7 @@ import {
   listEncryptedData,
   listEncryptedLayers,
 } from '../../runbooks/kit/encrypted-files.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { decryptImportedKit } from '../../snapshots/store/kit-cipher.ts';
 import { readSnapshotKey } from '../refresh/snapshot-key.ts';
 

@@ -1,6 +1,6 @@
 /** Finds the escrowed key whose shares open a kit that is packed now. */
 import { SHARE_SNAPSHOT_KEY } from '../../../contract/setup-commands.ts';
-import { isUnusableShare } from '../../../contract/escrow-register.ts';
+import { isUnusableShare } from '../../../contract/key-register.ts';
 import type { KitGap, KitKey } from '../../../contract/kit.ts';
 import { SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
 import { proveKey } from '../../keys/quorum/ask-quorum.ts';

@@ -3,7 +3,7 @@ import { KIT_STAGES } from '../../../contract/kit.ts';
 import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { ShareScheme } from '../../../contract/escrow.ts';
+import { ShareScheme } from '../../../contract/recovery-keys.ts';
 import type { KitGap, KitImportProgress, PackedKit } from '../../../contract/kit.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { iso } from '../../../contract/wording.ts';

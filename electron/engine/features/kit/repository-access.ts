@@ -6,7 +6,7 @@ import { describeError, EngineError } from '../../../contract/errors.ts';
 import { isOverSsh, parseRepositoryAddress } from '../../../contract/repository-address.ts';
 import { readStoreAddresses } from '../../backups/sources/store-addresses.ts';
 import { readJumpHosts } from '../../backups/sources/store-jump-hosts.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { partsOfCredential } from '../../base/secrets/keychain.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';

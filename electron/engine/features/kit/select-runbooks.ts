@@ -5,7 +5,7 @@ import { nullIfRefused } from '../../../contract/errors.ts';
 import type { PackedRunbooks } from '../../../contract/kit.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { type NamedBackup, sourcesOf } from '../../detection/recognise/recognise-named.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
 import { entriesOfAddition } from '../../runbooks/own-runbooks/added-entries.ts';

@@ -9,7 +9,7 @@ import { capitalize, toSentence } from '../../../contract/wording.ts';
 import { listAddedServers } from '../../backups/servers/added-servers.ts';
 import { listBuildsIn, SERVER_NAMES, SERVERS } from '../../backups/servers/pinned-builds.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
-import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
+import { activeKitName, kitRoot } from '../../base/files/kit-folder.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { ShareInput } from '../../keys/quorum/quorum.ts';

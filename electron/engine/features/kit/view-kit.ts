@@ -2,7 +2,7 @@
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { isBackupAvailable, type KitStatus } from '../../../contract/kit.ts';
 import type { KitSystem, KitView } from '../../../contract/kit-view.ts';
-import { isUnusableShare } from '../../../contract/escrow-register.ts';
+import { isUnusableShare } from '../../../contract/key-register.ts';
 import { iso } from '../../../contract/wording.ts';
 import { readKitStatus, readPackedSources } from '../../data-folder/open/kit-status.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';

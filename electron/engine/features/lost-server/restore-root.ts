@@ -4,7 +4,7 @@ import { EngineError, describeError, toEnvelope } from '../../../contract/errors
 import type { ListedPath } from '../../backups/transfer/file-listing.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { RestoreRequest } from '../../checks/restore-test/restore-to-target.ts';
-import type { DatedRestorePoint } from '../../../contract/prove.ts';
+import type { DatedRestorePoint } from '../../../contract/restore-test.ts';
 import { DATA_DISK } from '../../sandbox/scripts/disk-folders.ts';
 import { isMapped } from '../../sandbox/id-map.ts';
 import { namesOfFiles } from '../../backups/core/file-list.ts';
@@ -28,7 +28,7 @@ import { withStoredCredentials } from '../../backups/sources/s3/stored-credentia
 import { type Staging, stageBackup, judgeStaging } from '../../restore/staging/stage-backup.ts';
 import { explainNothingStaged } from '../../restore/staging/conclude-restore.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import type { BackupAccess } from '../../checks/restore-test/proof-context.ts';
+import type { BackupAccess } from '../../checks/restore-test/test-context.ts';
 import { trackProgress } from '../../backups/core/track-progress.ts';
 import { removeAfter, createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 

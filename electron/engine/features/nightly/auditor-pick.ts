@@ -11,11 +11,11 @@ import {
   type BackupProof,
   type CountedTable,
   type RecognisedBackup,
-} from '../../../contract/prove.ts';
+} from '../../../contract/restore-test.ts';
 import type { RestoredQuery } from '../../backups/contents/count-tables.ts';
 import { RESTORE_TEST_STARTED } from '../../checks/restore-test/read-restore-tests.ts';
 import { findOwnBackup } from './own-backups.ts';
-import { proveCopy, type RestorePointsRequest } from './prove-copy.ts';
+import { proveCopy, type RestorePointsRequest } from './test-by-check.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';

@@ -9,7 +9,7 @@ import {
   type NightlyResult,
   type NightlySystem,
 } from '../../../contract/nightly.ts';
-import { WORST_FIRST } from '../../../contract/proof-tree.ts';
+import { WORST_FIRST } from '../../../contract/restore-test-tree.ts';
 import { RANSOMWARE } from '../../../contract/comparison.ts';
 import {
   forEachPrerequisite,

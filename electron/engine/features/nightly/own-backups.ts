@@ -5,7 +5,7 @@ import { HEALTH_CHECK } from '../../../contract/application.ts';
 import type { CheckBlock } from '../../../contract/check.ts';
 import { allIdsOfCheck } from '../../checks/readiness/current-check-id.ts';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
-import type { BackupProof, DatedRestorePoint } from '../../../contract/prove.ts';
+import type { BackupProof, DatedRestorePoint } from '../../../contract/restore-test.ts';
 import { shellWord } from '../../../contract/quoting.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';

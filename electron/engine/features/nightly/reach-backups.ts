@@ -1,14 +1,14 @@
 /** Implements `prove --all --dry-run`, which locates each backup, tests its key and reads production's settings. */
 import { describeError } from '../../../contract/errors.ts';
 import { isRecognisedByContent, NO_SOURCE, sourcesOf } from '../../detection/recognise/recognise-named.ts';
-import { recogniseOwnBackup } from '../../data-folder/open/list-copies.ts';
+import { recogniseOwnBackup } from '../../data-folder/open/list-restore-points.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { backupsOf, isSkipped, listOwnEntries, type OwnBackup, howToProvideSecret } from './own-backups.ts';
-import { NOTHING_TO_PROVE } from './prove-all.ts';
+import { NOTHING_TO_PROVE } from './run-nightly.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { refreshSystem, hasProduction } from '../refresh/refresh-system.ts';
-import { listSnapshotSystems } from './night-snapshots.ts';
+import { listSnapshotSystems } from './nightly-snapshots.ts';
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 import { secretsOfProbe } from '../../runbooks/format/probe-secrets.ts';
 

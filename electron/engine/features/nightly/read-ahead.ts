@@ -1,13 +1,13 @@
 /** Reads large repositories while the nightly run waits for production. The restore tests then share these reads. */
 import { factsOf } from '../../../contract/backup-facts.ts';
-import { locationOf } from '../../../contract/prove.ts';
+import { locationOf } from '../../../contract/restore-test.ts';
 import type { SharedReads } from '../../backups/core/shared-reads.ts';
 import { isFileRepository } from '../../detection/formats/registry.ts';
-import { readCopy } from '../../restore/read/read-copy.ts';
+import { readCopy } from '../../restore/read/read-backup.ts';
 import { buildSpec } from '../../detection/recognise/build-spec.ts';
 import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
-import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
+import { keyOfBackup } from '../../checks/restore-test/test-context.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';

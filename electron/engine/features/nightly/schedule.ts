@@ -9,7 +9,7 @@ import { saveNetworkFile } from './network-file.ts';
 import { previewTimer, removeUnusedSecrets, setTimer, detectTimerSystem } from './timer.ts';
 import type { Timer } from '../../data-folder/open/read-timer.ts';
 import { NIGHTLY_RUN_LIMIT_S, type TimerPlan } from './timer-files.ts';
-import { dryRunSchedule } from './try-night.ts';
+import { dryRunSchedule } from './try-schedule.ts';
 
 export interface NightlyOptions extends ResultChannels {
   olderEvery?: number;

@@ -1,6 +1,6 @@
 /** Bisects a backup series to find the first bad backup. An unknown result counts as neither good nor bad. */
 import { isVerified, type RestorePointSearch, type SearchedRestorePoint } from '../../../contract/nightly.ts';
-import type { BackupProof, DatedRestorePoint } from '../../../contract/prove.ts';
+import type { BackupProof, DatedRestorePoint } from '../../../contract/restore-test.ts';
 import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
 
 /** This many unknown results point to a problem on this laptop, so further restores will not help. */

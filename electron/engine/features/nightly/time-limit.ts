@@ -2,7 +2,7 @@
 import { isVerified, type NightlyResult } from '../../../contract/nightly.ts';
 import { formatDuration } from '../../../contract/wording.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import { emptyNightlyResult } from './prove-all.ts';
+import { emptyNightlyResult } from './run-nightly.ts';
 
 /** Grace period for a cancelled test. By default, systemd kills a process 90 seconds after asking it to stop. */
 const GRACE_MS = 30_000;

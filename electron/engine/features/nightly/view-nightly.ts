@@ -14,7 +14,7 @@ import { LAPTOP_SITE, siteOfSystem } from '../../runbooks/system-file/site-of.ts
 import { warnOfLingering } from './lingering.ts';
 import { NO_NETWORK_FILE } from './network-file.ts';
 import { detectTimerSystem, hasLauncher, isTimerActive, previewTimer } from './timer.ts';
-import { runsWithoutLogin } from './try-night.ts';
+import { runsWithoutLogin } from './try-schedule.ts';
 
 const LOCKED = 'The job cannot read the stored credentials until you enter your passphrase in the schedule form.';
 const NO_WEBHOOK = 'The file with the webhook URL is missing. Enter the URL again.';

@@ -4,7 +4,7 @@ import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { z } from 'zod';
 import { isKnownGap } from '../../../contract/after-action.ts';
 import { DEMO_ID } from '../../../contract/demo.ts';
-import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
+import type { EscrowKeyView } from '../../../contract/key-register.ts';
 import type { SystemRow } from '../../../contract/home.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -21,7 +21,7 @@ import type { DataFolderOptions } from '../../data-folder/open/folder-options.ts
 import { type DataFolderReader, readDataFolder } from '../../data-folder/open/read-data-folder.ts';
 import { valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
 import { listSystemBackups, type PlacedSystemBackup } from '../../data-folder/open/system-backups.ts';
-import { isEmulatedRun } from '../../data-folder/exercises/due-drills.ts';
+import { isEmulatedRun } from '../../data-folder/exercises/due-exercises.ts';
 import { loadHome } from '../status/collect-home.ts';
 import { readOrganisation } from '../recovery-plan/organisation.ts';
 import { readPreparation } from '../../recovery/tabletop/scenario/preparation.ts';

@@ -2,7 +2,7 @@
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { SystemRow } from '../../../contract/home.ts';
-import { roundedDuration } from '../../../contract/outage-times.ts';
+import { roundedDuration } from '../../../contract/incident-times.ts';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatRecoveryTime, isWithinRto, describeLinkCondition } from '../../../contract/recovery-time.ts';
 import type { SourceKind } from '../../../contract/system.ts';

@@ -5,7 +5,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { PaperAlone } from '../../../contract/paper-alone.ts';
 import { readWhereabouts, saveWhereabouts, type Whereabouts } from '../../audit-log/credentials/whereabouts.ts';
-import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { readRestoreTestMarks } from '../../recovery/point-selection/test-results.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
@@ -14,7 +14,7 @@ import { readEscrowedKeys } from '../status/read-escrowed-keys.ts';
 import { listRecoveryNeeds } from '../status/recovery-needs.ts';
 import { fillRunbook } from '../status/filled-runbook.ts';
 import { readMountTable } from '../../base/files/mount-table.ts';
-import { hasEnoughShares } from '../status/escrow-facts.ts';
+import { hasEnoughShares } from '../status/key-facts.ts';
 import { readSecretsInKits } from '../../data-folder/open/kit-status.ts';
 
 type Folder = Pick<DataFolderReader, 'dataDir' | 'journal' | 'library' | 'credentials'>;

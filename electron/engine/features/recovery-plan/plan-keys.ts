@@ -1,5 +1,5 @@
 /** Who holds the shares of each escrowed key. The register contains no share, so neither does this. */
-import { isUnusableShare, type KeyVersionView, type ShareRow } from '../../../contract/escrow-register.ts';
+import { isUnusableShare, type KeyVersionView, type ShareRow } from '../../../contract/key-register.ts';
 import { readRegister } from '../../keys/register/register.ts';
 import { keyView } from '../../keys/register/view-register.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';

@@ -1,6 +1,6 @@
 /** The recovery kit that the plan refers to. */
 import type { KitChange } from '../../../contract/kit.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { readLastPacked } from '../../runbooks/kit/kit-events.ts';
 import { readImportedKit, readKitStatus } from '../../data-folder/open/kit-status.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { BackupSource } from '../../../contract/prove.ts';
+import type { BackupSource } from '../../../contract/restore-test.ts';
 import type { Backup } from '../../../contract/system.ts';
 import { TAR_WITH_ATTRIBUTES } from '../../base/files/attribute-rules.ts';
 import { attempt } from '../../base/platform/attempt.ts';

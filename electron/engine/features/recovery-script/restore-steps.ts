@@ -1,6 +1,6 @@
 /** The commands of a `restore` step on paper. They open the backup, and pass it to the kit's function. */
 import { posix } from 'node:path';
-import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
+import type { RestoreTestNode } from '../../../contract/restore-test-tree.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import type { WrittenStepOf } from '../../../contract/written-step.ts';
 import { FILES } from '../../backups/contents/content.ts';

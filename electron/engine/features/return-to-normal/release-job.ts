@@ -18,7 +18,7 @@ import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { THIS_LAPTOP } from '../../runbooks/system-file/resolved-targets.ts';
 import { findJob } from './find-item.ts';
 import type { PausedJob } from '../../../contract/rebuild.ts';
-import { nameSystems } from '../../../contract/outage-open-items.ts';
+import { nameSystems } from '../../../contract/incident-open-items.ts';
 
 const TIMEOUT_MS = 10 * 60_000;
 const MAX_MESSAGES_LENGTH = 1000;

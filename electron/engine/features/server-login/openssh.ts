@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { EngineError } from '../../../contract/errors.ts';
 import type { RefusedLogin } from '../../../contract/host-address.ts';
-import { TARGET_OPTION } from '../../../contract/ssh-place.ts';
+import { TARGET_OPTION } from '../../../contract/ssh-target.ts';
 import { readHostKeys } from '../../audit-log/journal/host-keys.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { runQuietly } from '../../base/tool/run-quietly.ts';

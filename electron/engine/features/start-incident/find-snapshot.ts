@@ -1,5 +1,5 @@
 /** Finds the snapshot that a rebuild would use, and whether the operator may review it before its run starts. */
-import { timeOfData } from '../../../contract/copies.ts';
+import { timeOfData } from '../../../contract/restore-points.ts';
 import { nullIfRefused } from '../../../contract/errors.ts';
 import type { SystemOutlook } from '../../../contract/incident-start.ts';
 import type { RunPreparation } from '../../../contract/run-methods.ts';

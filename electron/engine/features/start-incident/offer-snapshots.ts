@@ -5,7 +5,7 @@ import { withExposedParams } from '../../recovery/prepare/open-values.ts';
 import { selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { timeOfData } from '../../../contract/copies.ts';
+import { timeOfData } from '../../../contract/restore-points.ts';
 import { findSuspicion } from '../../../contract/suspicion.ts';
 import { nullIfRefused } from '../../../contract/errors.ts';
 import { leadingRestore } from '../../rebuild/leading-restore.ts';

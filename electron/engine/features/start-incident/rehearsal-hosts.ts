@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { dependenciesOf, dependsOnAll } from '../../../contract/recovery-order.ts';
 import { listClientChecks } from '../../../contract/health-checks.ts';
-import { TARGET_OPTION } from '../../../contract/ssh-place.ts';
+import { TARGET_OPTION } from '../../../contract/ssh-target.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { scheduleRemovalOnKill } from '../../base/tool/remove-when-killed.ts';

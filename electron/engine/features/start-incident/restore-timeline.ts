@@ -1,5 +1,5 @@
 /** Builds the restore point timeline of the systems that an incident recovers. */
-import { type OfferedRestorePoint, lacksData } from '../../../contract/copies.ts';
+import { type OfferedRestorePoint, lacksData } from '../../../contract/restore-points.ts';
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import {
   createTimeline,
@@ -17,12 +17,12 @@ import type { RestorePointListings } from '../../recovery/point-selection/offer-
 import { snapshotAvailableRunbooks } from '../../recovery/run/manager/judge-start.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { listRestorePoints } from '../../data-folder/open/list-copies.ts';
+import { listRestorePoints } from '../../data-folder/open/list-restore-points.ts';
 import { builtInsOf } from '../../data-folder/open/run-readiness-checks.ts';
 import type { FindRunbook } from '../../recovery/run/manager/start.ts';
 import { leadingRestore } from '../../rebuild/leading-restore.ts';
 import { iso } from '../../../contract/wording.ts';
-import { listBestCopies } from '../../recovery/point-selection/best-copies.ts';
+import { listBestCopies } from '../../recovery/point-selection/best-locations.ts';
 import { withoutOwnedDatabases } from '../../runbooks/system-file/cluster/database-owners.ts';
 import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
 

@@ -4,7 +4,7 @@ import { parseHostAddress } from '../../../contract/host-address.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import type { Target } from '../../../contract/system.ts';
 import { systemName } from '../../../contract/wording.ts';
-import { soleValueIn } from '../../recovery/point-selection/copy-values.ts';
+import { soleValueIn } from '../../recovery/point-selection/restore-point-params.ts';
 import { withExposedParams } from '../../recovery/prepare/open-values.ts';
 import { paramsOfAddress } from '../../runbooks/system-file/rebuild/host-params.ts';
 import { hostOfSite, siteOfHost } from '../../runbooks/system-file/site-of.ts';

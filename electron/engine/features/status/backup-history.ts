@@ -4,7 +4,7 @@ import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { BackupHistory, NightlyRunState } from '../../../contract/system-view.ts';
 import { DAY_MS, HOUR_MS, iso } from '../../../contract/wording.ts';
 import type { CountedCopy } from '../../comparison/previous/counts.ts';
-import { findRowsOfCopy } from '../../comparison/previous/rows-of-copy.ts';
+import { findRowsOfCopy } from '../../comparison/previous/rows-of-backup.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
 import {
@@ -14,7 +14,7 @@ import {
   type RestoreTestMark,
   SAME_TIME_MS,
   timeOfMark,
-} from '../../recovery/point-selection/proof-marks.ts';
+} from '../../recovery/point-selection/test-results.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
 
 const NIGHTS = 30;

@@ -1,13 +1,13 @@
 /** Collects the facts for the home view. `status` loads this, so it must not import escrow code statically. */
 import type { RecoveryMap } from '../../../contract/recovery-map.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { readRestoreTestMarks } from '../../recovery/point-selection/test-results.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { listInvalidSystems, listUnloaded } from '../../runbooks/format/library.ts';
 import { type SystemsReader, readSystems } from '../../data-folder/open/systems-reader.ts';
-import { listDueExercises } from '../../data-folder/exercises/due-drills.ts';
+import { listDueExercises } from '../../data-folder/exercises/due-exercises.ts';
 import { readTimer } from '../../data-folder/open/read-timer.ts';
-import { hasEnrolledKey } from './escrow-facts.ts';
+import { hasEnrolledKey } from './key-facts.ts';
 import { type JudgedHome, judgeHome } from './home-view.ts';
 import { readLinkedFacts } from './linked-facts.ts';
 import { readLaptopFacts } from './read-laptop-facts.ts';

@@ -1,6 +1,6 @@
 /** Finds the incident that a system is down in. No side effects. */
 import type { IncidentView } from '../../../contract/incident-view.ts';
-import { timeInOutage } from '../../../contract/outage-times.ts';
+import { timeInOutage } from '../../../contract/incident-times.ts';
 import { iso } from '../../../contract/wording.ts';
 import { findLeftDown } from '../../recovery/incident/left-down.ts';
 import { describeUnrestored } from '../../../contract/recovery-time.ts';

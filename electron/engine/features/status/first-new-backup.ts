@@ -4,7 +4,7 @@ import type { CheckResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import type { ReadinessChecks } from '../../checks/readiness/readiness.ts';
-import { madeAtOfMark, timeOfMark, toMark } from '../../recovery/point-selection/proof-marks.ts';
+import { madeAtOfMark, timeOfMark, toMark } from '../../recovery/point-selection/test-results.ts';
 
 export interface FirstNewBackup {
   state: 'verified' | 'failed' | 'waiting' | 'not-needed';

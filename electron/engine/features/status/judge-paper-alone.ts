@@ -4,7 +4,7 @@
  */
 import type { EscrowedSecret, PaperAlone, PaperWarning } from '../../../contract/paper-alone.ts';
 import { joinWithAnd, capitalize, pluralize } from '../../../contract/wording.ts';
-import type { PaperKey } from './escrow-facts.ts';
+import type { PaperKey } from './key-facts.ts';
 import { type Need, type SystemNeeds, THIS_LAPTOP, type NeedSource } from './recovery-needs.ts';
 
 interface DependencyGraph {

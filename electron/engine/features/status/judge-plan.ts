@@ -1,6 +1,6 @@
 /** Judges a system that is only a plan by its rehearsals. No side effects. */
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
-import type { ScheduledExercise } from '../../../contract/drill.ts';
+import type { ScheduledExercise } from '../../../contract/exercises.ts';
 import {
   describeLastRehearsal,
   describeRehearsals,

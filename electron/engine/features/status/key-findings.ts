@@ -5,7 +5,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { isRebuild, stageRequestOf } from '../../../contract/step.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { actionFor, createFinding } from '../../findings/create-finding.ts';
-import type { EscrowedKey } from './escrow-facts.ts';
+import type { EscrowedKey } from './key-facts.ts';
 
 const REVIEW_KEY: Finding['action'] = { title: 'Review the escrowed key', action: 'keys' };
 

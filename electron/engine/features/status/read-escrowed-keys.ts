@@ -5,12 +5,12 @@ import {
   type EscrowKeyView,
   isUnusableShare,
   type KeyVersionView,
-} from '../../../contract/escrow-register.ts';
+} from '../../../contract/key-register.ts';
 import { judgeKeyOnBackup } from '../../keys/register/key-on-backup.ts';
 import { readRegister } from '../../keys/register/register.ts';
 import { keyView } from '../../keys/register/view-register.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
-import { type EscrowedKey, hasEnrolledKey, type PaperKey } from './escrow-facts.ts';
+import { type EscrowedKey, hasEnrolledKey, type PaperKey } from './key-facts.ts';
 
 export function readEscrowedKeys(journal: Pick<JournalReader, 'events'>, now: number): EscrowedKey[] {
   return hasEnrolledKey(journal) ? listEscrowedKeys(readRegister(journal), now) : [];

@@ -6,7 +6,7 @@ import { readMountTable } from '../../base/files/mount-table.ts';
 import { readCredentialsState } from '../../audit-log/credentials/credentials-state.ts';
 import { readWhereabouts } from '../../audit-log/credentials/whereabouts.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
-import { type EscrowedKey, hasEnoughShares } from './escrow-facts.ts';
+import { type EscrowedKey, hasEnoughShares } from './key-facts.ts';
 import { readStoreAddresses } from '../../backups/sources/store-addresses.ts';
 import { readJumpHosts } from '../../backups/sources/store-jump-hosts.ts';
 import { describeReplacements } from '../../rebuild/server-spec.ts';
@@ -21,7 +21,7 @@ import {
 } from '../../rebuild/nightly-rehearsals.ts';
 import type { KitStatus } from '../../../contract/kit.ts';
 import { readBackupsInKit, readImportedKit, readSecretsInKits } from '../../data-folder/open/kit-status.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { judgeMissingBackups, type MissingBackup } from './missing-backups.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';

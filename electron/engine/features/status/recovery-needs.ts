@@ -9,7 +9,7 @@ import { findStorage, type Mount } from '../../base/files/mount-table.ts';
 import type { LocatedBackup } from '../../keys/register/key-on-backup.ts';
 import { variablesIn } from '../../base/shell/template.ts';
 import { listSitesOfSystem, siteOfBackup } from '../../runbooks/system-file/site-of.ts';
-import type { EscrowedKey } from './escrow-facts.ts';
+import type { EscrowedKey } from './key-facts.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
 

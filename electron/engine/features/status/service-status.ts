@@ -1,6 +1,10 @@
 /** Service status: the services that are down and the runbooks that depend on them. */
-import type { ServiceStatusView } from '../../../contract/outage.ts';
-import { createServiceStatusView, readOutageStatus, saveOutageStatus } from '../../audit-log/service-status/outage.ts';
+import type { ServiceStatusView } from '../../../contract/service-status.ts';
+import {
+  createServiceStatusView,
+  readOutageStatus,
+  saveOutageStatus,
+} from '../../audit-log/service-status/service-status.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
 

@@ -1,6 +1,6 @@
 /** Combines the check results of a system's runbooks. No side effects. */
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
-import type { UnavailableDependency } from '../../../contract/outage.ts';
+import type { UnavailableDependency } from '../../../contract/service-status.ts';
 import type { PrerequisiteState } from '../../../contract/prerequisites.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';

@@ -6,7 +6,7 @@ import type { SystemPlace, SystemView } from '../../../contract/system-view.ts';
 import { describePeriod } from './typed-period.ts';
 import { CountsStore } from '../../comparison/previous/kept-counts.ts';
 import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
-import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { readRestoreTestMarks } from '../../recovery/point-selection/test-results.ts';
 import { runbookFolder, valuesOfTargets } from '../../recovery/run/manager/start.ts';
 import { withExposedParams } from '../../recovery/prepare/open-values.ts';
 import { addressCapture, hostParam } from '../../runbooks/system-file/cluster/outside-databases.ts';
@@ -16,7 +16,7 @@ import { entriesOfSystem, whyReadOnly } from '../../data-folder/open/edit-own-fi
 import { usesVelero } from '../../../contract/velero.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
-import { findPlannedRehearsal } from '../../data-folder/exercises/due-drills.ts';
+import { findPlannedRehearsal } from '../../data-folder/exercises/due-exercises.ts';
 import { listSystemBackups } from '../../recovery/point-selection/backup-series.ts';
 import { toHistory } from './backup-history.ts';
 import { HEALTH_CHECK_ADDRESS } from '../../runbooks/system-file/health-check-address.ts';

@@ -1,6 +1,6 @@
 /** What a backup contains, collected during its restore test. It includes production data, so it is never stored. */
 import { Readable } from 'node:stream';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import type { DatabaseId } from '../../../contract/databases.ts';
 import type { FileList } from '../../backups/core/file-list.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';

@@ -1,6 +1,6 @@
 /** Validates the user's answers against the restore test results before anything is restored or written. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import {
   answerProblem,
   isOnServer,

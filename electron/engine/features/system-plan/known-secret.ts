@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
-import { type BackupProof, unitsOf } from '../../../contract/prove.ts';
+import { type BackupProof, unitsOf } from '../../../contract/restore-test.ts';
 import type { KeyChildOptions } from '../../keys/child/call-key-child.ts';
 import { proveKnownAnswer, toSample } from '../../keys/verify/known-answer.ts';
 import { likelyCiphers } from '../../snapshots/checks/master-key/likely-ciphers.ts';

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { BackupChoice } from '../../../contract/add-system.ts';
 import { isVerified } from '../../../contract/nightly.ts';
-import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
+import type { RestoreTestNode } from '../../../contract/restore-test-tree.ts';
 import type { DataItem } from '../../../contract/snapshot.ts';
 import { type DataMatch, matchDatabase, tablesOf } from '../../comparison/databases/match-dump.ts';
 import { serverOf, storageOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';

@@ -1,8 +1,8 @@
 /** Lists the parts of a verified backup that can be restored separately, each with a suggested target. */
 import { posix } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { RestoreTestNode } from '../../../contract/restore-test-tree.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import { isSharedFolder, type SystemPart } from '../../../contract/system-answers.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { type DatabaseId, ADDRESSING } from '../../../contract/databases.ts';

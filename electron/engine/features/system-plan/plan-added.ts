@@ -9,7 +9,7 @@ import {
   toWorks,
   withMainCheck,
 } from '../../../contract/health-checks.ts';
-import { unitsOf } from '../../../contract/prove.ts';
+import { unitsOf } from '../../../contract/restore-test.ts';
 import type { Site } from '../../../contract/rebuild.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Deployment, DataItem } from '../../../contract/snapshot.ts';

@@ -1,7 +1,7 @@
 /** Builds the system file entry for a verified backup: its location, key and required contents. */
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import { isVerified } from '../../../contract/nightly.ts';
-import { unitsOf, locationOf } from '../../../contract/prove.ts';
+import { unitsOf, locationOf } from '../../../contract/restore-test.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { checkIdOfBackup, Backup } from '../../../contract/system.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
@@ -16,7 +16,7 @@ import { toAssertions } from './propose-checks.ts';
 import type { SystemPlan } from './system-plan.ts';
 import type { TriedBackup } from './try-checks.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
-import { flattenTree, type RestoreTestNode } from '../../../contract/proof-tree.ts';
+import { flattenTree, type RestoreTestNode } from '../../../contract/restore-test-tree.ts';
 import { escapeTemplate } from '../../base/shell/template.ts';
 
 export interface PlannedBackup extends TriedBackup {

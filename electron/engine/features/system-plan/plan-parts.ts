@@ -2,7 +2,7 @@
 import { homedir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
 import type { Param } from '../../../contract/front-matter.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import {
   isOnServer,
   type PartAnswer,

@@ -5,7 +5,7 @@
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { describeCheck, type ProposedCheck } from '../../../contract/proposed-check.ts';
-import { unitsOf, type BackupProof, type CountedTable, ownTables } from '../../../contract/prove.ts';
+import { unitsOf, type BackupProof, type CountedTable, ownTables } from '../../../contract/restore-test.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
 import { isTransientTable } from '../../backups/names/transient-data.ts';

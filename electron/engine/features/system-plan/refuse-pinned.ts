@@ -1,6 +1,6 @@
 /** A date in the stanza or in a check would pin the runbook to a single restic snapshot. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import { isDated } from '../../backups/names/series.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';
 

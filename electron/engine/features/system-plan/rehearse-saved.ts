@@ -1,9 +1,9 @@
 /** Rehearses a newly saved runbook, to learn which of its steps work and how long they take. */
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import { isOnServer } from '../../../contract/system-answers.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { canIsolateRehearsal } from '../../recovery/run/manager/scratch-resources.ts';
+import { canIsolateRehearsal } from '../../recovery/run/manager/sandbox-resources.ts';
 import { offerParts } from './offer-parts.ts';
 import { rehearseSystems } from '../rehearsal/rehearse-systems.ts';
 

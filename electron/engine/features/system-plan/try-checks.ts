@@ -1,10 +1,10 @@
 /** Runs the selected checks against the latest backup, located the same way as in the runbook. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { KnownSecret, ProposedCheck } from '../../../contract/proposed-check.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import type { RestoreTestRequest } from '../../checks/restore-test/proofs.ts';
+import type { RestoreTestRequest } from '../../checks/restore-test/run-restore-test.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
 import { engineOfFormat } from '../../databases/registry.ts';

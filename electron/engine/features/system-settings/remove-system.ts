@@ -6,7 +6,7 @@ import { isFinalRunStatus } from '../../../contract/run/final-status.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import type { SystemRemoval } from '../../../contract/system-settings.ts';
 import { renameWithRetry, withDiskErrors } from '../../base/files/durable-file.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { baselinesFolder, listBaselines } from '../../comparison/catalog.ts';
 import { listSystems } from '../../data-folder/open/find-system.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';

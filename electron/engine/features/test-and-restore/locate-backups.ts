@@ -1,6 +1,6 @@
 /** Finds copies of the systems' backups in the imported kit, on a kit's drive, and under a folder that the user selects. */
 import { join, resolve } from 'node:path';
-import type { BackupSearch } from '../../../contract/copies.ts';
+import type { BackupSearch } from '../../../contract/restore-points.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import {
   fullAddress,
@@ -11,7 +11,7 @@ import {
 import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { findMoved } from '../../base/files/find-moved.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findKitFolder } from '../../runbooks/kit/find-kit-folder.ts';
 import { type KitBackup, listKitBackups, readKitContents } from '../../runbooks/kit/kit-contents.ts';

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { toEnvelope } from '../../../contract/errors.ts';
 import { BackupRestore } from '../../../contract/restore.ts';
-import { chooseRestorePoint } from '../../checks/restore-test/proofs.ts';
+import { chooseRestorePoint } from '../../checks/restore-test/run-restore-test.ts';
 import { checkTarget, type RestoreRequest, restoreToTarget } from '../../checks/restore-test/restore-to-target.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { describeNearest } from '../../detection/recognise/select-for-time.ts';

@@ -1,6 +1,6 @@
 /** Warns if a backup that was named by its location is suspect. */
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
-import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findOwnBackup } from '../nightly/own-backups.ts';

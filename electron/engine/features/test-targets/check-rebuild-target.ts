@@ -1,5 +1,5 @@
 /** Checks the snapshot and the target of a rebuild before its run starts. Changes nothing. */
-import { type CopySlot, timeOfData } from '../../../contract/copies.ts';
+import { type CopySlot, timeOfData } from '../../../contract/restore-points.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { RebuildCheck } from '../../../contract/rebuild.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -28,7 +28,7 @@ import { selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { valuesFor, withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
-import { fillCommand, nullIfInconclusive } from './place-access.ts';
+import { fillCommand, nullIfInconclusive } from './target-access.ts';
 import { leadingRestore } from '../../rebuild/leading-restore.ts';
 import { hasTask, parseTaskArgs } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 import { readValue } from '../../runbooks/system-file/rebuild/task-values.ts';

@@ -1,7 +1,7 @@
 /**
  * Inspects the target of a `restore` step for server version, existing data and free space. All commands are read-only.
  */
-import type { TargetFinding, TargetDiskSpace } from '../../../contract/place-tests.ts';
+import type { TargetFinding, TargetDiskSpace } from '../../../contract/target-tests.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { type DatabaseTarget, ADDRESSING, SERVER_PRODUCTS } from '../../../contract/databases.ts';
@@ -11,7 +11,7 @@ import { machineOf } from '../../runbooks/system-file/resolved-targets.ts';
 import { engineOf, engineOfKind } from '../../databases/registry.ts';
 import type { SqlCatalog } from '../../databases/engine.ts';
 import type { ServerEngine } from '../../databases/server-engine.ts';
-import type { RunOnTarget } from './place-access.ts';
+import type { RunOnTarget } from './target-access.ts';
 
 type Disk = Omit<TargetDiskSpace, 'needs'>;
 

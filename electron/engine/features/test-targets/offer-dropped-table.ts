@@ -1,6 +1,6 @@
 /** Offers to restore a dropped table alone, because a recovery takes all tables of its database back in time. */
 import { z } from 'zod';
-import type { TargetFinding } from '../../../contract/place-tests.ts';
+import type { TargetFinding } from '../../../contract/target-tests.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { POSTGRES_CLIENT } from '../../databases/postgres/server/postgres-client.ts';
@@ -10,7 +10,7 @@ import { isTable } from '../../backups/names/selection.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { locateBackup } from '../../snapshots/checks/unrestored/record-unrestored-files.ts';
-import type { RunOnTarget } from './place-access.ts';
+import type { RunOnTarget } from './target-access.ts';
 
 interface Laptop {
   dataDir: string;

@@ -1,5 +1,5 @@
 /** Handles unstructured keys (raw bytes or text), for which only the encoding can be validated. */
-import type { KeyFormat } from '../../../contract/escrow.ts';
+import type { KeyFormat } from '../../../contract/recovery-keys.ts';
 import { removeFinalNewline } from '../../base/files/final-newline.ts';
 import { passphraseVariants, toPlainUtf8 } from '../../base/files/typed-secret.ts';
 import { fromBase64, fromHex } from '../share/share-text.ts';

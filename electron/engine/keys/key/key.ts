@@ -1,5 +1,5 @@
 /** A parsed, unsplit key. Its bytes exist only in the escrow child. */
-import type { KeyFacts } from '../../../contract/escrow.ts';
+import type { KeyFacts } from '../../../contract/recovery-keys.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 
 export interface OpenedKey {

@@ -3,7 +3,7 @@
  * key.
  */
 import { X509Certificate } from 'node:crypto';
-import type { KeyFormat } from '../../../contract/escrow.ts';
+import type { KeyFormat } from '../../../contract/recovery-keys.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { detectKeyFormat } from './recognise-format.ts';
 import { isPaperkey } from './paperkey.ts';

@@ -1,5 +1,5 @@
 /** Parses an unsplit key according to its format. Runs only in the escrow child. */
-import type { KeyFormat } from '../../../contract/escrow.ts';
+import type { KeyFormat } from '../../../contract/recovery-keys.ts';
 import { passphraseVariants, toPlainUtf8 } from '../../base/files/typed-secret.ts';
 import { type KeyInput, type OpenedKey, MAX_KEY_BYTES } from './key.ts';
 import { describeOtherKeyFormat, describePublicFile } from './name-key-file.ts';

@@ -1,5 +1,5 @@
 /** Guesses the format of an unsplit key file. The parser for that format makes the final decision. */
-import type { KeyFormat } from '../../../contract/escrow.ts';
+import type { KeyFormat } from '../../../contract/recovery-keys.ts';
 import { isBorgPaperKey } from './borg-key.ts';
 import { isPaperkey } from './paperkey.ts';
 

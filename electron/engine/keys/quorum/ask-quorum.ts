@@ -11,7 +11,7 @@ import {
   type ShareScheme,
   type ShareVerdict,
   KmsKeyRecord,
-} from '../../../contract/escrow.ts';
+} from '../../../contract/recovery-keys.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { readAt, withFile } from '../../base/files/file-access.ts';
 import { type KeyChildOptions, callKeyChild } from '../child/call-key-child.ts';
@@ -29,7 +29,7 @@ export { commitmentToWords } from './commitment-to-words.ts';
 export { loadTrial } from './read-trial.ts';
 
 /** Resolves to the source file in a checkout and to a bundle in the packaged app. */
-const CHILD = fileURLToPath(new URL('./escrow-child.ts', import.meta.url));
+const CHILD = fileURLToPath(new URL('./quorum-child.ts', import.meta.url));
 /** Allows for scrypt over several quorums, gpg, or a high SLIP-39 iteration exponent. */
 const TIMEOUT_MS = 10 * 60_000;
 

@@ -3,7 +3,7 @@
  * escrow child.
  */
 import { createHash, hkdfSync, randomBytes, scryptSync, timingSafeEqual } from 'node:crypto';
-import type { CommitmentMethod, KeyCommitment, ShareCommitment, ShareScheme } from '../../../contract/escrow.ts';
+import type { CommitmentMethod, KeyCommitment, ShareCommitment, ShareScheme } from '../../../contract/recovery-keys.ts';
 import type { Share } from '../share/share.ts';
 
 const SHARE_LABEL = 'blackstart/share/v1';

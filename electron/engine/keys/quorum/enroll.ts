@@ -1,5 +1,5 @@
 /** Computes commitments at enrollment. Runs only in the escrow child and returns only public data. */
-import type { CommitmentMethod, KeyFormat, ShareTextLengths } from '../../../contract/escrow.ts';
+import type { CommitmentMethod, KeyFormat, ShareTextLengths } from '../../../contract/recovery-keys.ts';
 import { passphraseVariants } from '../../base/files/typed-secret.ts';
 import type { KeyInput } from '../key/key.ts';
 import { openKey } from '../key/open-key.ts';

@@ -1,5 +1,5 @@
 /** Verifies an unsplit key (L3 and L4). Runs only in the escrow child. */
-import type { KeyFormat, KeyVerdict } from '../../../contract/escrow.ts';
+import type { KeyFormat, KeyVerdict } from '../../../contract/recovery-keys.ts';
 import { enrolledVariants } from '../key/bare-key.ts';
 import { isBorgPaperKey } from '../key/borg-key.ts';
 import type { KeyInput, OpenedKey } from '../key/key.ts';

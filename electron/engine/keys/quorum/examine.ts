@@ -12,10 +12,10 @@ import type {
   ShareScheme,
   ShareVerdict,
   KeyCommitment,
-} from '../../../contract/escrow.ts';
+} from '../../../contract/recovery-keys.ts';
 import { passphraseVariants } from '../../base/files/typed-secret.ts';
 import { type ProofContext, sampleDigest } from '../verify/sample.ts';
-import { proveSamples } from '../verify/prove.ts';
+import { proveSamples } from '../verify/test-samples.ts';
 import { combinations } from '../share/agreement.ts';
 import type { ShareComparison, ShareSchemeReader, Share } from '../share/share.ts';
 import { keyMatches } from './commitment.ts';

@@ -12,7 +12,7 @@ import {
   ShareCommitment,
   ShareScheme,
   ShareVerdict,
-} from '../../../contract/escrow.ts';
+} from '../../../contract/recovery-keys.ts';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
 import type { EncryptedSample } from '../verify/sample.ts';
 

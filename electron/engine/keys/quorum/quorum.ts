@@ -2,7 +2,7 @@
  * Types for verifying that shares, a quorum or an unsplit key match the enrollment and decrypt the backups. Only a
  * short-lived child process ever holds the key. Callers pass in bytes and get back results.
  */
-import type { KeyCommitment, KeyFormat, ShareCommitment, ShareScheme } from '../../../contract/escrow.ts';
+import type { KeyCommitment, KeyFormat, ShareCommitment, ShareScheme } from '../../../contract/recovery-keys.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import type { EncryptedSample } from '../verify/sample.ts';
 

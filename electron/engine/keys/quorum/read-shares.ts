@@ -1,5 +1,5 @@
 /** Parses user input into shares and verifies each one (L1). Runs only in the escrow child. */
-import type { ShareCommitment, ShareFault, ShareScheme, ShareVerdict } from '../../../contract/escrow.ts';
+import type { ShareCommitment, ShareFault, ShareScheme, ShareVerdict } from '../../../contract/recovery-keys.ts';
 import { gfsplit } from '../share/gfsplit.ts';
 import { horcrux } from '../share/horcrux.ts';
 import { type ShareSchemeReader, type Share, shareFault, isShareFault, mostCommon } from '../share/share.ts';

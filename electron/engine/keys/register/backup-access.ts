@@ -1,6 +1,6 @@
 /** The register's interface to backups. The implementation is in a higher layer and is injected. */
 import type { VaultSecretName } from '../../../contract/vault.ts';
-import type { ChainStep, BackupsInSet, BackupLocationOptions, SampleProof } from '../../../contract/escrow-register.ts';
+import type { ChainStep, BackupsInSet, BackupLocationOptions, SampleProof } from '../../../contract/key-register.ts';
 import type { RegisteredBackupSet } from './events.ts';
 import type { SampleTrial } from './trials.ts';
 

@@ -1,6 +1,6 @@
 /** Resolves the locations of the backups in a set. */
 import { posix } from 'node:path';
-import type { BackupsInSet } from '../../../contract/escrow-register.ts';
+import type { BackupsInSet } from '../../../contract/key-register.ts';
 import type { BackupAccess, BackupPlace, CopyPosition } from './backup-access.ts';
 import type { RegisteredBackupSet } from './events.ts';
 

@@ -4,8 +4,8 @@
  */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
-import { type EscrowKeyView, type KeyVersionView, type ShareRow, usesBags } from '../../../contract/escrow-register.ts';
-import { ESCROW_FORMAT_LABELS, isWholeKeyFormat } from '../../../contract/escrow.ts';
+import { type EscrowKeyView, type KeyVersionView, type ShareRow, usesBags } from '../../../contract/key-register.ts';
+import { ESCROW_FORMAT_LABELS, isWholeKeyFormat } from '../../../contract/recovery-keys.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';

@@ -1,6 +1,6 @@
 /** Finds the strongest test that a key ceremony can do. The window and the terminal use it as their default. */
-import type { CeremonyGoal, CeremonyPlan } from '../../../contract/escrow-register.ts';
-import { isWholeKeyFormat } from '../../../contract/escrow.ts';
+import type { CeremonyGoal, CeremonyPlan } from '../../../contract/key-register.ts';
+import { isWholeKeyFormat } from '../../../contract/recovery-keys.ts';
 import { joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { listRoutedSets } from './backup-sets.ts';
 import { dueVerifications } from './due-verifications.ts';

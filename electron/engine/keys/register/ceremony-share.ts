@@ -1,5 +1,5 @@
 /** Tracks the state of one share through the steps of a ceremony. */
-import type { CeremonyShare, VerifiedShare, ShareResult } from '../../../contract/escrow-register.ts';
+import type { CeremonyShare, VerifiedShare, ShareResult } from '../../../contract/key-register.ts';
 import { pluralize, capitalize } from '../../../contract/wording.ts';
 import { type KeyVersion, currentGeneration } from './register-state.ts';
 

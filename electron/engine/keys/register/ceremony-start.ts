@@ -1,4 +1,4 @@
-import type { NetworkStatus } from '../../../contract/escrow-register.ts';
+import type { NetworkStatus } from '../../../contract/key-register.ts';
 import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import type { CeremonyRequest } from './ceremony-view.ts';
 import { withoutAddresses } from './network.ts';

@@ -7,7 +7,7 @@ import {
   isAwaited,
   usesBags,
   type VerificationPurpose,
-} from '../../../contract/escrow-register.ts';
+} from '../../../contract/key-register.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { slotOf, type ShareStep } from './ceremony-share.ts';
 import { shareRows } from './quorum-view.ts';

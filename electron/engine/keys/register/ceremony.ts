@@ -12,7 +12,7 @@ import {
   type SealState,
   type ShareResult,
   type VerifiedShare,
-} from '../../../contract/escrow-register.ts';
+} from '../../../contract/key-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
@@ -39,7 +39,7 @@ import { requireDualControl } from './require-people.ts';
 import { recordVerification, signVerification, type VerificationFindings } from './record-verification.ts';
 import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
 import { examineEnrolledKey, requireVerifiableOffline, toShareSet, wholeKeyResult } from './verify.ts';
-import { isWholeKeyFormat } from '../../../contract/escrow.ts';
+import { isWholeKeyFormat } from '../../../contract/recovery-keys.ts';
 
 /** Shares are wiped from memory after this much idle time. */
 const IDLE_MS = 60 * 60_000;

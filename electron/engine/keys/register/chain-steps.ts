@@ -1,5 +1,5 @@
 /** Adds the links between a key and a backup to the results of its test. */
-import type { ChainStep, SampleProof } from '../../../contract/escrow-register.ts';
+import type { ChainStep, SampleProof } from '../../../contract/key-register.ts';
 import type { BackupPlace, CopyPosition, TriedKey } from './backup-access.ts';
 import type { KeyVersion, RegisteredKey } from './register-state.ts';
 import { hasSharesOf } from './replaced-keys.ts';

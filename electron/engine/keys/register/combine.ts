@@ -2,7 +2,7 @@
 import { capitalize } from '../../../contract/wording.ts';
 import { existsSync } from 'node:fs';
 import { EngineError } from '../../../contract/errors.ts';
-import type { EscrowVerdict, ShareScheme, ShareCommitment } from '../../../contract/escrow.ts';
+import type { EscrowVerdict, ShareScheme, ShareCommitment } from '../../../contract/recovery-keys.ts';
 import { combineToFile, verifyShares } from '../quorum/ask-quorum.ts';
 import type { ShareInput, ShareSet } from '../quorum/quorum.ts';
 import { newEscrowRecordId } from './enroll.ts';

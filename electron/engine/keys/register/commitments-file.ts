@@ -5,8 +5,8 @@
  */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
-import { KeyCommitment, ShareCommitment, ShareScheme } from '../../../contract/escrow.ts';
-import { EscrowKeyId } from '../../../contract/escrow-register.ts';
+import { KeyCommitment, ShareCommitment, ShareScheme } from '../../../contract/recovery-keys.ts';
+import { EscrowKeyId } from '../../../contract/key-register.ts';
 import { formatSizeLimit, SIZE_LIMITS } from '../../../contract/limits.ts';
 import { canonicalJson } from '../../audit-log/journal/canonical.ts';
 import { openNote, type Verifier } from '../../base/signed-note/note.ts';

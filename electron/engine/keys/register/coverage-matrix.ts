@@ -5,7 +5,7 @@
 import { isRekeyed } from './replaced-keys.ts';
 import { basename } from 'node:path';
 import { stringify } from 'yaml';
-import type { BackupSetView, EscrowAlarm, CoverageCell } from '../../../contract/escrow-register.ts';
+import type { BackupSetView, EscrowAlarm, CoverageCell } from '../../../contract/key-register.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import {
   type RegisteredKey,
@@ -19,7 +19,7 @@ import {
   currentGeneration,
 } from './register-state.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
-import { describeCopy, warnOfOldCopies, POSITION_NAMES } from '../../../contract/tried-copies.ts';
+import { describeCopy, warnOfOldCopies, POSITION_NAMES } from '../../../contract/tried-backups.ts';
 import { isInSet } from './backup-locations.ts';
 import type { RegisteredBackupSet } from './events.ts';
 

@@ -1,6 +1,6 @@
 /** Records custody, absences, revocations, share destruction and other user-reported facts about escrowed keys. */
 import { EngineError } from '../../../contract/errors.ts';
-import { type Custody, Custody as CustodySchema, NO_CUSTODY } from '../../../contract/escrow-register.ts';
+import { type Custody, Custody as CustodySchema, NO_CUSTODY } from '../../../contract/key-register.ts';
 import { Day } from '../../../contract/scalars.ts';
 import { ShareLostEvent } from './events.ts';
 import {

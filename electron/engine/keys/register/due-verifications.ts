@@ -1,6 +1,6 @@
 /** Pure functions that compute which verifications of an escrowed key are due, and when. */
 import { DAY_MS, capitalize } from '../../../contract/wording.ts';
-import type { DueVerification } from '../../../contract/escrow-register.ts';
+import type { DueVerification } from '../../../contract/key-register.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import {
@@ -14,7 +14,7 @@ import {
   isUnchecked,
 } from './register-state.ts';
 import { listOtherKeyUses } from './coverage-matrix.ts';
-import { isWholeKeyFormat } from '../../../contract/escrow.ts';
+import { isWholeKeyFormat } from '../../../contract/recovery-keys.ts';
 
 /** Days allowed to re-verify the quorum and backups after a rotation, re-split or change of custodian. */
 const GRACE_DAYS = 30;

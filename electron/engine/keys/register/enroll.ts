@@ -7,8 +7,8 @@ import type {
   KmsKeyRecord,
   ShareCommitment,
   CommitmentMethod,
-} from '../../../contract/escrow.ts';
-import { EscrowKeyId, NOT_STATED } from '../../../contract/escrow-register.ts';
+} from '../../../contract/recovery-keys.ts';
+import { EscrowKeyId, NOT_STATED } from '../../../contract/key-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import { enrollKey, enrollShares, proveKey, describeKmsKey } from '../quorum/ask-quorum.ts';

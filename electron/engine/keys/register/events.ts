@@ -11,7 +11,7 @@ import {
   KmsKeyRecord,
   ShareCommitment,
   ShareTextLengths,
-} from '../../../contract/escrow.ts';
+} from '../../../contract/recovery-keys.ts';
 import {
   Custody,
   EscrowKeyId,
@@ -19,10 +19,10 @@ import {
   SealState,
   ShareResult,
   VerificationPurpose,
-} from '../../../contract/escrow-register.ts';
+} from '../../../contract/key-register.ts';
 import { KnownAnswer, ProofStrength } from '../../../contract/known-answer.ts';
 import { Day, Id, Period } from '../../../contract/scalars.ts';
-import { SheetLayout, SheetTarget } from '../../../contract/escrow-sheets.ts';
+import { SheetLayout, SheetTarget } from '../../../contract/share-sheets.ts';
 
 const Blob = z.object({ sha256: z.string(), size: z.int() });
 const Said = z.string().max(500);

@@ -1,5 +1,5 @@
 /** Raises alarms for shares that an outsider may know: lost shares, and those of custodians who have left. */
-import type { EscrowAlarm } from '../../../contract/escrow-register.ts';
+import type { EscrowAlarm } from '../../../contract/key-register.ts';
 import { capitalize, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { backupSetsOf, isFresh } from './coverage-matrix.ts';
 import {

@@ -2,7 +2,7 @@
  * Keeps a Vault's unseal key in memory for an hour after a run has obtained it. A recovery needs it for each secret in
  * the snapshot and for the unsealing, and the custodians should only have to come once.
  */
-import type { FoundSecret } from '../../audit-log/credentials/escrow-access.ts';
+import type { FoundSecret } from '../../audit-log/credentials/recovery-key-access.ts';
 
 const HOLD_MS = 60 * 60_000;
 

@@ -1,5 +1,5 @@
 /** The alarms of escrowed keys, for reports outside the Keys screen. */
-import type { EscrowAlarm, EscrowKeyView } from '../../../contract/escrow-register.ts';
+import type { EscrowAlarm, EscrowKeyView } from '../../../contract/key-register.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { formatRegisterForDisplay } from './view-register.ts';
 

@@ -4,7 +4,7 @@
  */
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import type { NetworkStatus } from '../../../contract/escrow-register.ts';
+import type { NetworkStatus } from '../../../contract/key-register.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 
 export interface NetworkSources {

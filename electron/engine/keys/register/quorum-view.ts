@@ -6,7 +6,7 @@ import {
   type ShareRow,
   type ShareState,
   type EscrowKeyView,
-} from '../../../contract/escrow-register.ts';
+} from '../../../contract/key-register.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
 import { isCustodianRevoked, shareDueDate } from './due-verifications.ts';

@@ -4,8 +4,8 @@
  */
 import { createHash } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
-import type { ShareResult, VerificationRecord } from '../../../contract/escrow-register.ts';
-import type { SheetLayout, SheetProgress } from '../../../contract/escrow-sheets.ts';
+import type { ShareResult, VerificationRecord } from '../../../contract/key-register.ts';
+import type { SheetLayout, SheetProgress } from '../../../contract/share-sheets.ts';
 import { KEY_LINE_DIGITS, SHARE_LINE_DIGITS } from '../../../contract/sheet-lines.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { ShareInput } from '../quorum/quorum.ts';

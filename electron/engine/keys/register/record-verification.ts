@@ -3,7 +3,7 @@
  * into events.
  */
 import { z } from 'zod';
-import { type NetworkStatus, VerificationRecord } from '../../../contract/escrow-register.ts';
+import { type NetworkStatus, VerificationRecord } from '../../../contract/key-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { canonicalJson } from '../../audit-log/journal/canonical.ts';
 import type { NewEvent } from '../../audit-log/journal/journal.ts';

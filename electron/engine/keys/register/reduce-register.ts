@@ -1,5 +1,5 @@
 /** A pure reducer from journal events to the state of the register. */
-import { isWholeKeyFormat } from '../../../contract/escrow.ts';
+import { isWholeKeyFormat } from '../../../contract/recovery-keys.ts';
 import { idsOfSeal } from '../../../contract/vault.ts';
 import type { z } from 'zod';
 import type { JournalEvent } from '../../audit-log/journal/journal.ts';

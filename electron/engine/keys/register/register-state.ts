@@ -4,8 +4,8 @@ import {
   type ShareCommitment,
   cannotCheckEachOther,
   isWholeKeyFormat,
-} from '../../../contract/escrow.ts';
-import type { Custody, SealState, ShareResult } from '../../../contract/escrow-register.ts';
+} from '../../../contract/recovery-keys.ts';
+import type { Custody, SealState, ShareResult } from '../../../contract/key-register.ts';
 import type { ProofStrength } from '../../../contract/known-answer.ts';
 import type { z } from 'zod';
 import type {

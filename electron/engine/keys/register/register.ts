@@ -8,7 +8,7 @@ import {
   type EscrowView,
   type VerificationRow,
   VerificationRecord,
-} from '../../../contract/escrow-register.ts';
+} from '../../../contract/key-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { Journal, JournalReader, NewEvent } from '../../audit-log/journal/journal.ts';

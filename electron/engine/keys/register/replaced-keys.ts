@@ -1,5 +1,5 @@
 /** Raises the alarms for a key that was replaced without a word: a rekeyed Vault, or another value in a secret manager. */
-import type { EscrowAlarm } from '../../../contract/escrow-register.ts';
+import type { EscrowAlarm } from '../../../contract/key-register.ts';
 import { describeOutsideSeal, idsOfSeal, SHAMIR_SEAL, type VaultSeal } from '../../../contract/vault.ts';
 import { capitalize, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import type { KeptBackups } from './events.ts';

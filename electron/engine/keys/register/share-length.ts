@@ -1,5 +1,5 @@
 /** Computes the length of a share in its written form, for custodian cards and input fields. */
-import type { EscrowFormat } from '../../../contract/escrow.ts';
+import type { EscrowFormat } from '../../../contract/recovery-keys.ts';
 import type { KeyEnrolledEvent } from './events.ts';
 
 /** Returns null if the length is variable or was not recorded. */

@@ -1,6 +1,6 @@
 /** Pure functions that compute the setup progress of a key whose share sheets Blackstart printed. */
-import type { EscrowAlarm, KeyVersionView } from '../../../contract/escrow-register.ts';
-import { isEscrowFinished, type SheetProgress } from '../../../contract/escrow-sheets.ts';
+import type { EscrowAlarm, KeyVersionView } from '../../../contract/key-register.ts';
+import { isEscrowFinished, type SheetProgress } from '../../../contract/share-sheets.ts';
 import type { ShareGeneration } from './register-state.ts';
 
 /** Returns undefined if the shares were not created by Blackstart. */

@@ -1,6 +1,6 @@
 /** Prepares the canaries that the escrow child tests a key against. */
 import { basename } from 'node:path';
-import type { SampleProof } from '../../../contract/escrow-register.ts';
+import type { SampleProof } from '../../../contract/key-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { KeyProof, KnownAnswer } from '../../../contract/known-answer.ts';
 import { loadTrial } from '../quorum/ask-quorum.ts';

@@ -7,7 +7,7 @@ import { describeVaultSecret } from '../../../contract/vault.ts';
 import { afterSteps, endOfChain } from './chain-steps.ts';
 import { readVaultSecret, tryUnsealing, type VaultSecretRequest } from './vault-snapshots.ts';
 import { basename, dirname } from 'node:path';
-import type { BackupInSet, SampleProof } from '../../../contract/escrow-register.ts';
+import type { BackupInSet, SampleProof } from '../../../contract/key-register.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { WHOLE_BYTES } from '../verify/sample.ts';

@@ -1,5 +1,5 @@
 /** Builds the per-share results and the summary text of a verification. */
-import { listChainSteps } from '../../../contract/escrow-register.ts';
+import { listChainSteps } from '../../../contract/key-register.ts';
 import type {
   NetworkStatus,
   QuorumResult,
@@ -8,14 +8,14 @@ import type {
   VerificationPurpose,
   VerificationRecord,
   VerifiedShare,
-} from '../../../contract/escrow-register.ts';
+} from '../../../contract/key-register.ts';
 import type {
   EscrowLevel,
   EscrowVerdict,
   ShareAgreement,
   ShareCommitment,
   ShareVerdict,
-} from '../../../contract/escrow.ts';
+} from '../../../contract/recovery-keys.ts';
 import { pluralize, capitalize } from '../../../contract/wording.ts';
 import type { ShareInput } from '../quorum/quorum.ts';
 import {
@@ -27,7 +27,7 @@ import {
 } from './register-state.ts';
 import type { EscrowRegisterHost } from './register.ts';
 import type { SampleTrial } from './trials.ts';
-import { describeCopy, withoutRepeats } from '../../../contract/tried-copies.ts';
+import { describeCopy, withoutRepeats } from '../../../contract/tried-backups.ts';
 import { IF_SHARE_IS_RIGHT } from './enrol-again.ts';
 
 /** Bags are only inspected during a ceremony. */

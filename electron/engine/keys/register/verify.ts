@@ -4,7 +4,7 @@
  */
 import { withoutOlderSeals } from './chain-steps.ts';
 import { capitalize } from '../../../contract/wording.ts';
-import type { QuorumResult, SampleProof, ShareResult, VerificationRecord } from '../../../contract/escrow-register.ts';
+import type { QuorumResult, SampleProof, ShareResult, VerificationRecord } from '../../../contract/key-register.ts';
 import {
   type EscrowVerdict,
   type KeyCommitment,
@@ -14,7 +14,7 @@ import {
   type ShareVerdict,
   KeyFormat as KeyFormats,
   ShareScheme as ShareSchemes,
-} from '../../../contract/escrow.ts';
+} from '../../../contract/recovery-keys.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import { obtainKey, proveKey, verifyShares } from '../quorum/ask-quorum.ts';
@@ -43,7 +43,7 @@ import {
   type ShareFindings,
 } from './verified-shares.ts';
 import { NO_SET_TRIALS, planSetTrials, type SetTrials, tryByContent } from './try-on-sets.ts';
-import { warnOfOldCopies } from '../../../contract/tried-copies.ts';
+import { warnOfOldCopies } from '../../../contract/tried-backups.ts';
 import { describeUnchecked } from './quorum-view.ts';
 import { blameEnrolment, mayShowWrongEnrolment } from './wrong-enrolment.ts';
 import { readSheet } from '../sheet/read-sheet.ts';

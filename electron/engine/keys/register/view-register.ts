@@ -6,7 +6,7 @@ import type {
   GenerationRow,
   KeyVersionView,
   VerificationRow,
-} from '../../../contract/escrow-register.ts';
+} from '../../../contract/key-register.ts';
 import { replacementAlarms } from './replaced-keys.ts';
 import { pluralize, capitalize } from '../../../contract/wording.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
@@ -28,7 +28,7 @@ import {
 import { countExposedShares, exposureAlarms, listExposedShares } from './exposed-shares.ts';
 import { coverageMatrix, otherKeyAlarms, rotationAlarms, backupSetsOf, unprovenSetAlarms } from './coverage-matrix.ts';
 import { hasTooFewLeft, quorumView, shareRows, describeAlarm, quorumSentences } from './quorum-view.ts';
-import { isWholeKeyFormat } from '../../../contract/escrow.ts';
+import { isWholeKeyFormat } from '../../../contract/recovery-keys.ts';
 import { ENROL_AGAIN, IF_SHARE_IS_RIGHT } from './enrol-again.ts';
 
 /** Excludes the ceremony, which is engine state. The caller validates the signatures in `history`. */

@@ -1,6 +1,6 @@
 /** Detects, during a later verification, a typo in an enrollment that could not be cross-checked. */
-import type { SampleProof } from '../../../contract/escrow-register.ts';
-import type { EscrowVerdict } from '../../../contract/escrow.ts';
+import type { SampleProof } from '../../../contract/key-register.ts';
+import type { EscrowVerdict } from '../../../contract/recovery-keys.ts';
 import { ENROL_AGAIN } from './enrol-again.ts';
 import type { VerificationFindings } from './record-verification.ts';
 

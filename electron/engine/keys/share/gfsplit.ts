@@ -5,7 +5,7 @@
  */
 import { closeSync, openSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ShareFault } from '../../../contract/escrow.ts';
+import type { ShareFault } from '../../../contract/recovery-keys.ts';
 import { GFSPLIT_MARK } from '../../../contract/gfsplit-name.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';

@@ -3,7 +3,7 @@
  * integrity check for the shares or the key.
  */
 import { combine } from 'shamir-secret-sharing';
-import type { ShareFault } from '../../../contract/escrow.ts';
+import type { ShareFault } from '../../../contract/recovery-keys.ts';
 import { compareShares, inferThreshold } from './agreement.ts';
 import { BYTE_FIELD } from './field.ts';
 import {

@@ -5,7 +5,7 @@
  */
 import { createDecipheriv } from 'node:crypto';
 import { z } from 'zod';
-import type { ShareFault } from '../../../contract/escrow.ts';
+import type { ShareFault } from '../../../contract/recovery-keys.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { compareShares } from './agreement.ts';
 import { BYTE_FIELD } from './field.ts';

@@ -2,7 +2,7 @@
  * Detects shares that are still encrypted for their custodians, such as the output of `vault operator init -pgp-keys=…`
  * or a share sent as an encrypted message. Comparing or enrolling the ciphertext would verify nothing.
  */
-import type { ShareFault } from '../../../contract/escrow.ts';
+import type { ShareFault } from '../../../contract/recovery-keys.ts';
 import { PACKET_TAG, readPacketHeader } from '../key/openpgp-packets.ts';
 import { shareFault } from './share.ts';
 

@@ -1,5 +1,5 @@
 /** Types and helpers shared by all schemes. Share bytes exist only in the escrow child. */
-import type { ShareFault, ShareFaultCode } from '../../../contract/escrow.ts';
+import type { ShareFault, ShareFaultCode } from '../../../contract/recovery-keys.ts';
 
 export interface Share {
   /** The share's number within its set, as in `ShareCommitment.x`. */

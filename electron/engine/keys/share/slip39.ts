@@ -5,7 +5,7 @@
  * https://github.com/satoshilabs/slips/blob/master/slip-0039.md
  */
 import { createHmac, pbkdf2Sync, timingSafeEqual } from 'node:crypto';
-import type { ShareFault } from '../../../contract/escrow.ts';
+import type { ShareFault } from '../../../contract/recovery-keys.ts';
 import { compareShares } from './agreement.ts';
 import { BYTE_FIELD } from './field.ts';
 import { weightedSum, lagrangeWeights } from './polynomial.ts';

@@ -4,7 +4,7 @@
  * or more pass through a diffusion layer unless they were split with -D. The format has no integrity check for the
  * shares or the key.
  */
-import type { ShareFault } from '../../../contract/escrow.ts';
+import type { ShareFault } from '../../../contract/recovery-keys.ts';
 import { compareShares } from './agreement.ts';
 import { undiffuse } from './diffusion.ts';
 import { type FiniteField, binaryField } from './field.ts';

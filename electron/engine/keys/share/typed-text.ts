@@ -3,7 +3,7 @@
  * characters that no scheme uses are removed, so an altered share is still detected. Error messages never include the
  * input. Runs only in the escrow child, because strings cannot be zeroed and are only freed when it exits.
  */
-import type { ShareFault } from '../../../contract/escrow.ts';
+import type { ShareFault } from '../../../contract/recovery-keys.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 import { normalizeCharacters } from '../../base/files/plain-characters.ts';
 import { describeLockedFile } from '../key/locked-file.ts';

@@ -1,5 +1,5 @@
 /** Parses a share sheet from its typed lines or decoded QR codes. Error messages never include the digits. */
-import type { ShareFault } from '../../../contract/escrow.ts';
+import type { ShareFault } from '../../../contract/recovery-keys.ts';
 import {
   CHECK_DIGITS,
   fitsCheckGroup,

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
-import type { NewKeyKind } from '../../../contract/escrow-sheets.ts';
+import type { NewKeyKind } from '../../../contract/share-sheets.ts';
 import { SHARE_LINE_DIGITS } from '../../../contract/sheet-lines.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
 import { attempt } from '../../base/platform/attempt.ts';

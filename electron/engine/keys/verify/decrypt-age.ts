@@ -1,7 +1,7 @@
 /** Decrypts an age file (https://age-encryption.org/v1). The library opens the header. */
 import { type Chunks, decodeChunks, InvalidEncoding, prepend, splitHead } from './chunks.ts';
 import type { DecryptionFault } from './known-answer-protocol.ts';
-import { type AgeAnswer, ARMOR, ARMOR_END, createAgeDecrypter, describeUnsupportedIdentity } from './prove-age.ts';
+import { type AgeAnswer, ARMOR, ARMOR_END, createAgeDecrypter, describeUnsupportedIdentity } from './test-age.ts';
 import {
   BLOCK_BYTES,
   blockNonce,

@@ -5,10 +5,10 @@ import { errorCode } from '../../base/platform/attempt.ts';
 import { type Chunks, decodeChunks, InvalidEncoding, splitHead, prepend } from './chunks.ts';
 import { decryptAge } from './decrypt-age.ts';
 import { type DecryptionFault, NOT_DECRYPTED } from './known-answer-protocol.ts';
-import { deriveOpensslKey, SALT_HEADER_BYTES, type OpensslEncAnswer } from './prove-cbc.ts';
+import { deriveOpensslKey, SALT_HEADER_BYTES, type OpensslEncAnswer } from './test-cbc.ts';
 import { splitLayout } from './decode.ts';
 import { deriveKey } from './derive-key.ts';
-import { type Aead, aeadParts, createAeadDecipher, KEY_BYTES, openAeadSample } from './prove-aead.ts';
+import { type Aead, aeadParts, createAeadDecipher, KEY_BYTES, openAeadSample } from './test-aead.ts';
 
 const NOT_OPENSSL = 'the backup is not a password-based `openssl enc` file';
 const OTHER_ENCODING = `${NOT_OPENSSL}, or it does not use the specified encoding`;

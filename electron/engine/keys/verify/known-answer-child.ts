@@ -1,7 +1,7 @@
 /** The key child process. It reads one request and its key from stdin, writes the result, zeroes the key and exits. */
 import { serveOneRequest, type DecodedFrame } from '../child/frame.ts';
 import { type KnownAnswerReply, KnownAnswerRequest } from './known-answer-protocol.ts';
-import { proveSamples } from './prove.ts';
+import { proveSamples } from './test-samples.ts';
 
 async function work({ header, take }: DecodedFrame): Promise<{ header: KnownAnswerReply }> {
   const request = KnownAnswerRequest.parse(header);

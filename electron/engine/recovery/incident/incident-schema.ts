@@ -7,7 +7,7 @@ import { ErrorCode } from '../../../contract/errors.ts';
 import { defineEvent } from '../../../contract/run/define-event.ts';
 import { Id, Sha256, Timestamp } from '../../../contract/scalars.ts';
 import { IncidentMode, IncidentView, Tampering } from '../../../contract/incident-view.ts';
-import { OutageTimeChange } from '../../../contract/outage-correction.ts';
+import { OutageTimeChange } from '../../../contract/start-correction.ts';
 import { IncidentSummary } from '../../../contract/incident-summary.ts';
 import { Operator } from '../../../contract/run/operator.ts';
 import { HealthCheckAnswer } from '../../../contract/closing.ts';

@@ -1,6 +1,6 @@
 /** Derives the list "Return to normal" from the audit log. It does not depend on whether the incident is closed. */
 import type { NormalProgress } from '../../../contract/home.ts';
-import { nameSystems } from '../../../contract/outage-open-items.ts';
+import { nameSystems } from '../../../contract/incident-open-items.ts';
 import type { PausedJob } from '../../../contract/rebuild.ts';
 import type { NormalItem, ReturnToNormal } from '../../../contract/return-to-normal.ts';
 import { ROTATION_TEXTS } from '../../../contract/secret-rotation.ts';

@@ -3,7 +3,7 @@ import type { ErrorCode } from '../../../contract/errors.ts';
 import { IncidentEvent, type SystemPlan } from './incident-schema.ts';
 import type { IncidentMode, Tampering } from '../../../contract/incident-view.ts';
 import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
-import type { OutageCorrection } from '../../../contract/outage-correction.ts';
+import type { OutageCorrection } from '../../../contract/start-correction.ts';
 import type { Operator } from '../../../contract/run/operator.ts';
 import type { ClosingAnswers } from '../../../contract/closing.ts';
 import type { FailedTests } from '../../../contract/failed-backup.ts';

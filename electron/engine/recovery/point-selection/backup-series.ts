@@ -6,7 +6,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { BackupHistory } from '../../../contract/system-view.ts';
 import { checkIdOfBackup } from '../../../contract/system.ts';
 import { defaultsOf, fillValues } from '../../runbooks/system-file/health-check-address.ts';
-import type { RestoreTestMark } from './proof-marks.ts';
+import type { RestoreTestMark } from './test-results.ts';
 import { concernsSystem } from '../../backups/core/restore-scope.ts';
 
 export interface SystemBackup extends Omit<BackupHistory, 'nights' | 'proven_copy_at' | 'has_wal_archive'> {

@@ -2,9 +2,9 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { BackupToProve } from '../../../contract/check.ts';
-import type { CopySlot, RestorePointTestStatus, OfferedRestorePoint } from '../../../contract/copies.ts';
+import type { CopySlot, RestorePointTestStatus, OfferedRestorePoint } from '../../../contract/restore-points.ts';
 import { describeError, nullIfRefused } from '../../../contract/errors.ts';
-import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { pathInScope } from '../run/state/plan.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -16,8 +16,15 @@ import { withoutEmptyLimits } from '../../runbooks/format/empty-limits.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
 import { fillTemplate, valuesFilledInto, variablesIn } from '../../base/shell/template.ts';
-import { type CopyUse, listCopyUses, type RunToRestore } from './copy-uses.ts';
-import { indexMarks, isFaulty, matchesRestorePoint, isProof, type RestoreTestMark, timeOfMark } from './proof-marks.ts';
+import { type CopyUse, listCopyUses, type RunToRestore } from './restore-point-uses.ts';
+import {
+  indexMarks,
+  isFaulty,
+  matchesRestorePoint,
+  isProof,
+  type RestoreTestMark,
+  timeOfMark,
+} from './test-results.ts';
 import { hasWalArchive, RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import { describeCoverage, describeUncovered } from '../../databases/postgres/replay/covered-ranges.ts';
 import { latestTimeOf, selectForTime, type TimeLimit } from '../../detection/recognise/select-for-time.ts';

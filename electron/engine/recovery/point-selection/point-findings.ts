@@ -12,7 +12,7 @@ import { readFullEvidence } from '../../checks/readiness/full-evidence.ts';
 import { applyAcceptances, readAcceptances } from '../../findings/acceptances.ts';
 import { createFinding, type FindingDraft } from '../../findings/create-finding.ts';
 import { findingsOfComparison } from '../../findings/of-comparison.ts';
-import { isFaulty, madeAtOfMark, type RestoreTestMark, toMark } from './proof-marks.ts';
+import { isFaulty, madeAtOfMark, type RestoreTestMark, toMark } from './test-results.ts';
 
 /** The mark only identifies the restore point. */
 export interface ComparedPoint {

@@ -3,7 +3,7 @@ import { findAlarm, howToAccept } from '../../../contract/comparison.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
 import { nameOfCopy } from '../../comparison/previous/identify-backup.ts';
-import { isProof, type RestoreTestMark, SAME_TIME_MS, timeOfMark } from './proof-marks.ts';
+import { isProof, type RestoreTestMark, SAME_TIME_MS, timeOfMark } from './test-results.ts';
 
 export type Episode = Omit<Suspicion, 'system' | 'backup'>;
 

@@ -3,7 +3,7 @@
  * load.
  */
 import { EngineError } from '../../../contract/errors.ts';
-import type { BundleVerification } from '../../../contract/record.ts';
+import type { BundleVerification } from '../../../contract/audit-log.ts';
 import { parseEntry } from '../../audit-log/journal/event.ts';
 import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 import { BundleFiles, DEFAULT_LIMITS } from '../../audit-log/verify/bundle-files.ts';

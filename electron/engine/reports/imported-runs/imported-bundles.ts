@@ -6,7 +6,7 @@ import { closeSync, copyFileSync, existsSync, fsyncSync, openSync, rmSync } from
 import { join } from 'node:path';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
-import type { ImportedRun, Person } from '../../../contract/record.ts';
+import type { ImportedRun, Person } from '../../../contract/audit-log.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { toRunSummary } from '../../recovery/run/state/run-document.ts';
 import type { Clock } from '../../base/platform/clock.ts';

@@ -15,8 +15,8 @@ import {
   madeAtOfMark,
   type RestoreTestMark,
   SAME_TIME_MS,
-} from '../../recovery/point-selection/proof-marks.ts';
-import { isRestoreOf } from '../../../contract/copies.ts';
+} from '../../recovery/point-selection/test-results.ts';
+import { isRestoreOf } from '../../../contract/restore-points.ts';
 
 type Backup = Report['data']['backups'][number];
 

@@ -2,7 +2,7 @@
 import { describeOperator } from '../../../contract/run/operator.ts';
 import type { Report, ReportLine, ReportStep } from '../../../contract/report.ts';
 import type { RunView, StepView } from '../../../contract/run.ts';
-import { isLineStep, linesOfRun, type LineStatus } from '../../../contract/run/lines.ts';
+import { isLineStep, linesOfRun, type LineStatus } from '../../../contract/run/stages.ts';
 import { formatUtcTime } from '../../../contract/wording.ts';
 import { clockSetBackMs } from '../../../contract/run/clock-reading.ts';
 import type { CheckedApproval } from './build-approvals.ts';

@@ -1,6 +1,6 @@
 /** Builds the handovers in section 4: their times, their notes and whether both signatures are valid. */
 import type { Report } from '../../../contract/report.ts';
-import type { Person } from '../../../contract/record.ts';
+import type { Person } from '../../../contract/audit-log.ts';
 import { HandoverNotes } from '../../../contract/run/events.ts';
 import { verifyHandover } from '../../audit-log/people/people.ts';
 import type { RunFacts } from './run-facts.ts';

@@ -1,5 +1,5 @@
 /** Builds section 4: the participants, their roles and when they were present. */
-import type { Person } from '../../../contract/record.ts';
+import type { Person } from '../../../contract/audit-log.ts';
 import type { ReportPerson } from '../../../contract/report.ts';
 import type { ReportRole, ReportFacts } from '../../../contract/report-facts.ts';
 import type { RunView } from '../../../contract/run.ts';

@@ -6,7 +6,7 @@ import type { ActionItem, RecordedHotWash } from '../../../contract/after-action
 import type { IncidentFacts } from '../../../contract/incident-summary.ts';
 import { NOT_ISOLATED } from '../../../contract/isolation.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
-import type { Person } from '../../../contract/record.ts';
+import type { Person } from '../../../contract/audit-log.ts';
 import type { EscrowedKey, Report, ReportStep } from '../../../contract/report.ts';
 import { ReportActionItem } from '../../../contract/report-facts.ts';
 import type { RunView } from '../../../contract/run.ts';
@@ -15,7 +15,7 @@ import { addPeriod, optionalSeconds } from '../../../contract/scalars.ts';
 import { formatUtcTime } from '../../../contract/wording.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { JournalEvent } from '../../audit-log/journal/journal.ts';
-import type { RestoreTestMark } from '../../recovery/point-selection/proof-marks.ts';
+import type { RestoreTestMark } from '../../recovery/point-selection/test-results.ts';
 import { backupRows, foundBackups, buildReconciliation, isAmong } from './build-data.ts';
 import { programBaseName, buildExecution, buildLines, listNotExecuted, type PlannedTimes } from './build-execution.ts';
 import { buildIntegrity, type RecordFacts } from './build-integrity.ts';

@@ -12,7 +12,7 @@ import { afterActionPages } from './after-action/pages.ts';
 import { hasRunbook, afterActionTitle, isTabletopReport } from './after-action/tabletop-report.ts';
 import { firstPage } from './first-page.ts';
 import { incidentPage } from './incident-page.ts';
-import { outageParts } from './outage-parts.ts';
+import { outageParts } from './incident-annex.ts';
 import { reportParts } from './parts.ts';
 import { signerTitle } from './trust-parts.ts';
 

@@ -9,7 +9,7 @@ import {
   type IncidentPage,
   type OutageFigure,
   type OutageRow,
-} from '../../../contract/outage-words.ts';
+} from '../../../contract/incident-page.ts';
 import type { ReportSignature } from '../../../contract/report-signature.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { type ReportCell, statusMark, type StatusMark } from '../../base/document/block.ts';

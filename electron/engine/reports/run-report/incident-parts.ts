@@ -1,7 +1,7 @@
 /** Builds the annex sections about the incident as a whole. They have everything that page one shortens. */
 import { listIncidentWarnings } from '../../../contract/incident-outcome.ts';
-import { listOpenItems } from '../../../contract/outage-open-items.ts';
-import { listKeyEvents } from '../../../contract/outage-timeline.ts';
+import { listOpenItems } from '../../../contract/incident-open-items.ts';
+import { listKeyEvents } from '../../../contract/incident-timeline.ts';
 import type { IncidentFacts, IncidentSummary } from '../../../contract/incident-summary.ts';
 import { listCaveats, ROTATION_TEXTS, SECRET_KINDS, type SecretRotation } from '../../../contract/secret-rotation.ts';
 import { systemName } from '../../../contract/wording.ts';

@@ -21,7 +21,7 @@ import { takenOverPart } from './taken-over-part.ts';
 import { approvalPart, integrityPart } from './trust-parts.ts';
 import { people } from './people-part.ts';
 import { results } from './results-part.ts';
-import { outageCorrectionRows } from '../../../contract/outage-correction.ts';
+import { outageCorrectionRows } from '../../../contract/start-correction.ts';
 import { rebuildParts } from './rebuild-part.ts';
 import { healthParts } from './health-part.ts';
 import { comparisonParts } from './comparison-part.ts';

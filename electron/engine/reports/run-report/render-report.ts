@@ -7,7 +7,7 @@ import { escapeMarkdown, partMarkdown } from '../../base/document/markdown.ts';
 import { reportParts, REPORT_TYPE_TITLES } from './parts.ts';
 import { verdictText } from '../../base/document/sheet.ts';
 import { headlineOf } from './headline.ts';
-import { outageParts } from './outage-parts.ts';
+import { outageParts } from './incident-annex.ts';
 import { incidentMarkdown } from './incident-page.ts';
 import { afterActionMarkdown } from './after-action/parts.ts';
 import { isTabletopReport } from './after-action/tabletop-report.ts';

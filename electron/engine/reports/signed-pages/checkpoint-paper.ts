@@ -1,5 +1,5 @@
 /** A page for one audit log checkpoint. Its words and QR code are in the footer, as on every exported page. */
-import type { Checkpoint } from '../../../contract/record.ts';
+import type { Checkpoint } from '../../../contract/audit-log.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { pairs } from '../../base/document/block.ts';
 import type { Paper } from '../../base/document/paper.ts';

@@ -1,6 +1,6 @@
 /** Populates a backup's inventory while its content is available. */
-import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { RestoreTestNode } from '../../../contract/restore-test-tree.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
 import { findLayouts, type FoundLayout } from '../../detection/applications/find-layouts.ts';
 import { findDumpTruncation, recogniseDatabase } from '../../detection/applications/recognise-database.ts';

@@ -2,7 +2,7 @@
  * Checks that the parts of a system are consistent with each other, and returns result tree nodes and their effect on
  * the outcome.
  */
-import { type RestoreTestNode, type ProofOutcome, WORST_FIRST } from '../../../contract/proof-tree.ts';
+import { type RestoreTestNode, type ProofOutcome, WORST_FIRST } from '../../../contract/restore-test-tree.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { Application } from '../../applications/application.ts';
 import { APPLICATIONS } from '../../applications/catalogue.ts';

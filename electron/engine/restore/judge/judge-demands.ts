@@ -1,6 +1,6 @@
 /** Evaluates `rows` and `holds`, which specify what a backup must contain at any nesting depth. */
 import type { ProbeOf } from '../../../contract/check.ts';
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import { countOf } from '../../../contract/wording.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { isTable, matchesPath, pathPattern } from '../../backups/names/selection.ts';

@@ -1,13 +1,13 @@
 /** Aggregates the results of a backup's parts into a verdict for the whole backup. */
 import { posix } from 'node:path';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
-import type { RestoreTestNode, ProofOutcome } from '../../../contract/proof-tree.ts';
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { RestoreTestNode, ProofOutcome } from '../../../contract/restore-test-tree.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
 import { capitalize, DAY_MS, iso, toSentence } from '../../../contract/wording.ts';
 import { repositoryOf, FORMATS } from '../../detection/formats/registry.ts';
 import { isUnusable } from '../../backups/core/fault.ts';
-import { STALE_DAYS } from '../../../contract/tried-copies.ts';
+import { STALE_DAYS } from '../../../contract/tried-backups.ts';
 import { excuseEmptyDump } from '../../backups/contents/system-dumps.ts';
 import { isTransientTable } from '../../backups/names/transient-data.ts';
 import type { Content } from '../../backups/contents/content.ts';

@@ -1,5 +1,5 @@
-import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import type { RestoreTestNode } from '../../../contract/restore-test-tree.ts';
+import type { BackupProof } from '../../../contract/restore-test.ts';
 import type { CheckVerdict } from '../../backups/core/outcome.ts';
 
 /** The verdict for a backup, with the counts for the backup and its parts. */

@@ -1,13 +1,13 @@
 /** Finds the backups at a location for key verification. Nothing is decrypted here. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import type { BackupInSet } from '../../../contract/escrow-register.ts';
+import type { BackupInSet } from '../../../contract/key-register.ts';
 import type { BackupPlace } from '../../keys/register/backup-access.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { findAtAnyDepth, type FoundRestorePoint } from '../../detection/restore-points/find-restore-points.ts';
 import { type RestorePointSeries, groupSeries } from '../../detection/restore-points/group-series.ts';
-import { warnOfMissingCopies } from '../../detection/restore-points/missing-copies.ts';
+import { warnOfMissingCopies } from '../../detection/restore-points/missing-backups.ts';
 import { isUnfinishedOf } from '../../detection/restore-points/passed-over.ts';
 import type { RepositoryFormat } from '../../backups/formats/format.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';

@@ -1,15 +1,15 @@
 /** Tests whether a key decrypts the backups at a location. Nothing is restored, and these functions never throw. */
-import type { BackupsInSet } from '../../../contract/escrow-register.ts';
+import type { BackupsInSet } from '../../../contract/key-register.ts';
 import { sampleUndecided, verdictCodeOf } from '../../keys/verify/judge-plain.ts';
 import type { BackupPlace, CopyPosition, TriedRestorePoint } from '../../keys/register/backup-access.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { BackupLocation } from '../../backups/sources/location.ts';
-import { normalizeAddress, withPlace } from '../../detection/restore-points/with-place.ts';
+import { normalizeAddress, withPlace } from '../../detection/restore-points/with-location.ts';
 import { findBackups, type FoundBackup, type FoundBackups, viewBackup } from './find-backups.ts';
 import { tryKeyOnFile } from './try-file.ts';
 import { type CopyVerdict, tryKeyOnRepository } from './try-repository.ts';
 import { describeObstacle } from './try-spellings.ts';
-import { locationOf } from '../../../contract/prove.ts';
+import { locationOf } from '../../../contract/restore-test.ts';
 
 export interface KeyTrial {
   positions: readonly CopyPosition[];

@@ -1,5 +1,5 @@
 /** Counts the tables, collections or folders in a restored backup. Reports counts and dates only, never data. */
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import { type Content, summarizeTables } from '../../backups/contents/content.ts';
 import { toDisplayName } from '../../backups/contents/count-tables.ts';
 import { findRoots } from '../../backups/contents/find-roots.ts';

@@ -5,7 +5,7 @@
 import { collectGarbage } from '../../base/platform/free-buffers.ts';
 import { type AppliedRules, applyRules } from './apply-rules.ts';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { Tally } from '../../comparison/previous/tally.ts';
 import { SQLITE_TABLES } from '../../databases/sqlite/file/dialect.ts';
 import { toDisplayName, type RestoredQuery } from '../../backups/contents/count-tables.ts';
@@ -24,7 +24,7 @@ import { judgeNode } from '../judge/judge-node.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
 import { findGapsInFiles } from '../../detection/parts/gaps-in-files.ts';
 import { checkMainFiles } from '../../detection/parts/main-files.ts';
-import { readCopy } from '../read/read-copy.ts';
+import { readCopy } from '../read/read-backup.ts';
 import { InventoryTaker } from '../consistency/inventory-taker.ts';
 import type { Inventory } from '../consistency/inventory.ts';
 import type { BackupNode, NodeContent, PartNode, QueryAnswer, QueryResult } from '../read/node.ts';

@@ -12,7 +12,7 @@ import { judgeMainFiles } from '../judge/judge-main-files.ts';
 import { predictPart } from '../../backups/names/part-names.ts';
 import type { BackupContext, OpenedContent } from '../../backups/core/context.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
-import { readCopy, type ReadRequest } from '../read/read-copy.ts';
+import { readCopy, type ReadRequest } from '../read/read-backup.ts';
 import type { BackupNode } from '../read/node.ts';
 import { RANSOMWARE } from '../../../contract/comparison.ts';
 import { measureFiles } from '../../comparison/previous/measure-files.ts';

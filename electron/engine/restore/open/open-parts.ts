@@ -2,7 +2,11 @@
 import type { FoundLayout } from '../../detection/applications/find-layouts.ts';
 import { toDisplayName } from '../../backups/contents/count-tables.ts';
 import { checkUnopened } from '../../detection/restore-points/check-unopened.ts';
-import { type IdentifiedCopy, identifyCopy, resultOfUnopened } from '../../detection/restore-points/identify-copy.ts';
+import {
+  type IdentifiedCopy,
+  identifyCopy,
+  resultOfUnopened,
+} from '../../detection/restore-points/identify-restore-point.ts';
 import { THIS_LAPTOP } from '../../detection/restore-points/this-laptop.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { backupFailed, describeFault, faultCorrupt } from '../../backups/core/fault.ts';

@@ -8,7 +8,7 @@ import type { RestoredFiles } from '../../backups/core/restored-files.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
 import { readListings } from '../../backups/formats/tar/read-listings.ts';
 import { filesOfParts, type FoundPart, possibleOwners } from '../../detection/parts/find-parts.ts';
-import { type IdentifiedCopy, identifyCopy } from '../../detection/restore-points/identify-copy.ts';
+import { type IdentifiedCopy, identifyCopy } from '../../detection/restore-points/identify-restore-point.ts';
 import { THIS_LAPTOP } from '../../detection/restore-points/this-laptop.ts';
 
 /** Each may take its own pass over the enclosing archive. */

@@ -2,7 +2,7 @@
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
-import type { BackupSource } from '../../../contract/prove.ts';
+import type { BackupSource } from '../../../contract/restore-test.ts';
 import type { ServerAddress } from '../../backups/contents/server-client.ts';
 import type { SqlDialect } from '../../backups/contents/sql-dialects.ts';
 import type { OwnedDump } from '../../backups/formats/dump-pass.ts';

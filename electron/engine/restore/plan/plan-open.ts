@@ -3,7 +3,7 @@
  * level.
  */
 import { posix } from 'node:path';
-import type { BackupSource } from '../../../contract/prove.ts';
+import type { BackupSource } from '../../../contract/restore-test.ts';
 import { joinSplitFiles } from '../../detection/restore-points/split-file.ts';
 import { FORMATS, repositoryOf } from '../../detection/formats/registry.ts';
 import { fetchCommands } from '../../backups/commands/fetch-commands.ts';

@@ -13,7 +13,7 @@ import { decryptStream } from '../../backups/layers/open-seal.ts';
 import { chainName, levelInName } from '../../backups/names/chain-names.ts';
 import type { FoundRestorePoint } from '../../detection/restore-points/find-restore-points.ts';
 import { type FileSums, prepareFileSums } from './file-sums.ts';
-import type { CopyLocation } from './taken-copy.ts';
+import type { CopyLocation } from './taken-backup.ts';
 import { type Decrypt, VerifiedStream } from './verified-stream.ts';
 
 /** A chain can have hundreds of links. */

@@ -6,7 +6,7 @@ import { InconclusiveError } from '../../backups/core/outcome.ts';
 import type { EarlierBackup } from '../../backups/formats/chain.ts';
 import { chainName } from '../../backups/names/chain-names.ts';
 import type { FoundRestorePoint } from '../../detection/restore-points/find-restore-points.ts';
-import type { CopyLocation } from './taken-copy.ts';
+import type { CopyLocation } from './taken-backup.ts';
 
 export class EarlierFolder implements EarlierBackup {
   readonly at: string;

@@ -3,7 +3,7 @@
  */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { BackupProof, CountedTable } from '../../../contract/prove.ts';
+import type { BackupProof, CountedTable } from '../../../contract/restore-test.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import type { Caveats } from '../../backups/core/caveats.ts';

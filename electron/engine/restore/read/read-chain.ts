@@ -15,7 +15,7 @@ import type { BackupReader } from '../../backups/formats/format.ts';
 import { chainName, levelInName, mayBeInChain } from '../../backups/names/chain-names.ts';
 import { escapePattern, isDated } from '../../backups/names/series.ts';
 import { DEEPEST } from '../../backups/sources/location.ts';
-import type { CopyLocation } from './taken-copy.ts';
+import type { CopyLocation } from './taken-backup.ts';
 import type { BackupInput } from '../../backups/core/backup-input.ts';
 import { EarlierFile } from './earlier-file.ts';
 import { EarlierFolder } from './earlier-folder.ts';

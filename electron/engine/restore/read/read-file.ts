@@ -22,7 +22,7 @@ import { shouldStream, useStreamed, withStreamedFiles } from '../../backups/stre
 import { judgeFolderSums } from './folder-sums.ts';
 import { lfsStoreBeside, withChain } from './read-chain.ts';
 import { recordDatabaseRoom } from './record-database-room.ts';
-import type { CopyLocation, FetchedFolder, TakenCopy } from './taken-copy.ts';
+import type { CopyLocation, FetchedFolder, TakenCopy } from './taken-backup.ts';
 import { findSharedCount, isLoadDeferred, readShared, shareCount, withSharedDump } from './read-shared.ts';
 import { type BackupInput, folderOfInput, pathOfInput } from '../../backups/core/backup-input.ts';
 import type { StoredFile } from '../../backups/sources/stored-file.ts';

@@ -12,15 +12,15 @@ import { companionNames } from '../../detection/restore-points/companion-files.t
 import { findRestorePoints, type FoundRestorePoint } from '../../detection/restore-points/find-restore-points.ts';
 import { backupFailed } from '../../backups/core/fault.ts';
 import type { FileFormat, Marks } from '../../backups/formats/format.ts';
-import { readLatest } from './read-newest.ts';
-import { joinPieces, type TakenCopy } from './taken-copy.ts';
+import { readLatest } from './read-latest.ts';
+import { joinPieces, type TakenCopy } from './taken-backup.ts';
 import { type S3Address, readS3Address, writeS3Address } from '../../backups/sources/s3/s3-address.ts';
 import { archiveStateNow, describeArchived, findArchived } from '../../backups/sources/s3/s3-archive.ts';
 import { headOfListed, storedObject } from '../../backups/sources/s3/s3-stored-file.ts';
 import { fetchObject } from '../../backups/sources/s3/s3-fetch.ts';
 import { listDeletedObjects } from '../../backups/sources/s3/s3-listing.ts';
 import { listObjectsBelow, mirrorObjects } from '../../backups/sources/s3/s3-mirror.ts';
-import { placeInStore } from '../../backups/sources/s3/s3-place.ts';
+import { placeInStore } from '../../backups/sources/s3/s3-location.ts';
 import type { S3Store } from '../../backups/sources/s3/s3-store.ts';
 import { withS3 } from '../../backups/sources/s3/with-s3.ts';
 import { emptyBackupFacts } from '../../backups/core/spec.ts';

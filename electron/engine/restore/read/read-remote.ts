@@ -6,9 +6,9 @@ import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-fo
 import { findRestorePoints, type FoundRestorePoint } from '../../detection/restore-points/find-restore-points.ts';
 import { backupFailed } from '../../backups/core/fault.ts';
 import type { Format } from '../../backups/formats/format.ts';
-import { readLatest } from './read-newest.ts';
+import { readLatest } from './read-latest.ts';
 import { withFreeSpace } from '../../backups/core/with-free-space.ts';
-import { joinPieces, type TakenCopy, type TakenFile, type TakenFolder } from './taken-copy.ts';
+import { joinPieces, type TakenCopy, type TakenFile, type TakenFolder } from './taken-backup.ts';
 import { openRemote } from '../../backups/sources/remote/open-remote.ts';
 import { isRemoteAddress } from '../../backups/sources/remote/remote-address.ts';
 import type { RemoteFiles } from '../../backups/sources/stored-folder.ts';

@@ -6,7 +6,7 @@ import { digestSecret, type KeptRead, type SharedReads } from '../../backups/cor
 import { BACKUP_SECRET, isListed } from '../../backups/core/spec.ts';
 import { FORMATS, isFileRepository } from '../../detection/formats/registry.ts';
 import { type Read, SuspendedRead } from './suspended-read.ts';
-import type { CopyLocation } from './taken-copy.ts';
+import type { CopyLocation } from './taken-backup.ts';
 import { hasRoom } from '../../backups/core/with-free-space.ts';
 import type { StoredFile } from '../../backups/sources/stored-file.ts';
 import type { CountedDump } from './read-dump.ts';

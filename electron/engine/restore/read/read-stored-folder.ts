@@ -8,7 +8,7 @@ import type { FolderMember, StoredFolder } from '../../backups/sources/stored-fo
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 import { RestoreFailed } from '../../backups/core/restored.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';
-import type { FetchedFolder } from './taken-copy.ts';
+import type { FetchedFolder } from './taken-backup.ts';
 
 const BATCH_BYTES = 32 * 1024 * 1024;
 const BATCH_FILES = 4096;

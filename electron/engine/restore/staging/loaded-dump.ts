@@ -1,5 +1,5 @@
 /** Gives read-only access to a dump that the target has loaded, as a temporary server does in a restore test. */
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { Content } from '../../backups/contents/content.ts';
 import type { RestoredQuery } from '../../backups/contents/count-tables.ts';
 import type { DataReceiver } from '../../backups/core/data-receiver.ts';

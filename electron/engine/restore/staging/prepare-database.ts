@@ -14,7 +14,7 @@ import { hashWithProgress } from '../../backups/core/hash-with-progress.ts';
 import { type OwnedDump, WITHOUT_OWNERS } from '../../backups/formats/dump-pass.ts';
 import { writeSelectedOplog } from '../../databases/mongodb/dump/oplog.ts';
 import { createdEntry, roleScript } from '../../databases/postgres/dump/role-script.ts';
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { ServerClient } from '../../backups/contents/server-client.ts';
 import type { PreparedInput } from './prepared-input.ts';
 import type { DumpDelivery, Staged, StagedDatabase } from './staged.ts';

@@ -1,7 +1,7 @@
 /** Streams a dump into its target, without a temporary server or a copy on this laptop. */
 import { buffer } from 'node:stream/consumers';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import { engineOfFormat } from '../../databases/registry.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { DataReceiver } from '../../backups/core/data-receiver.ts';

@@ -1,7 +1,7 @@
 /** Stages what cannot be streamed, such as one table or a physical backup, as a file for the target's client. */
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { CountedTable } from '../../../contract/prove.ts';
+import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { Content } from '../../backups/contents/content.ts';
 import { toDisplayName } from '../../backups/contents/count-tables.ts';
 import { listSome } from '../../backups/contents/list-some.ts';

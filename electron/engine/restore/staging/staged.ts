@@ -1,6 +1,6 @@
 /** Types for a restore request, and for the data that is staged before the target is modified. */
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { CountedTable, DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
+import type { CountedTable, DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { ENGINES } from '../../databases/registry.ts';
 import type { Content } from '../../backups/contents/content.ts';
 import type { DumpToLoad, OpenedContent } from '../../backups/core/context.ts';

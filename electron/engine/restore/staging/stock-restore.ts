@@ -4,8 +4,8 @@
  */
 import { posix } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { NewKeyKind } from '../../../contract/escrow-sheets.ts';
-import { type BackupSource, type RecognisedBackup, locationOf } from '../../../contract/prove.ts';
+import type { NewKeyKind } from '../../../contract/share-sheets.ts';
+import { type BackupSource, type RecognisedBackup, locationOf } from '../../../contract/restore-test.ts';
 import { KEY_FILE, type RestoreInstructions } from '../../keys/sheet/sheet-content.ts';
 import { ENGINES, repositoryOf } from '../../detection/formats/registry.ts';
 import { fetchCommands } from '../../backups/commands/fetch-commands.ts';

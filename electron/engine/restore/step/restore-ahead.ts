@@ -2,7 +2,7 @@
  * Lists a repository before its restore steps, and lets the target start on their folders. The steps find the listing in
  * memory and the files in the work folder. They judge both, so nothing here says anything about the backup.
  */
-import type { DatedRestorePoint } from '../../../contract/prove.ts';
+import type { DatedRestorePoint } from '../../../contract/restore-test.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { DataReceiver } from '../../backups/core/data-receiver.ts';

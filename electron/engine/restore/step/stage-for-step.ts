@@ -3,7 +3,7 @@
  * not modified.
  */
 import { EngineError } from '../../../contract/errors.ts';
-import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
 import { endOfRanges } from '../../databases/postgres/replay/covered-ranges.ts';
@@ -19,7 +19,7 @@ import {
   sourcesOf,
 } from '../../detection/recognise/recognise-named.ts';
 import type { PreparedInput } from '../staging/prepared-input.ts';
-import { stageCopy } from './stage-copy.ts';
+import { stageCopy } from './stage-restore-point.ts';
 import type { StepRestore } from './step-restore.ts';
 import { unknown, type CheckVerdict } from '../../backups/core/outcome.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';

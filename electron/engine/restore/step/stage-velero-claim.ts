@@ -1,7 +1,7 @@
 /** Verifies that a Velero backup is intact and has data for a claim, and stages what the restore must know about it. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DatedRestorePoint } from '../../../contract/prove.ts';
+import type { DatedRestorePoint } from '../../../contract/restore-test.ts';
 import {
   STAGED_VELERO_CLAIM,
   type StagedVeleroClaim,

@@ -1,5 +1,5 @@
 /** What one `restore` step asks for besides its `StageRequest`: where the data goes, and who may object on the way. */
-import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import type { NamespaceIds } from '../../../contract/snapshot.ts';
 import type { DataReceiver } from '../../backups/core/data-receiver.ts';
 import type { CheckVerdict } from '../../backups/core/outcome.ts';

@@ -1,7 +1,7 @@
 /** Counts the restore point before a tested one, for a laptop that has no earlier result to compare it with. */
 import { isVerified } from '../../../contract/nightly.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
-import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import type { Tally } from '../../comparison/previous/tally.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';

@@ -1,6 +1,6 @@
 /** Runs a check on a backup whose format is detected from its content, as `prove` does. */
 import { isVerified } from '../../../contract/nightly.ts';
-import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { toDisplayName } from '../../backups/contents/count-tables.ts';
 import { seriesPattern } from '../../backups/names/series.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';

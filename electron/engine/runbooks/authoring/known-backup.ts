@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import type { RecognisedBackup } from '../../../contract/prove.ts';
+import type { RecognisedBackup } from '../../../contract/restore-test.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 
 export interface KnownBackup {

@@ -16,7 +16,7 @@ import { parseTypedDuration } from '../../../contract/typed-duration.ts';
 import { parseTypedTime, TIME_EXAMPLES } from '../../../contract/typed-time.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import { runWithTimeLimit } from '../../base/assertion/within-limit.ts';
-import { resolveInKit, kitRoot } from '../../base/files/kit-place.ts';
+import { resolveInKit, kitRoot } from '../../base/files/kit-folder.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { orderBackups } from '../../base/files/order-backups.ts';
 import { attempt } from '../../base/platform/attempt.ts';

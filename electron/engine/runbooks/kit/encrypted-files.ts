@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { listFiles, namesInFolder, tryReadText } from '../../base/files/file-access.ts';
-import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
+import { activeKitName, kitRoot } from '../../base/files/kit-folder.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { KIT_PATHS, LAYERS, plainDataPath, plainLayerPath } from './kit-layout.ts';
 

@@ -41,7 +41,7 @@ import {
   type KitManifest,
   type SignedKit,
 } from './kit-manifest.ts';
-import { kitRoot, kitsFolder, leftoverKits, activateKit, newKitName, removeKit } from '../../base/files/kit-place.ts';
+import { kitRoot, kitsFolder, leftoverKits, activateKit, newKitName, removeKit } from '../../base/files/kit-folder.ts';
 import { KIT_PATHS, plainDataPath, plainLayerPath, staysOnDrive } from './kit-layout.ts';
 
 /** Disk space kept free for the journal. */

@@ -8,7 +8,7 @@ import { listFilesBelow, readRegularFile, type RunbookSignatures } from '../form
 import type { KitImport, KitState } from './kit-state.ts';
 import { openKitManifest, readKitManifestNote, refuseKit, type SignedKit } from './kit-manifest.ts';
 import { plainDataPath, staysOnDrive } from './kit-layout.ts';
-import { kitRoot, activeKitName } from '../../base/files/kit-place.ts';
+import { kitRoot, activeKitName } from '../../base/files/kit-folder.ts';
 
 const RUNBOOKS = 'runbooks';
 

@@ -1,7 +1,7 @@
 /** The paths in a kit that `kit pack` writes. They are relative to the kit folder and use `/`. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { parseRepositoryAddress } from '../../../contract/repository-address.ts';
 
 export const KIT_PATHS = {

@@ -24,7 +24,7 @@ import {
   type KitManifest,
 } from './kit-manifest.ts';
 import { signKit, type SignKitRequest } from './sign-kit.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { compareKits, findRemovedFiles, findMissingItems, type MissingItemSources } from './missing-items.ts';
 import { withoutHiddenExamples } from '../format/examples.ts';
 import { highestKitNumber, KIT_PACKING, readLastPacked } from './kit-events.ts';

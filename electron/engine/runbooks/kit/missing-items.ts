@@ -12,7 +12,7 @@ import { DEMO_ID } from '../../../contract/demo.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { resolveParams } from '../format/params.ts';
 import { fillTemplate } from '../../base/shell/template.ts';
-import { toRunbookPath, findContactsFile, resolveInKit, pathExists, kitRoot } from '../../base/files/kit-place.ts';
+import { toRunbookPath, findContactsFile, resolveInKit, pathExists, kitRoot } from '../../base/files/kit-folder.ts';
 import { withoutQuotingMarks } from '../../../contract/quoting.ts';
 import { neededPrograms } from '../format/needed-programs.ts';
 import { findMoved } from '../../base/files/find-moved.ts';

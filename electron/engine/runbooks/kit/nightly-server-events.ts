@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { NightlyServerStatus } from '../../../contract/nightly-server.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { readKitContents } from './kit-contents.ts';
 
 export const SERVER_CREATED = 'nightly-server.created';

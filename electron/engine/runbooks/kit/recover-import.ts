@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
 import type { Journal, NewEvent } from '../../audit-log/journal/journal.ts';
 import { KIT_IMPORT_FAILED, KIT_IMPORTED, readKitState } from './kit-state.ts';
-import { kitsFolder, leftoverKits, activeKitName, activateKit, removeKit } from '../../base/files/kit-place.ts';
+import { kitsFolder, leftoverKits, activeKitName, activateKit, removeKit } from '../../base/files/kit-folder.ts';
 
 /**
  * The caller must hold the data folder lock. The symlink is the commit point, and is only created once the whole kit is

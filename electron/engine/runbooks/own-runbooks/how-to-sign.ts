@@ -1,7 +1,7 @@
 /** Names the command that makes a runbook trusted, which depends on how it came to this laptop. */
 import { dirname, join, sep } from 'node:path';
 import { shellWord } from '../../../contract/quoting.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { folderOf, readAdditions } from './added-state.ts';
 import { findManifestFolder } from '../format/manifest.ts';

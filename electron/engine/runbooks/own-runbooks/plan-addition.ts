@@ -23,7 +23,7 @@ import {
   type RunbookPlace,
   type Survey,
 } from './survey.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 
 const SHOWN_CHARACTERS = 200;
 

@@ -2,7 +2,7 @@
 import { CheckBlock, type PartRestore, type ProbeOf } from '../../../contract/check.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import { type Backup, checkIdOfBackup, type SystemFile } from '../../../contract/system.ts';
-import { locationOf } from '../../../contract/prove.ts';
+import { locationOf } from '../../../contract/restore-test.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { withStoredData } from './stored-data.ts';
 

@@ -1,6 +1,6 @@
 /** A check consists of several statements, and the worst one decides its outcome. */
 import { z } from 'zod';
-import { WORST_FIRST } from '../../../contract/proof-tree.ts';
+import { WORST_FIRST } from '../../../contract/restore-test-tree.ts';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { NO_DATA_FOUND } from '../../../contract/prerequisites.ts';
 import type { Observation } from '../../../contract/findings.ts';

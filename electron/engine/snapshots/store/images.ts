@@ -7,7 +7,7 @@ import { type Snapshot, type SnapshotImage, type StoredImage, hasLayers } from '
 import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { readChunks } from '../../base/files/file-access.ts';
 import { hashFile } from '../../base/files/hash-file.ts';
-import { kitRoot } from '../../base/files/kit-place.ts';
+import { kitRoot } from '../../base/files/kit-folder.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { isKitDecrypted } from '../../runbooks/kit/encrypted-files.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';

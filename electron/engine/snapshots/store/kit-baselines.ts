@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { writeFileDurably } from '../../base/files/durable-file.ts';
 import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
-import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
+import { activeKitName, kitRoot } from '../../base/files/kit-folder.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { type Baseline, BASELINE_LIMITS, decodeBaseline } from '../../comparison/baseline.ts';
 import { baselinesFolder, listBaselines } from '../../comparison/catalog.ts';

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { createPrivateFolder, syncFolder, toDiskError, writeFileDurably } from '../../base/files/durable-file.ts';
 import { readChunks, tryReadText } from '../../base/files/file-access.ts';
-import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
+import { activeKitName, kitRoot } from '../../base/files/kit-folder.ts';
 import { attempt, errorCode } from '../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import {

@@ -13,7 +13,7 @@ import { useCall, useQuery } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { Systems } from '../home/Systems.tsx';
 import { AddCredentialDialog } from '../laptop/AddCredentialDialog.tsx';
-import { NightlyNotice } from '../prove/NightlyNotice.tsx';
+import { NightlyNotice } from '../restore-test/NightlyNotice.tsx';
 import { ADDED, ROWS } from './texts.ts';
 import { SandboxButton } from '../system/settings/SandboxDialog.tsx';
 import { isOpen, mergeFindings } from '../../../../electron/contract/findings.ts';

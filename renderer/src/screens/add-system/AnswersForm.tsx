@@ -2,7 +2,7 @@
 import type { ProposedRow } from '../../../../electron/contract/add-server.ts';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
-import type { RestoreTestView } from '../../../../electron/contract/prove-methods.ts';
+import type { RestoreTestView } from '../../../../electron/contract/restore-test-methods.ts';
 import {
   mayNeedSudo,
   proposeAnswers,
@@ -22,8 +22,8 @@ import { PathField } from '../../components/PathField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { type Answers, hasProblem, HostFields, type PartDraft, PartFields, ServiceFields } from './AnswerFields.tsx';
 import { ADD_SYSTEM, ANSWERS, DATA, SETTINGS, SOURCE } from './texts.ts';
-import { useReopening } from '../prove/use-reopening.tsx';
-import { useChecks } from '../prove/ProposedChecks.tsx';
+import { useReopening } from '../restore-test/use-reopening.tsx';
+import { useChecks } from '../restore-test/ProposedChecks.tsx';
 import { Confirmation } from './Confirmation.tsx';
 import { NightlyCard } from './NightlyCard.tsx';
 import { RowsCard } from './RowsCard.tsx';

@@ -1,9 +1,9 @@
 /** The location of backups. An S3 URL also needs the settings of its object store. */
 import type { ComponentProps, ReactNode } from 'react';
-import type { BackupSource } from '../../../../electron/contract/prove.ts';
+import type { BackupSource } from '../../../../electron/contract/restore-test.ts';
 import { emptyToNull, useForm } from '../../components/FormDialog.tsx';
 import { PathField } from '../../components/PathField.tsx';
-import { isInStore, StoreFields } from '../prove/AccessCard.tsx';
+import { isInStore, StoreFields } from '../restore-test/AccessCard.tsx';
 import { DATA } from './texts.ts';
 
 export function useBackupLocation() {

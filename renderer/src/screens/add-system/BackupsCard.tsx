@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { lacksBackups, type ServerProposal } from '../../../../electron/contract/add-server.ts';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import type { FoundBackup } from '../../../../electron/contract/add-system.ts';
-import type { BackupSource } from '../../../../electron/contract/prove.ts';
+import type { BackupSource } from '../../../../electron/contract/restore-test.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';

@@ -9,7 +9,7 @@ import {
   providerSnapshotOf,
   withUsedSnapshots,
 } from '../../../../electron/contract/add-system.ts';
-import { roundedDuration } from '../../../../electron/contract/outage-times.ts';
+import { roundedDuration } from '../../../../electron/contract/incident-times.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';

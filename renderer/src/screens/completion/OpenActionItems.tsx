@@ -10,8 +10,8 @@ import { Table } from '../../components/Table.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { systemName } from '../../wording.ts';
-import { NewActionItemDialog } from '../findings/ActionItemDialogs.tsx';
-import { ACTION_ITEMS, formatDueDate } from '../findings/texts.ts';
+import { NewActionItemDialog } from '../action-items/ActionItemDialogs.tsx';
+import { ACTION_ITEMS, formatDueDate } from '../action-items/texts.ts';
 import { HANDOVER } from '../run/rebuild/texts.ts';
 
 /** An earlier attempt may have raised the items of a run's handover. */

@@ -5,7 +5,7 @@ import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { useDroppedOrPastedBackup } from '../prove/DropZone.tsx';
+import { useDroppedOrPastedBackup } from '../restore-test/DropZone.tsx';
 import { describeProgress, mostUrgentWork, type HomeView } from '../../../../electron/contract/home.ts';
 import { describeLongPause } from '../../../../electron/contract/long-pause.ts';
 import { lazyScreen } from '../../app/lazy-screen.ts';

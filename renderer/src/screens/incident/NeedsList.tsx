@@ -1,11 +1,11 @@
 /** Lists the systems that need the operator now, and those that will soon. */
 import { useEffect, useRef } from 'react';
 import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
-import { linesOfRun } from '../../../../electron/contract/run/lines.ts';
+import { linesOfRun } from '../../../../electron/contract/run/stages.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { useNow } from '../../use-now.ts';
 import { formatHourMinute } from '../../wording.ts';
-import { comingStops } from '../run/lines/line-steps.ts';
+import { comingStops } from '../run/stages/stage-steps.ts';
 import { hasFailed, listHeld, listWaiting } from './members.ts';
 import { describeHeld, describeMember, describeNeed, nameAsker, NEEDS } from './texts.ts';
 import type { IncidentRuns } from './use-incident.ts';

@@ -8,7 +8,7 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useNow } from '../../use-now.ts';
 import { systemName } from '../../wording.ts';
-import { useSlowestProgress } from '../run/lines/use-printed-progress.ts';
+import { useSlowestProgress } from '../run/stages/use-printed-progress.ts';
 import { hasFailed, listHeld } from './members.ts';
 import { readMemberRto } from './readings.ts';
 import { describeHeld, describeMember, describeTarget, memberStatusLabel, ROWS } from './texts.ts';

@@ -1,13 +1,13 @@
 /** The state of the kit's key shares and of its drive. */
-import type { KeyVersionView } from '../../../../electron/contract/escrow-register.ts';
+import type { KeyVersionView } from '../../../../electron/contract/key-register.ts';
 import type { KitView } from '../../../../electron/contract/kit-view.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { VerifySheetButton } from '../escrow/sheet/VerifySheetButton.tsx';
-import { useEscrow } from '../escrow/use-escrow.ts';
+import { VerifySheetButton } from '../keys/sheet/VerifySheetButton.tsx';
+import { useEscrow } from '../keys/use-key-register.ts';
 import { judgeDrive } from './describe-kit.ts';
 import { DRIVE, KIT, SHARES } from './texts.ts';
 

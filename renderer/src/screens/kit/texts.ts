@@ -1,5 +1,5 @@
 /** UI strings for the recovery kit screen. */
-import type { QuorumView } from '../../../../electron/contract/escrow-register.ts';
+import type { QuorumView } from '../../../../electron/contract/key-register.ts';
 import type {
   BackupSite,
   KitChange,

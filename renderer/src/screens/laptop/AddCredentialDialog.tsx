@@ -6,7 +6,7 @@ import { NameField, useYourName } from '../../components/NameField.tsx';
 import { SecretField } from '../../components/SecretField.tsx';
 import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
-import { ADD_CREDENTIAL, STORE_LABELS } from '../record/texts.ts';
+import { ADD_CREDENTIAL, STORE_LABELS } from '../audit-log/texts.ts';
 
 const NAMES = ['blackstart-s3/default'];
 

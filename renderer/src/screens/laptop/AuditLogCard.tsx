@@ -1,16 +1,16 @@
 /** Verifies the audit log, and creates and compares its checkpoints. */
 import { useState } from 'react';
 import { isDemoId } from '../../../../electron/contract/demo.ts';
-import type { RecordVerification } from '../../../../electron/contract/record.ts';
+import type { RecordVerification } from '../../../../electron/contract/audit-log.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
-import { CheckpointDialog } from '../record/CheckpointDialog.tsx';
-import { CompareRecordDialog } from '../record/CompareRecordDialog.tsx';
-import '../record/record.css';
-import { RECORD, VERIFICATION } from '../record/texts.ts';
+import { CheckpointDialog } from '../audit-log/CheckpointDialog.tsx';
+import { CompareRecordDialog } from '../audit-log/CompareAuditLogDialog.tsx';
+import '../audit-log/audit-log.css';
+import { RECORD, VERIFICATION } from '../audit-log/texts.ts';
 import { Card } from '../../components/Card.tsx';
 
 function VerificationResult({ result }: { result: RecordVerification }) {

@@ -12,7 +12,7 @@ import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { type Query, useAction, useEngine } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { formatShortDay } from '../../wording.ts';
-import { CREDENTIALS, FILE_STATES, STORED, STORE_LABELS, UNKNOWN } from '../record/texts.ts';
+import { CREDENTIALS, FILE_STATES, STORED, STORE_LABELS, UNKNOWN } from '../audit-log/texts.ts';
 import { AddCredentialDialog } from './AddCredentialDialog.tsx';
 
 export function CredentialsCard({ store: { result: view, error } }: { store: Query<CredentialsView> }) {

@@ -3,7 +3,7 @@
  * steps.
  */
 import { useState } from 'react';
-import type { Person } from '../../../../electron/contract/record.ts';
+import type { Person } from '../../../../electron/contract/audit-log.ts';
 import { PassphraseField, SelectField, usePassphrase } from '../../components/Fields.tsx';
 import { FormDialog } from '../../components/FormDialog.tsx';
 import { FORM } from '../../components/texts.ts';

@@ -1,6 +1,6 @@
 /** Manages the users who can operate and approve runs on this laptop. */
 import { useState } from 'react';
-import type { Person } from '../../../../electron/contract/record.ts';
+import type { Person } from '../../../../electron/contract/audit-log.ts';
 import { Card } from '../../components/Card.tsx';
 import { Button } from '../../components/Buttons.tsx';
 import { ConfirmDialog } from '../../components/ConfirmDialog.tsx';

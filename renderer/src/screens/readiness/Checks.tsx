@@ -1,6 +1,6 @@
 /** Shows a runbook's readiness checks, their results and how long each result is valid. */
 import { useState } from 'react';
-import type { UnavailableDependency } from '../../../../electron/contract/outage.ts';
+import type { UnavailableDependency } from '../../../../electron/contract/service-status.ts';
 import type { CheckResult, ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { Notice, StatusWord, StatusIcon } from '../../components/StatusLabels.tsx';

@@ -7,7 +7,7 @@ import { PassphraseField } from '../../components/Fields.tsx';
 import { NameField } from '../../components/NameField.tsx';
 import { NewPassphraseFields } from '../../components/NewPassphrase.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { SheetQuorum } from '../escrow/sheet/SheetQuorum.tsx';
+import { SheetQuorum } from '../keys/sheet/SheetQuorum.tsx';
 import { TaskCard, useTask } from '../../components/LongTask.tsx';
 import type { StartPreset } from '../start/start-preset.ts';
 import { ImportPreview, ImportResult, OpenResult } from './KitFacts.tsx';

@@ -9,8 +9,8 @@ import {
 import { CheckField } from '../../components/Fields.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useEngine, useQuery } from '../../engine-context.ts';
-import { wipeSheets } from '../escrow/sheet/entered-sheets.ts';
-import type { HeldSheets } from '../escrow/sheet/SheetQuorum.tsx';
+import { wipeSheets } from '../keys/sheet/entered-sheets.ts';
+import type { HeldSheets } from '../keys/sheet/SheetQuorum.tsx';
 import { Fingerprint } from '../kit/Fingerprint.tsx';
 import { DelayedField } from '../start/target/DelayedField.tsx';
 import { Refusal } from './Refusal.tsx';

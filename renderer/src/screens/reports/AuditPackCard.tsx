@@ -1,7 +1,7 @@
 /** Exports the audit pack of a period, and opens the summary of that period. */
 import { useState } from 'react';
 import type { ExportedPack } from '../../../../electron/contract/audit-pack.ts';
-import type { PeriodRequest } from '../../../../electron/contract/year.ts';
+import type { PeriodRequest } from '../../../../electron/contract/annual-summary.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { CopyButton } from '../../components/CopyButton.tsx';

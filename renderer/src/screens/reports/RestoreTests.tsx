@@ -3,7 +3,7 @@ import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
-import { formatMoment, proofStatus } from '../prove/texts.ts';
+import { formatMoment, proofStatus } from '../restore-test/texts.ts';
 import { ListCard } from './ListCard.tsx';
 import { RESTORE_TESTS } from './texts.ts';
 

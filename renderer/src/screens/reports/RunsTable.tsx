@@ -3,7 +3,7 @@ import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { MODE_LABELS, formatAgainstTarget, formatDayTime } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
-import { RUNS } from '../record/texts.ts';
+import { RUNS } from '../audit-log/texts.ts';
 import { ListCard } from './ListCard.tsx';
 import { runLabel, runTitle } from './texts.ts';
 import {

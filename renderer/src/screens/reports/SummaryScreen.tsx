@@ -3,7 +3,7 @@ import { ReportPage } from '../../app/ReportPage.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { PrimaryButton } from '../../components/Buttons.tsx';
 import { useEngine, useQuery } from '../../engine-context.ts';
-import '../record/record.css';
+import '../audit-log/audit-log.css';
 import { SUMMARY } from './texts.ts';
 
 export function SummaryScreen({ route: { period } }: ScreenProps<'summary'>) {

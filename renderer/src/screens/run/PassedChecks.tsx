@@ -1,6 +1,6 @@
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { Glyph } from '../../components/Glyph.tsx';
-import { summariseStep } from './lines/line-steps.ts';
+import { summariseStep } from './stages/stage-steps.ts';
 import { STEP } from './texts.ts';
 
 /** Lists the steps whose results were verified, latest first. */

@@ -4,7 +4,7 @@ import type { RunView } from '../../../../electron/contract/run.ts';
 import { Clock } from '../../components/Clock.tsx';
 import { Meter } from '../../components/Measures.tsx';
 import { useNow } from '../../use-now.ts';
-import { useTransferForecast } from './lines/use-printed-progress.ts';
+import { useTransferForecast } from './stages/use-printed-progress.ts';
 import { type ObjectiveReading, readRpo, readRto } from './objectives.ts';
 import { runClocks } from './run-clocks.ts';
 import { CLOCKS } from './texts.ts';

@@ -6,7 +6,7 @@ import { ActionBar } from './ActionBar.tsx';
 import { takesNoCommands } from './allowed-actions.ts';
 import { Reminder } from './comms/Reminder.tsx';
 import { CurrentStep } from './CurrentStep.tsx';
-import { LineList } from './lines/LineList.tsx';
+import { LineList } from './stages/StageList.tsx';
 import { StepFormContext } from './step-form.ts';
 import { DETAILS } from './texts.ts';
 import type { RunControls } from './use-run-controls.ts';

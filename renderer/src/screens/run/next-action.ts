@@ -1,7 +1,7 @@
 /** Pure functions that determine the primary action of the run screen. */
 import type { RunCommand, RunView, StepView } from '../../../../electron/contract/run.ts';
 import { isFinalRunStatus } from '../../../../electron/contract/run/final-status.ts';
-import { cannotBeUndone, linesOfRun, type RunLine } from '../../../../electron/contract/run/lines.ts';
+import { cannotBeUndone, linesOfRun, type RunLine } from '../../../../electron/contract/run/stages.ts';
 import { suspectValues } from '../../../../electron/contract/run/sort-values.ts';
 import { NEXT_ACTION, RUN } from './texts.ts';
 import { STEP_PARAMS, TOOLS } from './unplanned/texts.ts';

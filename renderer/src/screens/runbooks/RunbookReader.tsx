@@ -1,7 +1,7 @@
 /** Shows a runbook's steps, prerequisites and lint results. */
 import { Fragment } from 'react';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
-import { linesOfRunbook } from '../../../../electron/contract/run/lines.ts';
+import { linesOfRunbook } from '../../../../electron/contract/run/stages.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';

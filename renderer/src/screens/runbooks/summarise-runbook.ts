@@ -2,7 +2,7 @@
  * Computes the summary at the top of a runbook. The requirements and effects of a called runbook are attributed to the
  * calling step.
  */
-import { linesOfRunbook } from '../../../../electron/contract/run/lines.ts';
+import { linesOfRunbook } from '../../../../electron/contract/run/stages.ts';
 import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
 import type { StepBlock } from '../../../../electron/contract/step.ts';
 import { approvalText } from './texts.ts';

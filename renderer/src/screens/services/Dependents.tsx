@@ -1,4 +1,4 @@
-import type { Dependent } from '../../../../electron/contract/outage.ts';
+import type { Dependent } from '../../../../electron/contract/service-status.ts';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { DEPENDENT_KINDS, HAS_ALTERNATIVE, NO_ALTERNATIVE, ONLY_WARNING, SERVICES } from './texts.ts';
 

@@ -3,7 +3,7 @@ import { ConfirmDialog } from '../../components/ConfirmDialog.tsx';
 import { Table } from '../../components/Table.tsx';
 import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useState } from 'react';
-import type { ServiceDependency } from '../../../../electron/contract/outage.ts';
+import type { ServiceDependency } from '../../../../electron/contract/service-status.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';

@@ -1,5 +1,5 @@
 /** UI strings for the service status screen. */
-import type { ServiceStatusView, ServiceDependency } from '../../../../electron/contract/outage.ts';
+import type { ServiceStatusView, ServiceDependency } from '../../../../electron/contract/service-status.ts';
 import { pluralize } from '../../../../electron/contract/wording.ts';
 
 export const OUTAGE = {

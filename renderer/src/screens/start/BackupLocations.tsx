@@ -1,6 +1,6 @@
 /** Says where the backups were found, and searches a folder for those that have moved. */
 import { useState } from 'react';
-import { type CopySlot, describeSearch } from '../../../../electron/contract/copies.ts';
+import { type CopySlot, describeSearch } from '../../../../electron/contract/restore-points.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Glyph } from '../../components/Glyph.tsx';

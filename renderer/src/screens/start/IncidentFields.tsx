@@ -4,7 +4,7 @@ import { Notice } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime, systemName } from '../../wording.ts';
 import { focusNextAnswer } from './answer-focus.ts';
-import { OutageField } from './OutageField.tsx';
+import { OutageField } from './IncidentStartField.tsx';
 import type { DraftProps } from './start-draft.ts';
 import { JOIN, OUTAGE, START } from './texts.ts';
 import type { PreparedPlan } from './use-recovery-plan.ts';

@@ -1,5 +1,5 @@
 import { type RefObject, useRef, useState } from 'react';
-import type { Person } from '../../../../electron/contract/record.ts';
+import type { Person } from '../../../../electron/contract/audit-log.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { PassphraseField, SelectField, takeText } from '../../components/Fields.tsx';
 import { personOption } from '../../components/NameField.tsx';

@@ -1,6 +1,6 @@
 /** Selects the operator. A new user can enroll here without losing the form's state. */
 import { useState } from 'react';
-import type { Person } from '../../../../electron/contract/record.ts';
+import type { Person } from '../../../../electron/contract/audit-log.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { PassphraseField, RadioField } from '../../components/Fields.tsx';
 import { FORM } from '../../components/texts.ts';

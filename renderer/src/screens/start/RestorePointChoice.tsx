@@ -11,7 +11,7 @@ import {
   explainRestorePoint,
   findingsOfPoint,
   lacksData,
-} from '../../../../electron/contract/copies.ts';
+} from '../../../../electron/contract/restore-points.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Flag, Notice } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';

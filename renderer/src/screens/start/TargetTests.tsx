@@ -1,5 +1,5 @@
 /** Shows the results of the pre-flight checks on the targets. */
-import { listFindings } from '../../../../electron/contract/place-tests.ts';
+import { listFindings } from '../../../../electron/contract/target-tests.ts';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import { capitalize } from '../../../../electron/contract/wording.ts';
 import { Button } from '../../components/Buttons.tsx';

@@ -1,5 +1,5 @@
 /** Decides what the start screen's headline may claim about the restore point and the data loss. */
-import { secondsLostWith } from '../../../../electron/contract/copies.ts';
+import { secondsLostWith } from '../../../../electron/contract/restore-points.ts';
 import { RECOVERY_TIME } from '../../../../electron/contract/point-in-time.ts';
 import type { RestoreSelection, RestoreTimeline } from '../../../../electron/contract/restore-timeline.ts';
 import type { RunPreparation } from '../../../../electron/contract/run-methods.ts';

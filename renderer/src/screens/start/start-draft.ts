@@ -2,7 +2,7 @@
 import type { StartReasons } from '../../../../electron/contract/incident-start.ts';
 import type { RunPreparation } from '../../../../electron/contract/run-methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
-import type { OutageInput } from './OutageField.tsx';
+import type { OutageInput } from './IncidentStartField.tsx';
 import { MISSING } from './texts.ts';
 
 type Keyed<T> = Readonly<Record<string, T>>;

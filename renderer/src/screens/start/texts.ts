@@ -9,7 +9,7 @@ import {
   secondsLostWith,
   whyLossUnknown,
   describeRestorePointStatus,
-} from '../../../../electron/contract/copies.ts';
+} from '../../../../electron/contract/restore-points.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { SnapshotChoice } from '../../../../electron/contract/rebuild.ts';
 import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts';

@@ -17,7 +17,7 @@ import { RunbooksTab } from '../runbooks/RunbooksTab.tsx';
 import { useRunbookList } from '../runbooks/use-runbook-list.ts';
 import { useTypedParams } from '../start/param-values.ts';
 import { SavedNotice } from '../../components/StatusLabels.tsx';
-import { useBundleExport } from '../record/use-bundle-export.ts';
+import { useBundleExport } from '../audit-log/use-bundle-export.ts';
 import { RunsTable } from '../reports/RunsTable.tsx';
 import { ComparisonHead, ComparisonTab } from './ComparisonTab.tsx';
 import { OverviewHead } from './OverviewHead.tsx';

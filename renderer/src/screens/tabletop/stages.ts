@@ -1,7 +1,7 @@
 /** Groups the runbook's steps into stages for the tabletop outline. */
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { isFinalStepStatus } from '../../../../electron/contract/run/final-status.ts';
-import { linesOfRun } from '../../../../electron/contract/run/lines.ts';
+import { linesOfRun } from '../../../../electron/contract/run/stages.ts';
 
 export interface Stage {
   id: string;

@@ -9,7 +9,7 @@ import {
 } from '../../../../electron/engine/audit-log/action-items/action-items.ts';
 import { actionItemWarnings } from '../../../../electron/engine/audit-log/action-items/warnings.ts';
 import { loadRunbook } from '../../../support/load-runbook.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { openLab, step, type RunLab } from '../../../support/run-lab.ts';
 import { parseYamlOrThrow } from '../../../../electron/engine/base/files/read-yaml.ts';
 import { readReport } from '../../../../electron/engine/reports/run-report/read-report.ts';

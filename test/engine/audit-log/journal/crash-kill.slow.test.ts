@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { seededRandom } from '../../../support/record/random.ts';
 import { testProgram } from '../../../support/test-programs.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { linesPrintedBefore, writeImage } from '../../../support/record/power-loss.ts';
 import { seededRandom } from '../../../support/record/random.ts';

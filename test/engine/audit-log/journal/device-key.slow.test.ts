@@ -28,7 +28,7 @@ import {
 } from '../../../../electron/engine/audit-log/journal/protect-device-key.ts';
 import { openWrappedKey } from '../../../../electron/engine/audit-log/journal/wrap-device-key.ts';
 import { createSystemKeychain } from '../../../../electron/engine/base/secrets/keychain.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { hasKeyring, keyringSession } from '../../../support/keyring-session.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { setClock, type SetClock } from '../../../support/set-clock.ts';

@@ -25,7 +25,7 @@ import { openJournal } from '../../../../electron/engine/audit-log/journal/open-
 import { openJournalReader } from '../../../../electron/engine/audit-log/journal/read-journal.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { VERSION } from '../../../../electron/engine/base/platform/version.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { forgeIndexFile } from '../../../support/record/index-files.ts';
 import { callCommand } from '../../../support/call-command.ts';
 import { seededRandom } from '../../../support/record/random.ts';

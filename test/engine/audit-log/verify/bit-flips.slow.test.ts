@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Journal } from '../../../../electron/engine/audit-log/journal/journal.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { flipAll } from '../../../support/record/flip-all.ts';
 import { setClock } from '../../../support/set-clock.ts';
 import { PYTHON } from '../../../support/python.ts';

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { BundleVerification } from '../../../../electron/contract/record.ts';
+import type { BundleVerification } from '../../../../electron/contract/audit-log.ts';
 import { exportBundle } from '../../../../electron/engine/audit-log/journal/export-bundle.ts';
 import type { Journal } from '../../../../electron/engine/audit-log/journal/journal.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';

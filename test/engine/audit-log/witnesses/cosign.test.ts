@@ -16,7 +16,7 @@ import {
   signerFromSeed,
 } from '../../../../electron/engine/base/signed-note/note.ts';
 import { createPeople } from '../../../../electron/engine/audit-log/people/people.ts';
-import { matchRecord } from '../../../../electron/engine/audit-log/verify/match-record.ts';
+import { matchRecord } from '../../../../electron/engine/audit-log/verify/match-audit-log.ts';
 import { setClock } from '../../../support/set-clock.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 

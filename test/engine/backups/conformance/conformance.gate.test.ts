@@ -20,7 +20,7 @@ import {
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { BackupProof } from '../../../../electron/contract/prove.ts';
+import { BackupProof } from '../../../../electron/contract/restore-test.ts';
 import { BackupRestore } from '../../../../electron/contract/restore.ts';
 import { listFiles, namesInFolder } from '../../../../electron/engine/base/files/file-access.ts';
 import { ENGINES } from '../../../../electron/engine/detection/formats/registry.ts';

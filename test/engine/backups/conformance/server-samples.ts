@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, chownSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runAsAccount, serverAccount } from '../../../../electron/engine/backups/contents/account.ts';
-import { requirePostgres } from '../../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import { requirePostgres } from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { type MariaDbSource, startMariaDbSource } from '../../../support/mariadb.ts';
 import { makeBench } from '../../../support/probe.ts';
 import { LAMPS_SQL, type Sample } from './sample.ts';

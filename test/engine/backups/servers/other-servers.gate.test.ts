@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { findMongoDb } from '../../../../electron/engine/databases/mongodb/server/scratch-mongodb.ts';
+import { findMongoDb } from '../../../../electron/engine/databases/mongodb/server/temp-mongodb.ts';
 import { listNeededServers } from '../../../../electron/engine/checks/readiness/needed-servers.ts';
 import { fullImageName } from '../../../../electron/engine/backups/servers/add-image.ts';
 import { mongoArchive, writeMongoFolder } from '../../../support/mongo-dump.ts';

@@ -7,7 +7,7 @@ import { readManifest } from '../../../../electron/engine/detection/applications
 import { Inventory } from '../../../../electron/engine/restore/consistency/inventory.ts';
 import { InventoryTaker } from '../../../../electron/engine/restore/consistency/inventory-taker.ts';
 import { findMissingFiles } from '../../../../electron/engine/restore/consistency/missing-files.ts';
-import { startScratchServer } from '../../../../electron/engine/backups/contents/scratch-server.ts';
+import { startScratchServer } from '../../../../electron/engine/backups/contents/temp-server.ts';
 import { requireAnswer, runProgram } from '../../../../electron/engine/backups/core/run-program.ts';
 import { FORMATS } from '../../../../electron/engine/detection/formats/registry.ts';
 import { makeBench } from '../../../support/probe.ts';

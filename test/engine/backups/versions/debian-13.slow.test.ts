@@ -8,7 +8,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { BackupProof } from '../../../../electron/contract/prove.ts';
+import { BackupProof } from '../../../../electron/contract/restore-test.ts';
 import { ensureBuilt } from '../../../../scripts/build.mjs';
 import { ROOT } from '../../../../scripts/places.mjs';
 import { ensureSystemPackages } from '../../../../scripts/system-packages.mjs';

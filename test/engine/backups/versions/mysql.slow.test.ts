@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   type ScratchMariaDb,
   startScratchMariaDb,
-} from '../../../../electron/engine/databases/mysql/server/scratch-mariadb.ts';
+} from '../../../../electron/engine/databases/mysql/server/temp-mariadb.ts';
 import { listAddedServers } from '../../../../electron/engine/backups/servers/added-servers.ts';
 import { pinnedBuilds, seriesOf } from '../../../../electron/engine/backups/servers/pinned-builds.ts';
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';

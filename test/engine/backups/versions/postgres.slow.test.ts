@@ -8,7 +8,7 @@ import { withAddedServers } from '../../../../electron/engine/databases/postgres
 import {
   type ScratchPostgres,
   startScratchPostgres,
-} from '../../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+} from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import type { DumpItems } from '../../../../electron/engine/databases/postgres/dump/dump-item.ts';
 import { openDump, openOrFail } from '../../../../electron/engine/databases/postgres/dump/open-dump.ts';
 import { pinnedBuilds } from '../../../../electron/engine/backups/servers/pinned-builds.ts';

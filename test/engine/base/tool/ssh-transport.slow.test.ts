@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { attempt } from '../../../../electron/engine/base/platform/attempt.ts';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
 import { createRunTool } from '../../../../electron/engine/base/tool/run-tool.ts';
-import { TARGET_OPTION } from '../../../../electron/contract/ssh-place.ts';
+import { TARGET_OPTION } from '../../../../electron/contract/ssh-target.ts';
 import { startSshSession } from '../../../../electron/engine/base/tool/ssh/ssh-session.ts';
 import { SshTransport } from '../../../../electron/engine/base/tool/ssh/ssh-transport.ts';
 import type { ToolRequest } from '../../../../electron/engine/base/tool/tool.ts';

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { compareCopies } from '../../../../electron/engine/comparison/previous/compare-copies.ts';
+import { compareCopies } from '../../../../electron/engine/comparison/previous/compare-counts.ts';
 import type { Counts } from '../../../../electron/engine/comparison/previous/counts.ts';
 import { looksLikeNoise } from '../../../../electron/engine/backups/core/looks-like-noise.ts';
 import { measureFiles } from '../../../../electron/engine/comparison/previous/measure-files.ts';

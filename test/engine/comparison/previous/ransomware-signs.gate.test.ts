@@ -1,7 +1,7 @@
 /** Tests which changes between two nightly backups are signs of ransomware and which are normal. */
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { compareCopies, examineFirstCopy } from '../../../../electron/engine/comparison/previous/compare-copies.ts';
+import { compareCopies, examineFirstCopy } from '../../../../electron/engine/comparison/previous/compare-counts.ts';
 import type { CountedCopy } from '../../../../electron/engine/comparison/previous/counts.ts';
 import { measureFiles } from '../../../../electron/engine/comparison/previous/measure-files.ts';
 import { FileSample, type SampledFile } from '../../../../electron/engine/backups/core/file-sample.ts';

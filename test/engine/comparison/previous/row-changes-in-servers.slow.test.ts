@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { expect, it, onTestFinished } from 'vitest';
 import type { BackupEngine } from '../../../../electron/contract/check.ts';
-import { startScratchPostgres } from '../../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import { startScratchPostgres } from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { verifyBackup } from '../../../../electron/engine/restore/verify/verify-backup.ts';
 import { startMariaDbSource } from '../../../support/mariadb.ts';
 import { startSource } from '../../../support/postgres.ts';

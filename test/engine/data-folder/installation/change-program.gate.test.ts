@@ -6,7 +6,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { kitRoot } from '../../../../electron/engine/base/files/kit-place.ts';
+import { kitRoot } from '../../../../electron/engine/base/files/kit-folder.ts';
 import { listEventTypes } from '../../../../electron/engine/audit-log/journal/event-types.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
 import { importKit } from '../../../../electron/engine/runbooks/kit/import-kit.ts';

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { kitRoot, kitsFolder } from '../../../../electron/engine/base/files/kit-place.ts';
+import { kitRoot, kitsFolder } from '../../../../electron/engine/base/files/kit-folder.ts';
 import { packStockTools, type PackedTools } from '../../../../electron/engine/data-folder/installation/stock-tools.ts';
 import { withToolbox } from '../../../../electron/engine/checks/readiness/readiness.ts';
 import { STOCK_TOOLS_PATH } from '../../../../electron/engine/runbooks/kit/kit-layout.ts';

@@ -2,7 +2,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { closeLastOutage, OPEN_WORK, OPERATOR } from '../../../support/record/kept-work.ts';
 import { afterRestart, traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';
 import { isLongRun } from '../../../support/property-seed.ts';

@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { listFiles } from '../../../../electron/engine/base/files/file-access.ts';
 import { serverAccount, runAsAccount } from '../../../../electron/engine/backups/contents/account.ts';
-import { requirePostgres } from '../../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import { requirePostgres } from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { clockAhead, clockAt, makeBench, type Bench } from '../../../support/probe.ts';
 import { proveOnce } from '../../../support/prove.ts';
 import { TEXTS } from '../../../support/texts.ts';

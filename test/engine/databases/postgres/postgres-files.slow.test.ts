@@ -19,7 +19,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { snappyStandIn } from '../../../support/snappy.ts';
 import { listFiles } from '../../../../electron/engine/base/files/file-access.ts';
 import { runAsAccount, serverAccount } from '../../../../electron/engine/backups/contents/account.ts';
-import { requirePostgres } from '../../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import { requirePostgres } from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { type Bench, clockAt, makeBench } from '../../../support/probe.ts';
 import { proveOnce, rowsOf } from '../../../support/prove.ts';
 

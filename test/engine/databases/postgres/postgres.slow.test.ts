@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Evidence } from '../../../../electron/contract/readiness.ts';
-import { requirePostgres } from '../../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import { requirePostgres } from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { flipped } from '../../../support/damage.ts';
 import { type Source, startSource } from '../../../support/postgres.ts';
 import { clockAhead, makeBench, type Bench } from '../../../support/probe.ts';

@@ -11,7 +11,7 @@ import { SNAPSHOT_CREDENTIAL } from '../../../../electron/contract/snapshot.ts';
 import {
   requirePostgres,
   startScratchPostgres,
-} from '../../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+} from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { ArchivingServer } from '../../../support/archiving-server.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
 import { DOWNLOAD_MS, installPrograms } from '../../../support/conda-programs.ts';

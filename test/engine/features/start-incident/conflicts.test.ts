@@ -1,7 +1,7 @@
 /** Tests the rules for systems that share a new host, and the verdict of the pre-flight check. */
 import { expect, it, onTestFinished } from 'vitest';
 import { type IncidentCheck, judgePreflight } from '../../../../electron/contract/incident-check.ts';
-import type { TargetFinding } from '../../../../electron/contract/place-tests.ts';
+import type { TargetFinding } from '../../../../electron/contract/target-tests.ts';
 import type { Snapshot } from '../../../../electron/contract/snapshot.ts';
 import { createTurns } from '../../../../electron/engine/base/platform/turns.ts';
 import { findConflicts, type Tenant } from '../../../../electron/engine/features/start-incident/find-conflicts.ts';

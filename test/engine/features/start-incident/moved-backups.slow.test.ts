@@ -9,7 +9,7 @@ import { checkIncident } from '../../../../electron/engine/features/start-incide
 import { prepareIncident } from '../../../../electron/engine/features/start-incident/prepare-incident.ts';
 import { setUpKit } from '../../../../electron/engine/features/kit/set-up-kit.ts';
 import { locateBackups } from '../../../../electron/engine/features/test-and-restore/locate-backups.ts';
-import { proveOfferedRestorePoint } from '../../../../electron/engine/features/test-and-restore/prove-offered-restore-point.ts';
+import { proveOfferedRestorePoint } from '../../../../electron/engine/features/test-and-restore/test-offered-restore-point.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { createCompany, START } from './company.ts';
 

@@ -1,9 +1,9 @@
 /** For a backup with a WAL archive, data loss must never be measured from the full backup. */
 import { expect, it } from 'vitest';
-import { secondsLostWith } from '../../../../electron/contract/copies.ts';
+import { secondsLostWith } from '../../../../electron/contract/restore-points.ts';
 import { keepListedTime } from '../../../../electron/engine/backups/names/made-at.ts';
 import { judgeBackupTests, withOldContent } from '../../../../electron/engine/features/status/judge-backup-tests.ts';
-import { toMark } from '../../../../electron/engine/recovery/point-selection/proof-marks.ts';
+import { toMark } from '../../../../electron/engine/recovery/point-selection/test-results.ts';
 
 const TESTED = '2026-03-08T02:00:00.000Z';
 const FULL = { made_at: '2026-03-01T02:00:00.000Z', age_s: 7 * 86_400 };

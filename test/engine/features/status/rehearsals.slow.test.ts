@@ -5,7 +5,7 @@ import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { stageRequestOf } from '../../../../electron/contract/step.ts';
 import { SystemFile } from '../../../../electron/contract/system.ts';
 import { DAY_MS } from '../../../../electron/contract/wording.ts';
-import { findDueRehearsal, pruneUnneeded } from '../../../../electron/engine/features/nightly/night-snapshots.ts';
+import { findDueRehearsal, pruneUnneeded } from '../../../../electron/engine/features/nightly/nightly-snapshots.ts';
 import { runbookForMode } from '../../../../electron/engine/recovery/prepare/for-mode.ts';
 import { listAttempts } from '../../../../electron/engine/features/status/rehearsals.ts';
 import { recordNightlyRehearsal } from '../../../../electron/engine/rebuild/nightly-rehearsals.ts';

@@ -9,7 +9,7 @@ import { readSystems } from '../../../../electron/engine/data-folder/open/system
 import { readLinkedFacts } from '../../../../electron/engine/features/status/linked-facts.ts';
 import { readLaptopFacts } from '../../../../electron/engine/features/status/read-laptop-facts.ts';
 import { systemRow } from '../../../../electron/engine/features/status/system-row.ts';
-import { toMark } from '../../../../electron/engine/recovery/point-selection/proof-marks.ts';
+import { toMark } from '../../../../electron/engine/recovery/point-selection/test-results.ts';
 import { addSampleProject, addSampleServer } from '../../../support/sample-server.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { bareLaptop } from '../../../support/second-laptop.ts';

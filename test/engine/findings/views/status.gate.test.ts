@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { FindingCode, findingsFor, FindingView } from '../../../../electron/contract/findings.ts';
 import { formatMessage } from '../../../../electron/engine/features/nightly/format-result.ts';
-import { withFindings } from '../../../../electron/engine/features/nightly/night-systems.ts';
-import { emptyNightlyResult } from '../../../../electron/engine/features/nightly/prove-all.ts';
+import { withFindings } from '../../../../electron/engine/features/nightly/nightly-systems.ts';
+import { emptyNightlyResult } from '../../../../electron/engine/features/nightly/run-nightly.ts';
 import { expectView, oneOfEachCode } from '../../../support/findings.ts';
 import { addTill, openFolder } from '../../../support/till.ts';
 

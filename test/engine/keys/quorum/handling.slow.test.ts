@@ -21,7 +21,7 @@ import { vaultShares } from '../../../support/shares.ts';
 import { filesWith } from '../../../support/secret-traces.ts';
 import { useUnchangedKeyProcess, useCheapCommitmentsStandIn } from '../../../support/scrypt.ts';
 
-const CHILD = fileURLToPath(new URL('../../../../electron/engine/keys/quorum/escrow-child.ts', import.meta.url));
+const CHILD = fileURLToPath(new URL('../../../../electron/engine/keys/quorum/quorum-child.ts', import.meta.url));
 
 /**
  * Returns the forms of the key and shares that must never leak: as written, raw, hex, base64, base64url and
@@ -64,7 +64,7 @@ describe.runIf(process.platform === 'linux')('the escrow child process', () => {
     let done = false;
     void asked.finally(() => (done = true));
     while (!done) {
-      seen.push(...listOwnChildren('escrow-child'));
+      seen.push(...listOwnChildren('quorum-child'));
       await systemClock().sleep(20);
     }
     const enrolled = await asked;
@@ -74,17 +74,17 @@ describe.runIf(process.platform === 'linux')('the escrow child process', () => {
     expect(started.at(-1)?.environment).not.toContain('PATH=');
     expect(started.at(-1)).toMatchObject({ coreLimit: '0' });
     expect(holds(JSON.stringify(enrolled), secrets)).toBe(false);
-    expect(listOwnChildren('escrow-child')).toEqual([]);
+    expect(listOwnChildren('quorum-child')).toEqual([]);
   });
 
   it('exits when the request is cancelled', async () => {
     const { set } = await marked();
     const stop = new AbortController();
     const asked = enrollShares({ ...set, method: 'scrypt' }, { signal: stop.signal });
-    while (listOwnChildren('escrow-child').length === 0) await systemClock().sleep(10);
+    while (listOwnChildren('quorum-child').length === 0) await systemClock().sleep(10);
     stop.abort();
     await expect(asked).rejects.toThrow();
-    while (listOwnChildren('escrow-child').length > 0) await systemClock().sleep(10);
+    while (listOwnChildren('quorum-child').length > 0) await systemClock().sleep(10);
   });
 
   it('that returns no response is an error, never a verdict', async () => {

@@ -9,7 +9,7 @@ import type {
   EscrowVerdict,
   ShareCommitment,
   ShareScheme,
-} from '../../../../electron/contract/escrow.ts';
+} from '../../../../electron/contract/recovery-keys.ts';
 import { KnownAnswer } from '../../../../electron/contract/known-answer.ts';
 import { toSample } from '../../../../electron/engine/keys/verify/known-answer.ts';
 import {

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { EnrolledShares } from '../../../../electron/contract/escrow.ts';
+import type { EnrolledShares } from '../../../../electron/contract/recovery-keys.ts';
 import { combineToFile, enrollShares, obtainKey } from '../../../../electron/engine/keys/quorum/ask-quorum.ts';
 import type { ShareSet } from '../../../../electron/engine/keys/quorum/quorum.ts';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { EngineError } from '../../../../electron/contract/errors.ts';
-import { KEY_ACTIONS } from '../../../../electron/contract/escrow-sheets.ts';
+import { KEY_ACTIONS } from '../../../../electron/contract/share-sheets.ts';
 import type { MethodName, MethodParams, MethodResult } from '../../../../electron/contract/methods.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { findInstallation } from '../../../../electron/engine/base/tool/installation.ts';

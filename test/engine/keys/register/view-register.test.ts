@@ -1,6 +1,6 @@
 /** Tests the register view over time: what is due, which quorums are reachable, and what raises an alarm. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type EscrowKeyView, findSplitDetails } from '../../../../electron/contract/escrow-register.ts';
+import { type EscrowKeyView, findSplitDetails } from '../../../../electron/contract/key-register.ts';
 import type { JournalEvent, NewEvent } from '../../../../electron/engine/audit-log/journal/journal.ts';
 import { toEscrowEvent } from '../../../../electron/engine/keys/register/register.ts';
 import type { EscrowRegisterState } from '../../../../electron/engine/keys/register/register-state.ts';

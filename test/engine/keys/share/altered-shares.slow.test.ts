@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { selectUsableShares } from '../../../../electron/engine/keys/quorum/examine.ts';
 import { commitShare } from '../../../../electron/engine/keys/quorum/commitment.ts';
 import { parseShares, withScheme } from '../../../../electron/engine/keys/quorum/read-shares.ts';
-import type { ShareScheme } from '../../../../electron/contract/escrow.ts';
+import type { ShareScheme } from '../../../../electron/contract/recovery-keys.ts';
 import { isShareFault } from '../../../../electron/engine/keys/share/share.ts';
 import { flipped, horcruxParts, slip39Shares, ssssShares, vaultShares } from '../../../support/shares.ts';
 import { isLongRun } from '../../../support/property-seed.ts';

@@ -10,7 +10,7 @@ import type { z } from 'zod';
 import { type KeyDerivation, type KeyProof, KnownAnswer } from '../../../../electron/contract/known-answer.ts';
 import { deriveKey } from '../../../../electron/engine/keys/verify/derive-key.ts';
 import { proveKnownAnswer, readSample, toSample } from '../../../../electron/engine/keys/verify/known-answer.ts';
-import { proveSamples } from '../../../../electron/engine/keys/verify/prove.ts';
+import { proveSamples } from '../../../../electron/engine/keys/verify/test-samples.ts';
 import { decryptInChild } from '../../../../electron/engine/keys/verify/decrypt-in-child.ts';
 
 const SECRET = 'correct horse battery staple';

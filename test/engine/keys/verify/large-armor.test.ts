@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { KnownAnswer } from '../../../../electron/contract/known-answer.ts';
 import { readSample } from '../../../../electron/engine/keys/verify/known-answer.ts';
-import { proveSamples } from '../../../../electron/engine/keys/verify/prove.ts';
+import { proveSamples } from '../../../../electron/engine/keys/verify/test-samples.ts';
 
 const ANSWER = KnownAnswer.parse({ kind: 'age' });
 const LINE = `${'A'.repeat(64)}\n`;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type RestoreTestMark, toMark } from '../../../../electron/engine/recovery/point-selection/proof-marks.ts';
+import { type RestoreTestMark, toMark } from '../../../../electron/engine/recovery/point-selection/test-results.ts';
 import {
   spreadSuspicion,
   type SystemHistory,

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { clockEventsDuring } from '../../../../electron/engine/recovery/run/manager/clock-changes.ts';
 import { readRunView, readRunViews } from '../../../../electron/engine/recovery/run/manager/read-runs.ts';
 import { readRunFacts } from '../../../../electron/engine/reports/run-report/run-facts.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { openLab, step, type RunLab } from '../../../support/run-lab.ts';
 import { setClock } from '../../../support/set-clock.ts';
 

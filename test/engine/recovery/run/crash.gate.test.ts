@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { findSurvivors } from '../../../../electron/engine/base/tool/find-survivors.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { finish, openLab, step, writeBook, type RunLab } from '../../../support/run-lab.ts';
 import { testProgram } from '../../../support/test-programs.ts';
 import { isLongRun } from '../../../support/property-seed.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { JournalEvent } from '../../../../electron/engine/audit-log/journal/journal.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { finish, openLab, step, type RunLab } from '../../../support/run-lab.ts';
 import {
   mayMount,

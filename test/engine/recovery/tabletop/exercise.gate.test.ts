@@ -10,7 +10,7 @@ import {
   type FacilitatorAction,
 } from '../../../../electron/contract/tabletop/plan.ts';
 import { toWrittenInject } from '../../../../electron/contract/tabletop/written-inject.ts';
-import { exercisePaper, paperSourceOf } from '../../../../electron/engine/recovery/tabletop/exercise-papers.ts';
+import { exercisePaper, paperSourceOf } from '../../../../electron/engine/recovery/tabletop/exercise-handouts.ts';
 import type { LiveRun } from '../../../../electron/engine/recovery/run/manager/live-run.ts';
 import {
   createImprovementPlan,

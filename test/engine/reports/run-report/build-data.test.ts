@@ -1,7 +1,7 @@
 /** Tests that a backup appears in a report even when the backup engine lacks some of its details. */
 import { describe, expect, it } from 'vitest';
 import { backupRows, foundBackups } from '../../../../electron/engine/reports/run-report/build-data.ts';
-import { toMark } from '../../../../electron/engine/recovery/point-selection/proof-marks.ts';
+import { toMark } from '../../../../electron/engine/recovery/point-selection/test-results.ts';
 import { check } from '../../../support/full-report.ts';
 import { runView } from '../../../support/run-view.ts';
 

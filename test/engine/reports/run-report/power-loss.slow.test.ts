@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { DataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { isFile } from '../../../../electron/engine/base/files/file-access.ts';
 import { attempt } from '../../../../electron/engine/base/platform/attempt.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { wikiRunbook, wikiStep } from '../../../support/command-folder.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { afterRestart, traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';

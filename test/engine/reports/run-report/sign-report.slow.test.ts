@@ -8,7 +8,7 @@ import type { Report } from '../../../../electron/contract/report.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { reportDigest, bytesToSign } from '../../../../electron/engine/reports/run-report/canonical-report.ts';
 import { toCanonicalJson } from '../../../../electron/engine/base/files/canonical-json.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { fullReport } from '../../../support/full-report.ts';
 import { openLab, step, type RunLab } from '../../../support/run-lab.ts';
 import { ReportFacts } from '../../../../electron/contract/report-facts.ts';

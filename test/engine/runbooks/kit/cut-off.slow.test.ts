@@ -13,7 +13,7 @@ import { readKitState } from '../../../../electron/engine/runbooks/kit/kit-state
 import { judgeKitRunbooks } from '../../../../electron/engine/runbooks/kit/judge-kit.ts';
 import { recoverImport } from '../../../../electron/engine/runbooks/kit/recover-import.ts';
 import { parseVerifier } from '../../../../electron/engine/base/signed-note/note.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { countStrayKitEntries, diskFolder, kitFiles, makeStick, type KitStick } from '../../../support/kit-stick.ts';
 import { testProgram } from '../../../support/test-programs.ts';
 

@@ -18,9 +18,9 @@ import type { Journal } from '../../../../electron/engine/audit-log/journal/jour
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
 import { KIT_EVENTS, readKitState } from '../../../../electron/engine/runbooks/kit/kit-state.ts';
 import { importKit, type KitImportRequest } from '../../../../electron/engine/runbooks/kit/import-kit.ts';
-import { kitRoot, kitsFolder } from '../../../../electron/engine/base/files/kit-place.ts';
+import { kitRoot, kitsFolder } from '../../../../electron/engine/base/files/kit-folder.ts';
 import { parseVerifier, signNote } from '../../../../electron/engine/base/signed-note/note.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { countStrayKitEntries, diskFolder, kitFiles, makeStick, type KitStick } from '../../../support/kit-stick.ts';
 import { mayMount, mountSmallDisk } from '../../../support/small-disk.ts';
 import type { ErrorReason } from '../../../../electron/contract/errors.ts';

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readTrustedKeys } from '../../../../electron/engine/data-folder/open/trusted-keys.ts';
-import { kitRoot, leftoverKits } from '../../../../electron/engine/base/files/kit-place.ts';
+import { kitRoot, leftoverKits } from '../../../../electron/engine/base/files/kit-folder.ts';
 import { readKitState } from '../../../../electron/engine/runbooks/kit/kit-state.ts';
 import { makeStick } from '../../../support/kit-stick.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';

@@ -2,7 +2,7 @@
 /** Runs the search for encrypted values on real servers. */
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
-import { startScratchMariaDb } from '../../../../electron/engine/databases/mysql/server/scratch-mariadb.ts';
+import { startScratchMariaDb } from '../../../../electron/engine/databases/mysql/server/temp-mariadb.ts';
 import { MYSQL } from '../../../../electron/engine/databases/mysql/server/dialect.ts';
 import { sampleEncryptedValues } from '../../../../electron/engine/snapshots/checks/master-key/find-values.ts';
 import { HIDDEN_COLUMNS, hideCiphertext } from '../../../support/hidden-ciphertext.ts';

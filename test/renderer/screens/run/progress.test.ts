@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readProgress } from '../../../../renderer/src/screens/run/lines/progress.ts';
+import { readProgress } from '../../../../renderer/src/screens/run/stages/progress.ts';
 
 const restored = (percent: string): string =>
   `P01 DETAIL: restore file /pg/base/1/113 (8KB, ${percent}%) checksum 1c\n`;

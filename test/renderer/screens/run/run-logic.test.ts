@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Person } from '../../../../electron/contract/record.ts';
+import type { Person } from '../../../../electron/contract/audit-log.ts';
 import { eligibleApprovers, missingApprovals } from '../../../../electron/contract/run/approvals.ts';
 import { runClocks } from '../../../../renderer/src/screens/run/run-clocks.ts';
 import { sortSuspects } from '../../../../renderer/src/screens/run/StepFailure.tsx';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import { missingToStart } from '../../../../renderer/src/screens/start/start-draft.ts';
-import { parseUtc } from '../../../../renderer/src/screens/start/OutageField.tsx';
+import { parseUtc } from '../../../../renderer/src/screens/start/IncidentStartField.tsx';
 import { MISSING } from '../../../../renderer/src/screens/start/texts.ts';
-import { parseLocalTime } from '../../../../renderer/src/screens/start/OutageField.tsx';
+import { parseLocalTime } from '../../../../renderer/src/screens/start/IncidentStartField.tsx';
 
 const NOW = Date.parse('2026-09-15T02:36:07Z');
 

@@ -9,7 +9,7 @@ import { detectCompression } from '../../layers/compression.ts';
 import { firstBytes } from '../../layers/detect-encryption.ts';
 import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
 import { brokenLink, type Chain, type ChainSource, type EarlierBackup, isUnreadable, missingLink } from '../chain.ts';
-import { createRepository, gitIn, type GitRunner, PrerequisitesMissing } from './scratch-repository.ts';
+import { createRepository, gitIn, type GitRunner, PrerequisitesMissing } from './temp-repository.ts';
 import { pathOfInput } from '../../core/backup-input.ts';
 
 const MAX_HEADER_BYTES = 64 * 1024 * 1024;

@@ -6,7 +6,7 @@ import { copyFiles } from '../../contents/copy-files.ts';
 import type { FileFormat } from '../format.ts';
 import { fetchBundle, joinBundles, readBundleHeader } from './bundle-chain.ts';
 import { checkLfsObjects } from './lfs-objects.ts';
-import { COMMITS, createRepository, isOfWorkingCopy, restoredByGit } from './scratch-repository.ts';
+import { COMMITS, createRepository, isOfWorkingCopy, restoredByGit } from './temp-repository.ts';
 import { withPlainFile } from '../../commands/stock-command.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';

@@ -10,7 +10,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { hashWithProgress } from '../../core/hash-with-progress.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 import { findLfsPointers, type LfsPointer, listLfsObjects, POINTER_BYTES } from '../../file-types/lfs-pointer.ts';
-import type { GitRunner } from './scratch-repository.ts';
+import type { GitRunner } from './temp-repository.ts';
 import { inChunks } from '../../../base/platform/in-chunks.ts';
 
 const TREES_PER_CALL = 200;

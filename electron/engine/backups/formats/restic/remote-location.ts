@@ -4,7 +4,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { findErrorLine, requireProgram, runProgram } from '../../core/run-program.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
-import { storeSettingsOf } from '../../../../contract/prove.ts';
+import { storeSettingsOf } from '../../../../contract/restore-test.ts';
 import { readRemoteAddress } from '../../sources/remote/remote-address.ts';
 import { fileLocationOf } from '../../sources/repository/file-location.ts';
 import { hasSecret, userInfoOf, withUserInfo } from '../../sources/repository/login-text.ts';

@@ -1,5 +1,5 @@
 /** Relates a repository's address to the `s3://`, `sftp://` and `rclone://` locations, at which its files can be read. */
-import type { BackupSource } from '../../../../contract/prove.ts';
+import type { BackupSource } from '../../../../contract/restore-test.ts';
 import { isOverSsh, type RepositoryAddress } from '../../../../contract/repository-address.ts';
 
 /** Returns null for a backend that only restic can read. */

@@ -1,6 +1,6 @@
 /** Finds the credentials of a repository's backend. The repository's own password is not among them. */
 import { hash } from 'node:crypto';
-import type { BackupSource } from '../../../../contract/prove.ts';
+import type { BackupSource } from '../../../../contract/restore-test.ts';
 import {
   parseRepositoryAddress,
   type RepositoryBackend,

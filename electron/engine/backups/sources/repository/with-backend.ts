@@ -1,7 +1,7 @@
 /** Prepares the environment in which restic or Borg reaches a remote repository. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { BackupSource } from '../../../../contract/prove.ts';
+import type { BackupSource } from '../../../../contract/restore-test.ts';
 import { isOverSsh, type RepositoryAddress } from '../../../../contract/repository-address.ts';
 import { createRedactor } from '../../../base/secrets/create-redactor.ts';
 import { MIN_SECRET_BYTES } from '../../../base/secrets/mask-forms.ts';

@@ -9,7 +9,7 @@ import { type S3Access, findS3Access } from './s3-credentials.ts';
 import { toS3Fault, throwS3Fault } from './s3-faults.ts';
 import { logInToAws } from './s3-login.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
-import { type StoreSettings } from '../../../../contract/prove.ts';
+import { type StoreSettings } from '../../../../contract/restore-test.ts';
 
 const ATTEMPTS = 3;
 const PAGE = 1_000;

@@ -6,7 +6,7 @@ import { type S3Store, openS3 } from './s3-store.ts';
 import { backupFailed } from '../../core/fault.ts';
 import { InconclusiveError, type CheckVerdict } from '../../core/outcome.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
-import { type StoreSettings, storeSettingsOf } from '../../../../contract/prove.ts';
+import { type StoreSettings, storeSettingsOf } from '../../../../contract/restore-test.ts';
 
 /**
  * @param evidence Receives the endpoint and the credential source. On a store error, the facts collected so far are

@@ -9,7 +9,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { HostKey } from '../../../../contract/host-key.ts';
 import { toolEnvironment } from '../environment.ts';
 import { findProgram } from '../find-program.ts';
-import { TARGET_OPTION } from '../../../../contract/ssh-place.ts';
+import { TARGET_OPTION } from '../../../../contract/ssh-target.ts';
 import { type Session, startSession } from '../start-session.ts';
 import { loginVariables, writeClientConfig } from './client-config.ts';
 import { type ConnectFailure, explainFailure } from './connect-failure.ts';

@@ -1,5 +1,5 @@
 /** Parses the SSH command for a remote target: `ssh MARK [-J JUMP] [-p PORT] [-i KEY] -- DESTINATION LINE`. */
-import { TARGET_OPTION } from '../../../../contract/ssh-place.ts';
+import { TARGET_OPTION } from '../../../../contract/ssh-target.ts';
 
 export interface SshStage {
   destination: string;

@@ -2,8 +2,8 @@
  * The `escrow` probe checks the register for a reachable quorum and a current, successful verification. It does not
  * access any shares.
  */
-import { ESCROW_LEVEL_MEANINGS, EscrowLevel } from '../../../../contract/escrow.ts';
-import type { EscrowKeyView, KeyVersionView } from '../../../../contract/escrow-register.ts';
+import { ESCROW_LEVEL_MEANINGS, EscrowLevel } from '../../../../contract/recovery-keys.ts';
+import type { EscrowKeyView, KeyVersionView } from '../../../../contract/key-register.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { toSentence, pluralize } from '../../../../contract/wording.ts';
 import { quorumSentences, describeAlarm } from '../../../keys/register/quorum-view.ts';

@@ -7,7 +7,7 @@ import semver from 'semver';
 import type { ProbeOf } from '../../../../contract/check.ts';
 import type { Evidence } from '../../../../contract/readiness.ts';
 import { runWithTimeLimit } from '../../../base/assertion/within-limit.ts';
-import { toolboxFolders } from '../../../base/files/kit-place.ts';
+import { toolboxFolders } from '../../../base/files/kit-folder.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { hashFile } from '../../../base/files/hash-file.ts';
 import { lastErrorLine, requireAnswer, runProgram } from '../../../backups/core/run-program.ts';

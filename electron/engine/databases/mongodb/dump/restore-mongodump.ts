@@ -8,7 +8,7 @@ import { diskFull, saysDiskFull } from '../../../backups/core/laptop-faults.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { mongoCommands } from '../server/mongo-command.ts';
 import { queryMongo } from '../server/mongo-query.ts';
-import { startScratchMongoDb } from '../server/scratch-mongodb.ts';
+import { startScratchMongoDb } from '../server/temp-mongodb.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import { RestoreFailed } from '../../../backups/core/restored.ts';
 import { restoreOnMatchingServer } from '../../../backups/contents/matching-server.ts';

@@ -1,6 +1,6 @@
 /** Counts the documents of a restored MongoDB. */
 import { z } from 'zod';
-import type { CountedTable } from '../../../../contract/prove.ts';
+import type { CountedTable } from '../../../../contract/restore-test.ts';
 import { WRITTEN } from '../../../backups/contents/row-dates.ts';
 import { type RestoredQuery, isScanned, toDisplayName } from '../../../backups/contents/count-tables.ts';
 import { databaseContent } from '../../../backups/contents/content.ts';

@@ -1,7 +1,7 @@
 /** Loads the large tables of a dump into a temporary server side by side, and builds their secondary indexes last. */
 import { createReadStream } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import type { ScratchMariaDb } from '../server/scratch-mariadb.ts';
+import type { ScratchMariaDb } from '../server/temp-mariadb.ts';
 import { type DumpRanges, listSessionPieces, type SessionPiece } from './table-ranges.ts';
 
 const MAX_SESSIONS = 4;

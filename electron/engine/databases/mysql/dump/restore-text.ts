@@ -12,7 +12,7 @@ import { listSome } from '../../../backups/contents/list-some.ts';
 import { adaptDump } from '../server/adapt-dump.ts';
 import { findMariaDbGaps } from '../server/find-gaps.ts';
 import { canRestoreDumpOf, type MysqlServer, serverSeries, MYSQL_8_OR_NEWER } from '../server/mysql-server.ts';
-import { mariaDbErrorLine, type ScratchMariaDb, startScratchMariaDb } from '../server/scratch-mariadb.ts';
+import { mariaDbErrorLine, type ScratchMariaDb, startScratchMariaDb } from '../server/temp-mariadb.ts';
 import { withLoadProgress } from '../server/with-load-progress.ts';
 import type { RestoreOptions } from '../../../backups/formats/format.ts';
 import { loadByTable } from './load-by-table.ts';

@@ -16,7 +16,7 @@ import { lastErrorLine, runProgram } from '../../../backups/core/run-program.ts'
 import { MYSQL_TABLES } from '../server/dialect.ts';
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
 import { parseServerVersion, serverSeries } from '../server/mysql-server.ts';
-import { type FillDataFolder, type ScratchMariaDb, startScratchMariaDb } from '../server/scratch-mariadb.ts';
+import { type FillDataFolder, type ScratchMariaDb, startScratchMariaDb } from '../server/temp-mariadb.ts';
 import { findStoredTables } from '../server/table-files.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { FaultError } from '../../../backups/core/fault.ts';

@@ -1,6 +1,6 @@
 /** Queries names from the catalogue of a temporary MariaDB or MySQL server. */
 import { z } from 'zod';
-import type { ScratchMariaDb } from './scratch-mariadb.ts';
+import type { ScratchMariaDb } from './temp-mariadb.ts';
 
 export const SYSTEM = "('mysql', 'sys', 'information_schema', 'performance_schema')";
 export const IS_OF_A_TABLE =

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { lastErrorLine, runProgram } from '../../../backups/core/run-program.ts';
 import { MARIADB_CLIENT } from './mariadb-client.ts';
-import type { ScratchMariaDb } from './scratch-mariadb.ts';
+import type { ScratchMariaDb } from './temp-mariadb.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import type { DatabaseExport } from '../../../backups/core/restored.ts';
 

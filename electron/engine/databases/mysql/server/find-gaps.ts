@@ -5,7 +5,7 @@ import { listSome } from '../../../backups/contents/list-some.ts';
 import { MYSQL } from './dialect.ts';
 import { askNames, IS_OF_A_TABLE, SYSTEM } from './ask-catalogue.ts';
 import { findRowsWithoutParent, findCorruptBinaryValues } from './find-spoiled-rows.ts';
-import type { ScratchMariaDb } from './scratch-mariadb.ts';
+import type { ScratchMariaDb } from './temp-mariadb.ts';
 import { QueryFailed } from '../../../backups/core/restored.ts';
 
 /** @param charset character set of the dumped rows, or null if the dump does not state it */

@@ -6,7 +6,7 @@ import { pluralize } from '../../../../contract/wording.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { MYSQL } from './dialect.ts';
 import { askNames, IS_OF_A_TABLE, SYSTEM } from './ask-catalogue.ts';
-import type { ScratchMariaDb } from './scratch-mariadb.ts';
+import type { ScratchMariaDb } from './temp-mariadb.ts';
 
 const { quote } = MYSQL;
 

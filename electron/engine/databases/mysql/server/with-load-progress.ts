@@ -4,7 +4,7 @@
 import { statSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { BackupContext } from '../../../backups/core/context.ts';
-import type { ScratchMariaDb } from './scratch-mariadb.ts';
+import type { ScratchMariaDb } from './temp-mariadb.ts';
 
 const EVERY_MS = 2_000;
 

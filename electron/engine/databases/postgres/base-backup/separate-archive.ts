@@ -1,6 +1,6 @@
 /** The WAL archive that `wal` names for a series of pg_basebackup backups. */
 import type { CoveredRange } from '../../../../contract/point-in-time.ts';
-import type { DatedRestorePoint } from '../../../../contract/prove.ts';
+import type { DatedRestorePoint } from '../../../../contract/restore-test.ts';
 import { type BaseBackup, readCoverage } from '../replay/read-coverage.ts';
 import { listWalFolder, openWalFolder, type WalPaths } from '../replay/wal-folder.ts';
 import type { WalReader } from '../replay/wal-reader.ts';

@@ -2,13 +2,13 @@
 import { pluralize } from '../../../../contract/wording.ts';
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
 import { findPostgresGaps } from '../server/find-gaps.ts';
-import type { ScratchPostgres } from '../server/scratch-postgres.ts';
+import type { ScratchPostgres } from '../server/temp-postgres.ts';
 import { asWarning, joinCaveats, prefixCaveats } from '../../../backups/core/caveats.ts';
 import type { RestoredBackup } from '../../../backups/core/restored.ts';
 import type { PostgresImage } from '../../../backups/servers/added-images.ts';
 import type { OpenedDump } from './open-dump.ts';
 import type { RestoredDump } from './restore-dump.ts';
-import { DUMP_ROLE } from './scratch-cluster.ts';
+import { DUMP_ROLE } from './temp-cluster.ts';
 import { TIMESCALE_NOTE } from './timescale-restore.ts';
 
 export async function collectRestoreWarnings(

@@ -3,7 +3,7 @@
  * content.
  */
 import { listFiles } from '../../../base/files/file-access.ts';
-import { restoreJobs } from '../server/scratch-postgres.ts';
+import { restoreJobs } from '../server/temp-postgres.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { faultCorrupt, type FoundFault, faultEmpty, faultQuotingFile } from '../../../backups/core/fault.ts';
 import { RestoreFailed } from '../../../backups/core/restored.ts';

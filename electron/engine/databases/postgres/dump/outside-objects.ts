@@ -3,7 +3,7 @@ import type { DatabaseError } from 'pg';
 import { sqlName } from '../../../../contract/quoting.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import type { MissingExtensions } from './missing-extensions.ts';
-import type { ScratchCluster } from './scratch-cluster.ts';
+import type { ScratchCluster } from './temp-cluster.ts';
 import type { Statement } from './statement.ts';
 import { isMissing } from './statement-rules.ts';
 

@@ -6,7 +6,7 @@
 import type { SqlSession } from '../server/sql-session.ts';
 import type { DumpItem, DumpItems } from './dump-item.ts';
 import type { StatementRunner } from './run-statement.ts';
-import type { ScratchCluster } from './scratch-cluster.ts';
+import type { ScratchCluster } from './temp-cluster.ts';
 
 const NAME = String.raw`(?:"[^"'\\\x80-\xff]+"|\w+)`;
 const COPY = new RegExp(String.raw`^COPY (${NAME}\.${NAME}) \([^;]*\) FROM stdin(?=;?\s*$)`, 'u');

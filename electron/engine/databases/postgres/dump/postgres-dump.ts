@@ -5,7 +5,7 @@
 import { Readable } from 'node:stream';
 import { postgresLaptopFault, serverEnded } from '../../../backups/core/laptop-faults.ts';
 import { findImagesForDump, findPostgresForDump } from '../server/find-postgres.ts';
-import { startScratchPostgres, type ScratchPostgres } from '../server/scratch-postgres.ts';
+import { startScratchPostgres, type ScratchPostgres } from '../server/temp-postgres.ts';
 import { ConnectionLost, isDatabaseError } from '../server/sql-session.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { ContentFault } from '../../../backups/layers/content-fault.ts';
@@ -25,7 +25,7 @@ import type { ProgressTracker } from '../../../backups/core/track-progress.ts';
 import type { PostgresImage } from '../../../backups/servers/added-images.ts';
 import { drain, type PassOpener } from '../../../backups/formats/dump-pass.ts';
 import { collectRestoreWarnings } from './judge-usable.ts';
-import { DUMP_ROLE } from './scratch-cluster.ts';
+import { DUMP_ROLE } from './temp-cluster.ts';
 import { CorruptDump, type DumpItems } from './dump-item.ts';
 import { type DumpOpener, jobsFor, openOrFail } from './open-dump.ts';
 import { withDump, convertFolder } from './pg-restore-fallback.ts';

@@ -5,7 +5,7 @@
  */
 import type { DatabaseError } from 'pg';
 import { countOf } from '../../../../contract/wording.ts';
-import type { ScratchCluster } from './scratch-cluster.ts';
+import type { ScratchCluster } from './temp-cluster.ts';
 import { tokenizeSql, type SqlToken } from './sql-words.ts';
 import type { Statement } from './statement.ts';
 

@@ -1,11 +1,11 @@
 /** Executes a dump of any format on a temporary server, statement by statement, with common error handling. */
-import type { ScratchPostgres } from '../server/scratch-postgres.ts';
+import type { ScratchPostgres } from '../server/temp-postgres.ts';
 import { isDatabaseError } from '../server/sql-session.ts';
 import type { DumpItem, DumpItems } from './dump-item.ts';
 import { fastestCopy, loadTables, parallelKind, runInParallel } from './parallel-restore.ts';
 import type { RowSpool } from './row-spool.ts';
 import { SpooledTables } from './spooled-tables.ts';
-import { ScratchCluster } from './scratch-cluster.ts';
+import { ScratchCluster } from './temp-cluster.ts';
 import type { MissingExtensions } from './missing-extensions.ts';
 import { isInsert } from './statement.ts';
 import { StatementRunner } from './run-statement.ts';

@@ -5,7 +5,7 @@
  */
 import { sqlText } from '../../../../contract/quoting.ts';
 import { isLanguageExtension, isNetworkExtension } from './stand-ins.ts';
-import type { ScratchPostgres } from '../server/scratch-postgres.ts';
+import type { ScratchPostgres } from '../server/temp-postgres.ts';
 
 const ROLE = 'postgres';
 

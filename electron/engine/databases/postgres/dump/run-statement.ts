@@ -9,7 +9,7 @@ import { MissingExtensions } from './missing-extensions.ts';
 import { extensionCreatedBy, isOwnerChange, rolesNamedBy, tablespacesNamedBy } from './named-objects.ts';
 import { OutsideObjects } from './outside-objects.ts';
 import { ProgramWatch } from './program-watch.ts';
-import type { ScratchCluster } from './scratch-cluster.ts';
+import type { ScratchCluster } from './temp-cluster.ts';
 import type { SqlToken } from './sql-words.ts';
 import {
   isLanguageExtension,

@@ -10,7 +10,7 @@ import type { DumpItem, DumpItems } from './dump-item.ts';
 import { copiedTable, loadTables } from './parallel-restore.ts';
 import { RowSpool } from './row-spool.ts';
 import type { StatementRunner } from './run-statement.ts';
-import type { ScratchCluster } from './scratch-cluster.ts';
+import type { ScratchCluster } from './temp-cluster.ts';
 import { CALLS_OWN_FUNCTION } from './shared-tables.ts';
 
 const MIN_SPOOL_BYTES = 1024 * 1024;

@@ -7,7 +7,7 @@ import type { DatabaseError } from 'pg';
 import { pluralize } from '../../../../contract/wording.ts';
 import { postgresMessageWithoutValues } from '../../../backups/core/without-values.ts';
 import { postgresImageAdvice } from '../../../backups/servers/install-advice.ts';
-import type { ScratchCluster } from './scratch-cluster.ts';
+import type { ScratchCluster } from './temp-cluster.ts';
 import { isMissing } from './statement-rules.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import { RestoreFailed } from '../../../backups/core/restored.ts';

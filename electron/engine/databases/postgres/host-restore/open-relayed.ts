@@ -1,7 +1,7 @@
 /** Opens the folders of a physical backup and of its WAL archive, wherever they are stored. */
 import { join, posix } from 'node:path';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
-import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/restore-test.ts';
 import { isFile, isFolder } from '../../../base/files/file-access.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import type { BackupSpec } from '../../../backups/core/spec.ts';

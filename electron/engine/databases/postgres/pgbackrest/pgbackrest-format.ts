@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { KnownAnswer } from '../../../../contract/known-answer.ts';
-import type { BackupSource, RecognisedBackup } from '../../../../contract/prove.ts';
+import type { BackupSource, RecognisedBackup } from '../../../../contract/restore-test.ts';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';

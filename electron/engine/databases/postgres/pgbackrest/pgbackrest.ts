@@ -6,7 +6,7 @@ import { isFolder } from '../../../base/files/file-access.ts';
 import { timeFacts } from '../../../backups/core/age.ts';
 import { postgresLaptopFault } from '../../../backups/core/laptop-faults.ts';
 import { runAsAccount, makeFolderFor } from '../../../backups/contents/account.ts';
-import { restoreJobs } from '../server/scratch-postgres.ts';
+import { restoreJobs } from '../server/temp-postgres.ts';
 import { clientEnv, type PostgresCluster } from '../server/server.ts';
 import { makeScratchWorkspace, type ScratchWorkspace, writePrivateFile } from '../replay/cluster-programs.ts';
 import { startDataFiles } from '../replay/start-data-files.ts';

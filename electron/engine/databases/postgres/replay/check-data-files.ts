@@ -6,7 +6,7 @@ import { lastErrorLine } from '../../../backups/core/run-program.ts';
 import type { Caveats } from '../../../backups/core/caveats.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
-import type { ScratchPostgres } from '../server/scratch-postgres.ts';
+import type { ScratchPostgres } from '../server/temp-postgres.ts';
 import type { PostgresCluster } from '../server/server.ts';
 import { isDatabaseError } from '../server/sql-session.ts';
 import { runServerProgram, serverProgram } from './cluster-programs.ts';

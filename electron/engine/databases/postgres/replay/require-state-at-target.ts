@@ -1,6 +1,6 @@
 /** Verifies that a recovery to a point in time replayed nothing that belongs to a later transaction. */
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
-import type { ScratchPostgres } from '../server/scratch-postgres.ts';
+import type { ScratchPostgres } from '../server/temp-postgres.ts';
 import { cannotReach, notCovered, type RecoveryTarget } from './recovery-target.ts';
 
 /** DROP DATABASE sets this limit outside its transaction. PostgreSQL then treats the database as invalid. */

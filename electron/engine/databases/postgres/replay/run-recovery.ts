@@ -4,7 +4,7 @@ import { iso } from '../../../../contract/wording.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { RestoreFailed } from '../../../backups/core/restored.ts';
 import { type PostgresCluster, startPostgresServer } from '../server/server.ts';
-import { readServerLog } from '../../../backups/contents/scratch-server.ts';
+import { readServerLog } from '../../../backups/contents/temp-server.ts';
 import { writePrivateFile } from './cluster-programs.ts';
 import { asPostgresTime, cannotReach, notCovered, type RecoveryTarget } from './recovery-target.ts';
 import { type WalArchive, writeRestoreCommand } from './wal-archive.ts';

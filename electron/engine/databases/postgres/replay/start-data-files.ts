@@ -10,9 +10,9 @@ import { postgresLaptopFault } from '../../../backups/core/laptop-faults.ts';
 import { joinCaveats } from '../../../backups/core/caveats.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { lastErrorLine } from '../../../backups/core/run-program.ts';
-import { connectScratchPostgres, type ScratchPostgres, startScratchPostgres } from '../server/scratch-postgres.ts';
+import { connectScratchPostgres, type ScratchPostgres, startScratchPostgres } from '../server/temp-postgres.ts';
 import { type PostgresCluster, startPostgresServer, withPinnedSocket } from '../server/server.ts';
-import { readServerLog } from '../../../backups/contents/scratch-server.ts';
+import { readServerLog } from '../../../backups/contents/temp-server.ts';
 import { checkPageChecksums, checkRelations, hasAllExtensions, warnOfUnloggedTables } from './check-data-files.ts';
 import {
   makeScratchWorkspace,

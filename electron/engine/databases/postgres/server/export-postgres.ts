@@ -7,7 +7,7 @@ import type { BackupContext } from '../../../backups/core/context.ts';
 import { lastErrorLine, runProgram } from '../../../backups/core/run-program.ts';
 import { FOREIGN_KEYS, parseForeignKey } from './foreign-keys.ts';
 import { POSTGRES_CLIENT } from './postgres-client.ts';
-import type { ScratchPostgres } from './scratch-postgres.ts';
+import type { ScratchPostgres } from './temp-postgres.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import type { DatabaseExport } from '../../../backups/core/restored.ts';
 

@@ -9,7 +9,7 @@ import { namesInFolder } from '../../../base/files/file-access.ts';
 import { removeTree } from '../../../base/files/remove-tree.ts';
 import { postgresLaptopFault } from '../../../backups/core/laptop-faults.ts';
 import { lastErrorLine, runProgram } from '../../../backups/core/run-program.ts';
-import type { ScratchHost } from '../../../backups/contents/scratch-server.ts';
+import type { ScratchHost } from '../../../backups/contents/temp-server.ts';
 import { ON_LAPTOP } from '../../../backups/contents/server-runtime.ts';
 import { clientEnv, type PostgresCluster } from './server.ts';
 

@@ -1,6 +1,6 @@
 /** Lists the databases of a restored PostgreSQL server. */
 import type { RestoredDatabase } from '../../../backups/core/restored.ts';
-import type { ScratchPostgres } from './scratch-postgres.ts';
+import type { ScratchPostgres } from './temp-postgres.ts';
 
 const MAINTENANCE = 'postgres';
 /**

@@ -8,11 +8,11 @@ import {
   readServerLog,
   startScratchServer,
   type ScratchHost,
-} from '../../../backups/contents/scratch-server.ts';
+} from '../../../backups/contents/temp-server.ts';
 import { ON_LAPTOP, type ServerRuntime } from '../../../backups/contents/server-runtime.ts';
 import type { SystemAccount } from '../../../backups/contents/account.ts';
 import type { PostgresPrograms } from './find-postgres.ts';
-import { pinSocket, type ScratchFolder } from '../../../backups/contents/scratch-folder.ts';
+import { pinSocket, type ScratchFolder } from '../../../backups/contents/temp-folder.ts';
 import type { ServerImage } from '../../../backups/servers/describe-image.ts';
 import { runProgram } from '../../../backups/core/run-program.ts';
 import { attempt } from '../../../base/platform/attempt.ts';

@@ -13,12 +13,8 @@ import type { BackupContext } from '../../../backups/core/context.ts';
 import { withoutNetwork } from '../../../backups/contents/isolation.ts';
 import type { KeyCounts } from '../../../backups/contents/keys.ts';
 import { serverAccount } from '../../../backups/contents/account.ts';
-import {
-  makeScratchFolder,
-  pinSocket,
-  removeLeftoverScratchFolders,
-} from '../../../backups/contents/scratch-folder.ts';
-import { readServerLog, startScratchServer } from '../../../backups/contents/scratch-server.ts';
+import { makeScratchFolder, pinSocket, removeLeftoverScratchFolders } from '../../../backups/contents/temp-folder.ts';
+import { readServerLog, startScratchServer } from '../../../backups/contents/temp-server.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import { RestoreFailed } from '../../../backups/core/restored.ts';
 import { requireInImage, type ServerImage } from '../../../backups/servers/describe-image.ts';

@@ -1,6 +1,6 @@
 /** Reads the stored bytes of a backup from this laptop, a bucket or a remote, with the secrets of its runbook. */
 import { resolve } from 'node:path';
-import { storeSettingsOf, type BackupSource } from '../../../../contract/prove.ts';
+import { storeSettingsOf, type BackupSource } from '../../../../contract/restore-test.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
@@ -9,7 +9,7 @@ import { THIS_LAPTOP } from '../../../detection/restore-points/this-laptop.ts';
 import type { BackupLocation, ListedFile } from '../../../backups/sources/location.ts';
 import { isReadAsRemote, openRemote } from '../../../backups/sources/remote/open-remote.ts';
 import { isS3Address, readS3Address } from '../../../backups/sources/s3/s3-address.ts';
-import { placeInStore } from '../../../backups/sources/s3/s3-place.ts';
+import { placeInStore } from '../../../backups/sources/s3/s3-location.ts';
 import { openS3, type S3Store } from '../../../backups/sources/s3/s3-store.ts';
 import { headOfListed, storedObject } from '../../../backups/sources/s3/s3-stored-file.ts';
 import { withStoredCredentials } from '../../../backups/sources/s3/stored-credentials.ts';
@@ -25,7 +25,7 @@ import { fileLocationOf } from '../../../backups/sources/repository/file-locatio
 import { hasSecret } from '../../../backups/sources/repository/login-text.ts';
 import { listTrustedKeys } from '../../../backups/sources/repository/ssh-command.ts';
 import { withBackend } from '../../../backups/sources/repository/with-backend.ts';
-import { keyOfBackup } from '../../../checks/restore-test/proof-context.ts';
+import { keyOfBackup } from '../../../checks/restore-test/test-context.ts';
 
 export interface SourceStore {
   context: BackupContext;

@@ -3,7 +3,7 @@ import { matchesGlob } from 'node:path';
 import type { BackupSite } from '../../../../contract/kit.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { NamedBackup } from '../../../detection/recognise/recognise-named.ts';
-import { pathExists, resolveInKit } from '../../../base/files/kit-place.ts';
+import { pathExists, resolveInKit } from '../../../base/files/kit-folder.ts';
 import { readMountTable } from '../../../base/files/mount-table.ts';
 import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
 import { findNamedFiles } from '../../../runbooks/own-runbooks/named-files.ts';

@@ -10,7 +10,7 @@ import {
   worstState,
 } from '../../../../contract/recovery-map.ts';
 import { capitalize, formatUtcDateTime, systemName, toSentence } from '../../../../contract/wording.ts';
-import type { EscrowedKey } from '../escrow-facts.ts';
+import type { EscrowedKey } from '../key-facts.ts';
 import { type Chain, type ChainLink, idOfSystem, KIT_ID, LAPTOP_ID } from './chain.ts';
 import { describeLoop, listLoopLinks } from './loops.ts';
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, isAbsolute, join } from 'node:path';
 import type { BackupEngine } from '../../../../contract/check.ts';
 import { EngineError } from '../../../../contract/errors.ts';
-import type { BackupProof } from '../../../../contract/prove.ts';
+import type { BackupProof } from '../../../../contract/restore-test.ts';
 import { SYSTEM_FILE } from '../../../runbooks/system-file/read-system.ts';
 import { findInstallation } from '../../../base/tool/installation.ts';
 import { APPLICATIONS } from '../../../applications/catalogue.ts';

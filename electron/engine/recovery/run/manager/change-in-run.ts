@@ -1,12 +1,12 @@
 /** Changes a parameter of an active run, which may also change the restore point. */
-import type { ChosenRestorePoint } from '../../../../contract/copies.ts';
+import type { ChosenRestorePoint } from '../../../../contract/restore-points.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
 import { accept, type CommandDecision, reject } from '../state/command-decision.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import { closestWord } from '../../../base/files/lint-finding.ts';
 import { resolveParams } from '../../../runbooks/format/params.ts';
-import { asChosen } from '../../point-selection/chosen-copies.ts';
+import { asChosen } from '../../point-selection/chosen-restore-points.ts';
 import { changeValue } from '../rules/change-value.ts';
 import { type Actor, decideCommand } from '../rules/decide-command.ts';
 import { listRunValues, type RunValue } from '../rules/run-values.ts';

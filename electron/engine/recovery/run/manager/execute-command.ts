@@ -22,7 +22,7 @@ import { type Actor, decideCommand } from '../rules/decide-command.ts';
 import type { ApprovalProof, ResolvedCommand, AdHocVerb } from '../rules/resolved-command.ts';
 import { findTypedSecrets } from './run-view.ts';
 import { toSentence } from '../../../../contract/wording.ts';
-import { firstOutageTime } from '../../../../contract/outage-correction.ts';
+import { firstOutageTime } from '../../../../contract/start-correction.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import type { CommandDecision } from '../state/command-decision.ts';
 import { decideChange, decideEnteredValue } from './change-in-run.ts';

@@ -1,5 +1,5 @@
 /** Evaluates a run before it starts. For a live run, readiness reflects the restore points that it would use. */
-import { warnOfSuspectSlot } from '../../../../contract/copies.ts';
+import { warnOfSuspectSlot } from '../../../../contract/restore-points.ts';
 import { isFailedBackup } from '../../../../contract/failed-backup.ts';
 import type { ReadinessReport, CheckResult } from '../../../../contract/readiness.ts';
 import type { StartOutlook } from '../../../../contract/run-methods.ts';
@@ -7,14 +7,14 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { checksNamed } from '../../../checks/readiness/plan-checks.ts';
-import { judgeByCopies, pinnedValues } from '../../point-selection/chosen-copies.ts';
-import type { RunToRestore } from '../../point-selection/copy-uses.ts';
+import { judgeByCopies, pinnedValues } from '../../point-selection/chosen-restore-points.ts';
+import type { RunToRestore } from '../../point-selection/restore-point-uses.ts';
 import type { RestorePointListings, RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import { findLaptopShortage, type RecoverySizes } from '../../../rebuild/restored-sizes.ts';
 import { freeBytes } from '../../../base/files/file-access.ts';
 import { factsOf } from '../../../../contract/backup-facts.ts';
 import { readinessStateOf } from '../../../checks/readiness/build-readiness-report.ts';
-import { SAME_TIME_MS } from '../../point-selection/proof-marks.ts';
+import { SAME_TIME_MS } from '../../point-selection/test-results.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import {
   createRunSnapshot,
@@ -24,7 +24,7 @@ import {
   type StartContext,
   type StartRequest,
 } from './start.ts';
-import { allSpecs, canIsolateRehearsal } from './scratch-resources.ts';
+import { allSpecs, canIsolateRehearsal } from './sandbox-resources.ts';
 import { sizesOfRun } from './run-sizes.ts';
 import { isRebuild } from '../../../../contract/step.ts';
 import { isOnlyPlan } from '../../../../contract/plan-only.ts';

@@ -21,7 +21,7 @@ import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { createRedactor, type SecretRedactor } from '../../../base/secrets/create-redactor.ts';
 import { withToolbox } from '../../../checks/readiness/readiness.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
-import type { EscrowAccess } from '../../../audit-log/credentials/escrow-access.ts';
+import type { EscrowAccess } from '../../../audit-log/credentials/recovery-key-access.ts';
 import type { Keychain } from '../../../base/secrets/keychain.ts';
 import { proxyPasswordSecrets } from '../../../base/secrets/proxy-secrets.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
@@ -40,14 +40,14 @@ import {
   templateVariables,
 } from '../rules/template-variables.ts';
 import { guardClients } from './guard-clients.ts';
-import type { ScratchResources } from './scratch-resources.ts';
+import type { ScratchResources } from './sandbox-resources.ts';
 import { runInjectScheduler } from '../../tabletop/inject-scheduler.ts';
 import { handleSurvivors } from './resume.ts';
 import { findMissingAgreement } from '../steps/confinement.ts';
 import { stopServices } from '../steps/background-services.ts';
 import { createRunView } from './run-view.ts';
 import { AdHocCommands } from '../ad-hoc/ad-hoc-commands.ts';
-import { recordCopiesUsed } from '../steps/record-copies-used.ts';
+import { recordCopiesUsed } from '../steps/record-restore-points.ts';
 import type { RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import type { OfferRestorePoints, RunManagerDeps } from './run-manager-deps.ts';
 import { paramsOfScope } from './start.ts';

@@ -1,7 +1,7 @@
 /** Pure functions that describe the user input a run is waiting for, both as a sentence and as answers file entries. */
 import { toSentence } from '../../../../contract/wording.ts';
 import type { RunView, StepView } from '../../../../contract/run.ts';
-import type { Person } from '../../../../contract/record.ts';
+import type { Person } from '../../../../contract/audit-log.ts';
 import { eligibleApprovers, missingApprovals } from '../../../../contract/run/approvals.ts';
 import type { Answers } from './answers.ts';
 import { describeHostKey, hostKeyAdvice } from '../../../../contract/host-key.ts';

@@ -3,7 +3,7 @@ import type { RunState } from '../state/state.ts';
 import { type StartPreparation, type StartRequest, prepareStart, type StartContext } from './start.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import type { StartOutlook } from '../../../../contract/run-methods.ts';
-import { toSlot } from '../../point-selection/chosen-copies.ts';
+import { toSlot } from '../../point-selection/chosen-restore-points.ts';
 import type { RestorePointListings } from '../../point-selection/offer-restore-points.ts';
 import { findOutageToJoin, findWhatHappened } from '../../incident/join-incident.ts';
 import { describeDoubt, findUnchecked, judgeStart, startsUnisolatedServer } from './judge-start.ts';

@@ -4,14 +4,14 @@ import { listUnsafeRehearsals } from '../../../runbooks/format/drafts/unsafe-reh
 import { unreviewedSteps } from '../../../runbooks/format/unreviewed.ts';
 import type { Transfer } from '../../../../contract/transfer-forecast.ts';
 import { forecastTransfer, type RouteChoice } from '../../../rebuild/forecast-transfer.ts';
-import { kitRoot } from '../../../base/files/kit-place.ts';
+import { kitRoot } from '../../../base/files/kit-folder.ts';
 import { readKitContents } from '../../../runbooks/kit/kit-contents.ts';
 import { readNightlyRehearsals } from '../../../rebuild/nightly-rehearsals.ts';
 import { isRebuild } from '../../../../contract/step.ts';
 import { estimateRecovery, type RecoveryEstimate } from '../rules/estimate-recovery.ts';
 import { expectDurations, findRehearsedTimes, measureSteps, type RehearsedTimes } from '../rules/rehearsed-times.ts';
 import { createRunSnapshot, type StartContext } from './start.ts';
-import type { CopySlot } from '../../../../contract/copies.ts';
+import type { CopySlot } from '../../../../contract/restore-points.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
 import { attempt } from '../../../base/platform/attempt.ts';

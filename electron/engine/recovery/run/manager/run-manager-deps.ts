@@ -3,7 +3,7 @@ import type { Inject, Runbook } from '../../../../contract/runbook.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
 import type { Journal, JournalReader } from '../../../audit-log/journal/journal.ts';
 import type { People } from '../../../audit-log/people/people.ts';
-import type { EscrowAccess } from '../../../audit-log/credentials/escrow-access.ts';
+import type { EscrowAccess } from '../../../audit-log/credentials/recovery-key-access.ts';
 import type { Keychain } from '../../../base/secrets/keychain.ts';
 import type { FindRunbook } from './start.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
@@ -12,7 +12,7 @@ import type { ReadinessReport, CheckResult } from '../../../../contract/readines
 import type { SecretStore } from '../../../base/secrets/secret.ts';
 import type { CheckPlan } from '../../../checks/readiness/plan-checks.ts';
 import type { RebuildRecords } from '../../../rebuild/task.ts';
-import type { RunToRestore } from '../../point-selection/copy-uses.ts';
+import type { RunToRestore } from '../../point-selection/restore-point-uses.ts';
 import type { RestorePointListings, RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 
 type Params = Readonly<Record<string, string>>;

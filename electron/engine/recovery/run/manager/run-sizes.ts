@@ -1,5 +1,5 @@
 /** Estimates the sizes of a run before it starts, and refuses a rehearsal that would fill this laptop's disk. */
-import type { CopySlot } from '../../../../contract/copies.ts';
+import type { CopySlot } from '../../../../contract/restore-points.ts';
 import { describeLaptopShortage } from '../../../../contract/disk-space.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';

@@ -2,7 +2,7 @@
  * Builds the run view, adding data that only the engine has: rendered templates, command previews and blob contents.
  */
 import { stageRequestOf } from '../../../../contract/step.ts';
-import { withoutUnsetSshOptions } from '../../../../contract/ssh-place.ts';
+import { withoutUnsetSshOptions } from '../../../../contract/ssh-target.ts';
 import type { RunView } from '../../../../contract/run.ts';
 import type { Audience } from '../../../../contract/runbook.ts';
 import { runbookOf } from '../state/plan.ts';
@@ -19,7 +19,7 @@ import { physicalFactsOf } from '../rules/physical-restore.ts';
 import { isLeftOut, rowStepsOf } from '../steps/row-steps.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { describeAssertion } from '../../../../contract/describe-assertion.ts';
-import { destructiveEffectOfStep } from '../rules/line-gate.ts';
+import { destructiveEffectOfStep } from '../rules/stage-gate.ts';
 import { OPENED_ROW } from '../rules/interrupted-transfer.ts';
 import { type RuleOut, createRuleOut, forecastLongestPath } from '../rules/longest-path.ts';
 import { modeRule } from '../rules/mode-rules.ts';
@@ -33,7 +33,7 @@ import { sampleValues } from '../rules/sample-values.ts';
 import { listOpenWarnings } from '../rules/open-warnings.ts';
 import { siteOf } from '../../../runbooks/system-file/site-of.ts';
 import { defaultsOf } from '../../../runbooks/system-file/health-check-address.ts';
-import { listEffectiveCopies } from '../rules/stale-copies.ts';
+import { listEffectiveCopies } from '../rules/stale-restore-points.ts';
 import { listPutBackSteps } from '../rules/put-back.ts';
 import { Finding, mergeFindings } from '../../../../contract/findings.ts';
 import { createFinding } from '../../../findings/create-finding.ts';

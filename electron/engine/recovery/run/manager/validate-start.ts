@@ -4,7 +4,7 @@
 import { EngineError } from '../../../../contract/errors.ts';
 import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
 import type { StartOutlook } from '../../../../contract/run-methods.ts';
-import type { Person } from '../../../../contract/record.ts';
+import type { Person } from '../../../../contract/audit-log.ts';
 import type { SignatureState } from '../../../../contract/runbook.ts';
 import { isReadyToRun, type ReadinessState, UNTESTED_REASON } from '../../../../contract/vocabulary.ts';
 import { pluralize } from '../../../../contract/wording.ts';
@@ -17,7 +17,7 @@ import {
   type StartRequest,
   type UnderstaffedRole,
 } from './start.ts';
-import { type CopySlot, recommendRestorePoint, warnOfSuspectSlot } from '../../../../contract/copies.ts';
+import { type CopySlot, recommendRestorePoint, warnOfSuspectSlot } from '../../../../contract/restore-points.ts';
 import { findUnchecked, type StartJudgement } from './judge-start.ts';
 import type { RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';

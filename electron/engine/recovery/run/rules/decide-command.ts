@@ -8,7 +8,7 @@ import { findProductionValueIn } from '../../../runbooks/format/drafts/unsafe-re
 import type { PastedOutput } from '../../../../contract/run/events.ts';
 import { type RunState, type StepState, approvalRequirement, approvers, siblingPath } from '../state/state.ts';
 import { canBeDoneManually } from '../../../../contract/run/by-hand.ts';
-import { hasLines } from '../state/line-pace.ts';
+import { hasLines } from '../state/stage-pace.ts';
 import { applyExerciseAct } from '../../tabletop/exercise-rules.ts';
 import { areNeedsMet, isTeardownStep } from './next-actions.ts';
 import { isStepOver, isSettled } from '../../../../contract/run/final-status.ts';

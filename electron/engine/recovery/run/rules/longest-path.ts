@@ -2,7 +2,7 @@
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { type Forecast, forecastRun } from '../state/forecast.ts';
-import { hasLines } from '../state/line-pace.ts';
+import { hasLines } from '../state/stage-pace.ts';
 import { type RunState, type StepState, siblingPath, stepAndCallers } from '../state/state.ts';
 import { isUnneededFallback } from './mode-rules.ts';
 import { evaluateCondition } from './template-variables.ts';

@@ -18,8 +18,8 @@ import {
   findSimulatedOutcome,
 } from './mode-rules.ts';
 import { isStepOver } from '../../../../contract/run/final-status.ts';
-import { hasAttendedLines, isLineRunning, goesByLines } from '../state/line-pace.ts';
-import { waitsForStageStart } from './line-gate.ts';
+import { hasAttendedLines, isLineRunning, goesByLines } from '../state/stage-pace.ts';
+import { waitsForStageStart } from './stage-gate.ts';
 import { isTransferring, isUnopened, repeatDelayMs, MAX_TRANSFER_REPEATS } from './interrupted-transfer.ts';
 import { emptyResult } from './common-events.ts';
 import type { ConditionResult } from './template-variables.ts';

@@ -3,7 +3,7 @@ import type { Param } from '../../../../contract/front-matter.ts';
 import { pathInScope, runbookOf, type RunPlan } from '../state/plan.ts';
 import { approvalRequirement, type RunState, type StepState, stepAndCallers, valuesInScope } from '../state/state.ts';
 import type { ValueView } from '../../../../contract/run/unplanned.ts';
-import { findCopyValues } from '../../point-selection/copy-values.ts';
+import { findCopyValues } from '../../point-selection/restore-point-params.ts';
 import { valuesFilledInto } from '../../../base/shell/template.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { findStaleSteps, whyBusy } from './dependent-steps.ts';

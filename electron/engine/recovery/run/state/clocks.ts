@@ -2,7 +2,7 @@
  * Measures a run's automated, manual and blocked time, and its RTO and RPO. Internal values are in milliseconds, and
  * documents use seconds.
  */
-import { isLateBackup } from '../../../../contract/copies.ts';
+import { isLateBackup } from '../../../../contract/restore-points.ts';
 import type { RunDocument } from '../../../../contract/run.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import type { ExerciseState } from './tabletop/state.ts';

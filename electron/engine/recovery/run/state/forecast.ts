@@ -3,7 +3,7 @@
  * and budgets otherwise.
  */
 import { durationSeconds } from '../../../../contract/scalars.ts';
-import { isLineStep } from '../../../../contract/run/lines.ts';
+import { isLineStep } from '../../../../contract/run/stages.ts';
 import { stepTimeWindow } from './step-time-window.ts';
 import { type PlannedStep, restoresService, runbookOf } from './plan.ts';
 import { type RunState, type StepState, elapsedMs } from './state.ts';

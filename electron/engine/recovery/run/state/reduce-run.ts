@@ -12,7 +12,7 @@ import {
   dropRemovedStep,
   type StepEvent,
 } from './reduce-step.ts';
-import { CLEANUP_LINE, holdLines, INCIDENT_LINE } from './line-pace.ts';
+import { CLEANUP_LINE, holdLines, INCIDENT_LINE } from './stage-pace.ts';
 import type { RunPlan } from './plan.ts';
 import { type ExerciseState, pauseExerciseClock, newExerciseState, exerciseClockAt } from './tabletop/state.ts';
 import {
@@ -31,7 +31,7 @@ import {
   isExerciseEvent,
   recordStepOnExerciseClock,
 } from './tabletop/reduce-exercise.ts';
-import { describeOutageCorrection, type OutageCorrection } from '../../../../contract/outage-correction.ts';
+import { describeOutageCorrection, type OutageCorrection } from '../../../../contract/start-correction.ts';
 import {
   applyAdHocEvent,
   forgetRunningCommands,

@@ -2,7 +2,7 @@
 import { startsOver } from '../../../../contract/step.ts';
 import { recordSentMessage } from './cadence.ts';
 import type { BlobReference, RunEventOf, RunEvent } from '../../../../contract/run/events.ts';
-import { goesByLines, hasAttendedLines, isLineRunning, pauseLine, startLine } from './line-pace.ts';
+import { goesByLines, hasAttendedLines, isLineRunning, pauseLine, startLine } from './stage-pace.ts';
 import { noteCreatedRoles } from './note-created-roles.ts';
 import { restoresService } from './plan.ts';
 import {

@@ -14,9 +14,9 @@ import type {
 import { type PlannedStep, type RunPlan, pathInScope } from './plan.ts';
 import type { Mode, WaitingFor } from '../../../../contract/vocabulary.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
-import type { OutageCorrection } from '../../../../contract/outage-correction.ts';
+import type { OutageCorrection } from '../../../../contract/start-correction.ts';
 import type { HostKey } from '../../../../contract/host-key.ts';
-import type { ChosenRestorePoint } from '../../../../contract/copies.ts';
+import type { ChosenRestorePoint } from '../../../../contract/restore-points.ts';
 import type { ChangedValue, SentStatus, AdHocCommand } from '../../../../contract/run/unplanned.ts';
 import type { StatedDataTime } from '../../../../contract/run/stated-loss.ts';
 import type { RunOperator } from '../../../../contract/run/operator.ts';

@@ -19,7 +19,7 @@ import {
 } from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
-import { hasLines, isLineRunning } from './line-pace.ts';
+import { hasLines, isLineRunning } from './stage-pace.ts';
 import type { Forecast } from './forecast.ts';
 import { attestationOf, restoresService, runbookOf } from './plan.ts';
 import { viewChannels, draftMessageFor } from './audiences.ts';

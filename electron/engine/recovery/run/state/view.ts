@@ -19,7 +19,7 @@ import { comparisonOf, type RunState, type StepState, type TimeInterval } from '
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { type Forecast, forecastRun } from './forecast.ts';
 import { viewAudiences } from './audiences.ts';
-import { hasLines } from './line-pace.ts';
+import { hasLines } from './stage-pace.ts';
 import { messageSchedule } from './messages.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
 import type { RunStatus } from '../../../../contract/vocabulary.ts';

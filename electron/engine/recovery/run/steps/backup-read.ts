@@ -1,6 +1,6 @@
 /** Follows one read of a step's backup. If it fails, this tells a lost store from a corrupt one, and names the way out. */
 import { hash } from 'node:crypto';
-import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/restore-test.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
 import { checkIdOfBackup } from '../../../../contract/system.ts';

@@ -39,7 +39,7 @@ import {
   createFinalEvents,
   storeAssertions,
 } from './step-result.ts';
-import { verifyPinnedTargets } from './pin-places.ts';
+import { verifyPinnedTargets } from './pin-targets.ts';
 import { exclusiveName, hostWaitOf, requireKeysOfChecks, throwSshProblem } from './ssh-problems.ts';
 import { inspectInterruptedStep } from './inspect-interrupted.ts';
 import { recordKnownFindings } from './record-findings.ts';

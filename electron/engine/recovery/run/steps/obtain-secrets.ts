@@ -5,7 +5,7 @@ import type { SecretSource, SecretSpec } from '../../../../contract/front-matter
 import type { StepState } from '../state/state.ts';
 import { runbookOf } from '../state/plan.ts';
 import { storeSecret, obtainSecret } from '../../../audit-log/credentials/obtain-secret.ts';
-import type { EscrowKeyRequest } from '../../../audit-log/credentials/escrow-access.ts';
+import type { EscrowKeyRequest } from '../../../audit-log/credentials/recovery-key-access.ts';
 import type { SecretHandle } from '../../../base/secrets/secret.ts';
 import type { RunContext } from './run-context.ts';
 import { fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';

@@ -1,10 +1,10 @@
 /** Keeps a `restore` step from reading a backup that was overwritten after the run selected it, until the operator agrees. */
-import type { ChosenRestorePoint } from '../../../../contract/copies.ts';
-import type { DatedRestorePoint } from '../../../../contract/prove.ts';
+import type { ChosenRestorePoint } from '../../../../contract/restore-points.ts';
+import type { DatedRestorePoint } from '../../../../contract/restore-test.ts';
 import { formatBytes, formatUtcDateTime } from '../../../../contract/wording.ts';
 import type { StageFacts } from '../../../backups/core/data-receiver.ts';
 import { unknown, type CheckVerdict } from '../../../backups/core/outcome.ts';
-import { withoutTest } from '../rules/stale-copies.ts';
+import { withoutTest } from '../rules/stale-restore-points.ts';
 import { ANY_REVISION, type StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
 

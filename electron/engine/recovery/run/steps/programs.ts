@@ -5,7 +5,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { RunState, StepState } from '../state/state.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
-import { withoutUnsetSshOptions } from '../../../../contract/ssh-place.ts';
+import { withoutUnsetSshOptions } from '../../../../contract/ssh-target.ts';
 import { actionsOf, ownPrograms, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { secretNameIn, variablesIn, withoutEmptyOptions } from '../../../base/shell/template.ts';
 import { secretForEnvironment } from '../../../audit-log/credentials/secret-file.ts';

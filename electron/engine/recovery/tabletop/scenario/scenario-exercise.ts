@@ -10,7 +10,7 @@ import {
   MAX_PLAN_BYTES,
 } from '../../../../contract/tabletop/plan.ts';
 import { iso } from '../../../../contract/wording.ts';
-import type { PaperSource } from '../exercise-papers.ts';
+import type { PaperSource } from '../exercise-handouts.ts';
 import type { ScenarioFile } from './scenario-files.ts';
 import { defaultExercisePlan } from '../../run/state/tabletop/view-exercise.ts';
 

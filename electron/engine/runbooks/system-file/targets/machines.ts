@@ -1,6 +1,6 @@
 /** Target types that can run any program: this laptop, an SSH host, a pod and a container. */
 import type { TargetOf } from '../../../../contract/system.ts';
-import { TARGET_OPTION } from '../../../../contract/ssh-place.ts';
+import { TARGET_OPTION } from '../../../../contract/ssh-target.ts';
 import { withPlainSettings, toArgv } from '../../../base/shell/placed-command.ts';
 import { type TargetBehaviour, MACHINE_ANSWERS } from '../../../base/shell/target-behaviour.ts';
 import {

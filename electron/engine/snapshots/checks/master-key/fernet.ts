@@ -1,6 +1,6 @@
 /** Fernet tokens, as Airflow and many other Python applications store them. */
 import { hash } from 'node:crypto';
-import { proveFernet } from '../../../keys/verify/prove-fernet.ts';
+import { proveFernet } from '../../../keys/verify/test-fernet.ts';
 import { toSample } from '../../../keys/verify/sample.ts';
 import type { Scheme } from './scheme.ts';
 

@@ -1,7 +1,7 @@
 /** Tries common ciphers on values of an unknown application. Success proves the key, but failure proves nothing. */
 import { KnownAnswer } from '../../../../contract/known-answer.ts';
-import { proveAead } from '../../../keys/verify/prove-aead.ts';
-import { proveOpensslEnc } from '../../../keys/verify/prove-cbc.ts';
+import { proveAead } from '../../../keys/verify/test-aead.ts';
+import { proveOpensslEnc } from '../../../keys/verify/test-cbc.ts';
 import { toSample } from '../../../keys/verify/sample.ts';
 import { likelyCiphers } from './likely-ciphers.ts';
 import type { Scheme } from './scheme.ts';

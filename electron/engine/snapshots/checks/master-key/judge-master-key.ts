@@ -7,7 +7,7 @@ import { pluralize, toSentence } from '../../../../contract/wording.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { proveKnownAnswer, toSample } from '../../../keys/verify/known-answer.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
-import { proveByCommand } from '../../../checks/readiness/prove-by-command.ts';
+import { proveByCommand } from '../../../checks/readiness/test-key-by-command.ts';
 import type { CheckNotes } from '../check-notes.ts';
 import { failed, type Statement, notChecked, notNeeded, passed, warned } from '../statement.ts';
 import { APPLICATIONS } from '../../../applications/catalogue.ts';

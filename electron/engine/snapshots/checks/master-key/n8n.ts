@@ -2,7 +2,7 @@
 import { createDecipheriv, hash, hkdfSync } from 'node:crypto';
 import { attempt, parseJson } from '../../../base/platform/attempt.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
-import { deriveOpensslKey, SALT_HEADER_BYTES } from '../../../keys/verify/prove-cbc.ts';
+import { deriveOpensslKey, SALT_HEADER_BYTES } from '../../../keys/verify/test-cbc.ts';
 import type { Scheme } from './scheme.ts';
 
 const CIPHER = { kind: 'openssl-enc', cipher: 'aes-256-cbc', kdf: 'bytes-to-key', digest: 'md5' } as const;

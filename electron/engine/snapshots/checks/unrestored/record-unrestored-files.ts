@@ -1,6 +1,6 @@
 /** Records what a rebuild would leave in a backup. It never changes the result of a check. */
 import type { ProbeOf } from '../../../../contract/check.ts';
-import { storeSettingsOf } from '../../../../contract/prove.ts';
+import { storeSettingsOf } from '../../../../contract/restore-test.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { namesOfFiles } from '../../../backups/core/file-list.ts';

@@ -9,7 +9,11 @@ import {
 } from '../../../../../electron/contract/keep-offers.ts';
 import { summariseIncident } from '../../../../../electron/contract/summarise-incident.ts';
 import { type IncidentSummary, orderAttempts } from '../../../../../electron/contract/incident-summary.ts';
-import { describeOutage, type OutageFigure, type IncidentPage } from '../../../../../electron/contract/outage-words.ts';
+import {
+  describeOutage,
+  type OutageFigure,
+  type IncidentPage,
+} from '../../../../../electron/contract/incident-page.ts';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { acceptsDataTime, withStatedLoss } from '../../../../../electron/contract/run/stated-loss.ts';
 import { Button } from '../../../components/Buttons.tsx';
@@ -21,7 +25,7 @@ import { FORM } from '../../../components/texts.ts';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { useNow } from '../../../use-now.ts';
 import type { ClosingAnswers, OpenWork } from '../../../../../electron/contract/closing.ts';
-import { parseUtc } from '../../start/OutageField.tsx';
+import { parseUtc } from '../../start/IncidentStartField.tsx';
 import { Flag } from '../../../components/StatusLabels.tsx';
 import { Table } from '../../../components/Table.tsx';
 import { TONES } from '../texts.ts';

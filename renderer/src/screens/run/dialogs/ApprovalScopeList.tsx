@@ -4,7 +4,7 @@ import { StepCommands } from '../StepCommands.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { approvalScope } from '../../../../../electron/contract/run/approval-scope.ts';
-import { cannotBeUndone } from '../../../../../electron/contract/run/lines.ts';
+import { cannotBeUndone } from '../../../../../electron/contract/run/stages.ts';
 import { APPROVAL } from './texts.ts';
 import { programsShown } from '../../../../../electron/contract/run/step-commands.ts';
 

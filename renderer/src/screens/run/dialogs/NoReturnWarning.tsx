@@ -1,5 +1,5 @@
 import type { StepView } from '../../../../../electron/contract/run.ts';
-import { cannotBeUndone } from '../../../../../electron/contract/run/lines.ts';
+import { cannotBeUndone } from '../../../../../electron/contract/run/stages.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { Prose } from '../../../components/Prose.tsx';
 import { NO_RETURN } from './texts.ts';

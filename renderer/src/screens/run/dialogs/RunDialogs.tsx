@@ -10,7 +10,7 @@ import { RunHandoverDialog } from './HandoverDialog.tsx';
 import { OutcomeDialog } from './OutcomeDialog.tsx';
 import { OutputDialog } from './OutputDialog.tsx';
 import { type ReasonedCommand, NOTE, REASONS, ABORT, GO_TO, stepName } from './texts.ts';
-import { OutageTimeDialog } from '../../start/OutageTimeDialog.tsx';
+import { OutageTimeDialog } from '../../start/IncidentStartDialog.tsx';
 import { TextArea, TextField, SelectField } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { useDraft } from '../../../drafts.ts';

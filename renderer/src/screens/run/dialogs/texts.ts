@@ -1,10 +1,10 @@
 /** UI strings for the dialogs of the run screen. */
-import type { Person } from '../../../../../electron/contract/record.ts';
+import type { Person } from '../../../../../electron/contract/audit-log.ts';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { formatBytes, pluralize } from '../../../../../electron/contract/wording.ts';
 import { FORM } from '../../../components/texts.ts';
 import type { RunbookService } from './runbook-services.ts';
-import { firstOutageTime } from '../../../../../electron/contract/outage-correction.ts';
+import { firstOutageTime } from '../../../../../electron/contract/start-correction.ts';
 
 export const APPROVAL = {
   refuse: (name: string) => (name === '' ? 'Reject' : `Reject as ${name}`),

@@ -1,6 +1,6 @@
 /** Selects one backup of a system, instead of the one that the restore point selects. */
 import { useState } from 'react';
-import type { CopySlot, OfferedRestorePoint } from '../../../../../electron/contract/copies.ts';
+import type { CopySlot, OfferedRestorePoint } from '../../../../../electron/contract/restore-points.ts';
 import type { ParamQuestion } from '../../../../../electron/contract/run-methods.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';

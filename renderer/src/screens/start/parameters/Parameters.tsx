@@ -1,7 +1,7 @@
 /** Everything that can be set for one system: its parameters, and backups or a snapshot other than the restore point's. */
 import { ChevronDown, ChevronRight } from 'lucide-react';
 import { useState } from 'react';
-import { findFailure } from '../../../../../electron/contract/place-tests.ts';
+import { findFailure } from '../../../../../electron/contract/target-tests.ts';
 import { CheckField } from '../../../components/Fields.tsx';
 import { systemName } from '../../../wording.ts';
 import { type ParamValues, withValue } from '../param-values.ts';

@@ -1,6 +1,6 @@
 /** Asks the operator to compare the key of a host that this laptop does not know. */
 import type { HostKey } from '../../../../../electron/contract/host-key.ts';
-import type { Person } from '../../../../../electron/contract/record.ts';
+import type { Person } from '../../../../../electron/contract/audit-log.ts';
 import { bringIntoView } from '../../../components/bring-into-view.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';

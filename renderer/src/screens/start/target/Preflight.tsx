@@ -1,7 +1,7 @@
 /** Shows the pre-flight check: the cells of a system's row, and every problem with its fix. */
 import { Fragment } from 'react';
 import type { IncidentCheck, SystemCheck } from '../../../../../electron/contract/incident-check.ts';
-import type { TargetFinding } from '../../../../../electron/contract/place-tests.ts';
+import type { TargetFinding } from '../../../../../electron/contract/target-tests.ts';
 import type { RebuildFinding, Site } from '../../../../../electron/contract/rebuild.ts';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { CommandText } from '../../../components/CommandText.tsx';

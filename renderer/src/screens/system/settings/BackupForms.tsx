@@ -8,7 +8,7 @@ import { emptyToNull, firstMissing } from '../../../components/FormDialog.tsx';
 import { PathField } from '../../../components/PathField.tsx';
 import { BackupLocation, useBackupLocation } from '../../add-system/BackupLocation.tsx';
 import { DATA } from '../../add-system/texts.ts';
-import { isInStore, StoreFields } from '../../prove/AccessCard.tsx';
+import { isInStore, StoreFields } from '../../restore-test/AccessCard.tsx';
 import { SettingDialog, type SettingProps } from './SettingDialog.tsx';
 import { BACKUPS } from './texts.ts';
 

@@ -1,6 +1,6 @@
-import type { ExercisePaper } from '../../../../../electron/contract/tabletop/papers.ts';
+import type { ExercisePaper } from '../../../../../electron/contract/tabletop/handouts.ts';
 import { useQuery } from '../../../engine-context.ts';
-import { PrintPreviewDialog } from '../../escrow/dialogs/SheetDialog.tsx';
+import { PrintPreviewDialog } from '../../keys/dialogs/SheetDialog.tsx';
 import type { TabletopDialogProps } from '../use-exercise.ts';
 import { PAPER_TITLES } from './texts.ts';
 

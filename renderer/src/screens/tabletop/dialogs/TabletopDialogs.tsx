@@ -7,7 +7,7 @@ import { RescheduleDialog } from './RescheduleDialog.tsx';
 import { PeopleDialog } from './PeopleDialog.tsx';
 import { ExercisePlanDialog } from './PlanDialog.tsx';
 import { ExercisePaperDialog } from './PaperDialog.tsx';
-import type { ExercisePaper } from '../../../../../electron/contract/tabletop/papers.ts';
+import type { ExercisePaper } from '../../../../../electron/contract/tabletop/handouts.ts';
 import { countPlayedInjects } from '../../../../../electron/contract/tabletop/result.ts';
 import { type TabletopDialogProps, submission } from '../use-exercise.ts';
 import { RadioField, TextField } from '../../../components/Fields.tsx';

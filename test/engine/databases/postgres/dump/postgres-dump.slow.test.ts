@@ -4,11 +4,11 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync 
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { inspectDump } from '../../../../../electron/engine/databases/postgres/dump/inspect-dump.ts';
-import { startScratchPostgres } from '../../../../../electron/engine/databases/postgres/server/scratch-postgres.ts';
+import { startScratchPostgres } from '../../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { readSqlDump } from '../../../../../electron/engine/databases/postgres/dump/read-sql.ts';
 import { restoreDump } from '../../../../../electron/engine/databases/postgres/dump/restore-dump.ts';
 import { StatementRunner } from '../../../../../electron/engine/databases/postgres/dump/run-statement.ts';
-import { ScratchCluster } from '../../../../../electron/engine/databases/postgres/dump/scratch-cluster.ts';
+import { ScratchCluster } from '../../../../../electron/engine/databases/postgres/dump/temp-cluster.ts';
 import { startSource, type Source } from '../../../../support/postgres.ts';
 import { makeBench, type Bench } from '../../../../support/probe.ts';
 import { TEXTS } from '../../../../support/texts.ts';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { compareCodeUnits } from '../../../../../electron/contract/compare-code-units.ts';
 import { DEMO_ID } from '../../../../../electron/contract/demo.ts';
 import type { RunSummary } from '../../../../../electron/contract/run/summary.ts';
-import { listDueExercises } from '../../../../../electron/engine/data-folder/exercises/due-drills.ts';
+import { listDueExercises } from '../../../../../electron/engine/data-folder/exercises/due-exercises.ts';
 import { judgeHome, toHomeView } from '../../../../../electron/engine/features/status/home-view.ts';
 import { selectLatestRuns } from '../../../../../electron/engine/recovery/run/manager/latest-runs.ts';
 import { loadRunbook } from '../../../../support/load-runbook.ts';

@@ -1,0 +1,113 @@
+import { type CalendarEntry, describeEmulation, sortByDueDate } from '../../contract/exercises.ts';
+import { DEFAULT_DAYS_AHEAD, listCalendarDates } from '../../engine/data-folder/exercises/calendar.ts';
+import { renderCalendarFile } from '../../engine/data-folder/exercises/calendar-file.ts';
+import { readCalendar } from '../../engine/data-folder/exercises/read-calendar.ts';
+import type { Terminal } from '../terminal.ts';
+import { writeReport } from '../../engine/reports/run-report/write-report.ts';
+import { EXIT } from '../../contract/exit-codes.ts';
+import { CliCommand } from '../cli-command.ts';
+import { pluralize } from '../../contract/wording.ts';
+import { wholeNumber } from '../option-values.ts';
+import { paperSourceOf } from '../../engine/recovery/tabletop/exercise-handouts.ts';
+import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../write-handouts.ts';
+import { drillFirstCommand } from './demo.ts';
+import { drillScoreCommand } from './exercises-score.ts';
+
+export function drillCommand(): CliCommand {
+  return new CliCommand('exercises')
+    .description('show the exercise schedule, and print or score tabletop exercises')
+    .addCommand(drillFirstCommand())
+    .addCommand(dueCommand())
+    .addCommand(scheduleCommand())
+    .addCommand(drillPrintCommand())
+    .addCommand(drillScoreCommand());
+}
+
+function dueCommand(): CliCommand {
+  return new CliCommand('due')
+    .description('list due exercises and key ceremonies, most overdue first')
+    .example('blackstart exercises due --json')
+    .handle(({ terminal, reader }) => {
+      const { drills, ceremonies } = readCalendar(reader(), Date.now());
+      terminal.document({
+        drills: drills.map(({ runbook, title, kind, at, last, overdue_days, rehearsal_emulates }) => ({
+          runbook,
+          title,
+          kind,
+          at,
+          last,
+          overdue_days,
+          rehearsal_emulates,
+        })),
+        ceremonies,
+      });
+      const due = sortByDueDate(drills, ceremonies);
+      for (const entry of due)
+        terminal.line(
+          `${entry.at.slice(0, 10)}  ${entry.overdue_days > 0 ? paintOverdue(terminal, entry) : 'not yet due'}  ${nameEntry(entry)}`,
+        );
+      for (const note of emulationNotes(drills)) terminal.line(note);
+      return due.some(({ overdue_days }) => overdue_days > 0) ? EXIT.bad : EXIT.good;
+    });
+}
+
+function paintOverdue(terminal: Terminal, { overdue_days }: CalendarEntry): string {
+  return terminal.paint('red', `${pluralize(overdue_days, 'day', 'days')} overdue`);
+}
+
+function nameEntry(entry: CalendarEntry): string {
+  if (entry.kind !== 'ceremony') return `${entry.runbook}: ${entry.title}`;
+  return `${entry.key}: ${entry.title} (${pluralize(entry.tasks.length, 'verification', 'verifications')})`;
+}
+
+/** Returns one note per runbook, even if it is scheduled on several dates. */
+function emulationNotes(drills: readonly { runbook: string; rehearsal_emulates?: string | undefined }[]): Set<string> {
+  return new Set(
+    drills.flatMap(({ runbook, rehearsal_emulates }) =>
+      rehearsal_emulates === undefined ? [] : [`${runbook}: ${describeEmulation(rehearsal_emulates)}`],
+    ),
+  );
+}
+
+function scheduleCommand(): CliCommand {
+  return new CliCommand('schedule')
+    .description('show the schedule of exercises and key ceremonies, overdue ones first')
+    .option('--days <n>', 'number of days to look ahead', wholeNumber(1, 3650), DEFAULT_DAYS_AHEAD)
+    .option('--ics <file>', 'also export the schedule as an iCalendar file')
+    .example('blackstart exercises schedule --days 90 --ics exercises.ics')
+    .handle(({ terminal, reader, path }, { days, ics }: { days: number; ics?: string }) => {
+      const now = Date.now();
+      const calendar = readCalendar(reader(), now);
+      const { after_events, results } = calendar;
+      const dates = listCalendarDates(calendar, now, days);
+      const schedule = dates.filter((entry) => entry.kind !== 'ceremony');
+      if (ics !== undefined) writeReport(path(ics), renderCalendarFile(dates, now));
+      terminal.document({
+        schedule,
+        ceremonies: dates.filter(({ kind }) => kind === 'ceremony'),
+        after_events,
+        results,
+        ics: ics === undefined ? null : path(ics),
+      });
+      for (const entry of dates)
+        terminal.line(
+          `${entry.at.slice(0, 10)}  ${entry.kind.padEnd(12)}  ${nameEntry(entry)}${Date.parse(entry.at) < now ? `  ${paintOverdue(terminal, entry)}` : ''}`,
+        );
+      for (const drill of after_events)
+        terminal.line(`after ${drill.after}  ${drill.kind}  ${drill.runbook}: ${drill.title}`);
+      for (const note of emulationNotes([...schedule, ...after_events])) terminal.line(note);
+      if (ics !== undefined) terminal.line(`Wrote ${path(ics)}`);
+    });
+}
+
+function drillPrintCommand(): CliCommand {
+  return new CliCommand('print')
+    .description('export the facilitator guide and handout of a tabletop exercise for printing')
+    .runArgument()
+    .option(...SHEET_OPTION)
+    .option(...HANDOUT_OPTION)
+    .example('blackstart exercises print last --sheet sheet.html --handout handout.html')
+    .handle(async (session, run: string, options: PaperFiles) => {
+      session.terminal.document(await writePapers(session, options, paperSourceOf(session.reader().runs.view(run))));
+    });
+}

@@ -1,0 +1,104 @@
+/** Normalises all tests recorded on this laptop to one format. */
+import type { RunView } from '../../../contract/run.ts';
+import { describeOperator } from '../../../contract/run/operator.ts';
+import { judgeRun } from '../../../contract/run/outcome.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { RecordedTest, TestKind } from '../../../contract/annual-summary.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { readReportedRun } from '../../reports/run-report/read-report.ts';
+import { isExample } from '../../runbooks/format/examples.ts';
+import { describeResult, isPassed, type ExerciseResult } from '../../../contract/tabletop/result.ts';
+import { listKeyTests, toKeyVerification } from './key-tests.ts';
+import { listRestoreTests } from './restore-tests.ts';
+import { NOBODY } from './testers.ts';
+import { isOfManual, type YearSources } from './summary-sources.ts';
+import { emulates } from '../../data-folder/exercises/due-exercises.ts';
+
+export const KIND_OF_EXERCISE = {
+  'restore-test': 'restore',
+  rehearsal: 'recovery',
+  tabletop: 'exercise',
+  escrow: 'key',
+} as const satisfies Record<string, TestKind>;
+
+const RUN_TITLES = { live: 'Live recovery', rehearsal: 'Rehearsal', tabletop: 'Tabletop exercise' };
+const NO_SYSTEM = 'no system specified';
+
+/** Returns the tests, oldest first. */
+export function readRecordedTests(sources: YearSources): RecordedTest[] {
+  const runs = sources.folder.runs.views().map((view) => ofRun(view, sources));
+  const tests = [...listRestoreTests(sources), ...runs, ...keyTests(sources), ...sources.own.flatMap(ofHistory)];
+  return tests.sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
+}
+
+function ofRun(view: RunView, { folder, clock, exampleIds, nameOf }: YearSources): RecordedTest {
+  // Use the runbook as it was during the run, so a later edit cannot make an emulated run count.
+  const { runbook, events } = readReportedRun(
+    { reader: folder.journal, dataDir: folder.dataDir, clock, device: null },
+    view,
+  );
+  const { front, path } = runbook;
+  const report = folder.reports.ofRun(view.id);
+  const operators = report.people.filter(({ part }) => part === 'operator');
+  const { tabletop } = view;
+  const systems = tabletop?.systems;
+  // A rehearsal that only restored the data has tested the backups, but not the recovery plan.
+  const kind = view.coverage?.scope === 'data' ? 'restore' : 'recovery';
+  const what = kind === 'restore' ? 'Data restore of a rehearsal' : RUN_TITLES[view.mode];
+  return {
+    kind: tabletop === undefined ? kind : 'exercise',
+    ...(systems === undefined ? { system: front.system } : { system: systems.join(', ') || NO_SYSTEM, systems }),
+    subject: front.id,
+    title: `${what}: ${systems === undefined ? front.title : tabletop?.title}`,
+    at: view.finished_at ?? events[0]?.wall ?? '',
+    by: operators.map((one) => describeOperator({ ...one, name: nameOf(one.name) })).join(', ') || NOBODY,
+    ...(tabletop === undefined ? { result: gradeRun(view), detail: report.results.verdict } : judgeTabletop(tabletop)),
+    reference: `run ${view.id}`,
+    run: view.id,
+    not_counted:
+      systems === undefined && (exampleIds.has(front.id) || isExample({ path, runbook }) || isOfManual(path))
+        ? 'example'
+        : whyOnlyPractice(view, runbook),
+  };
+}
+
+type Judgement = Pick<RecordedTest, 'result' | 'detail'>;
+
+/** A run that was left at a failed step has failed, although it has no judgement yet. */
+function gradeRun(view: RunView): Judgement['result'] {
+  return judgeRun(view)?.grade ?? (view.steps.some(({ state }) => state === 'failed') ? 'failed' : 'inconclusive');
+}
+
+/** Does not use the report, because reports signed by earlier versions may say "met" regardless of the objectives. */
+function judgeTabletop(result: ExerciseResult): Judgement {
+  const passed = isPassed(result.outcome);
+  return { result: passed === null ? 'inconclusive' : passed ? 'passed' : 'failed', detail: describeResult(result) };
+}
+
+/** Saving a restore test automatically rehearses the draft runbook, which does not count as testing a recovery plan. */
+function whyOnlyPractice({ mode, coverage }: RunView, { front }: Runbook): RecordedTest['not_counted'] {
+  if (mode !== 'rehearsal') return null;
+  if (emulates(front, coverage?.walk !== undefined)) return 'emulated';
+  return front.draft === true ? 'draft runbook' : null;
+}
+
+function keyTests({ folder, nameOf }: YearSources): RecordedTest[] {
+  const escrow = folder.escrow();
+  const recordOf = (id: string) => attempt(() => escrow.record(id));
+  return listKeyTests(escrow.view.history.toReversed().map((row) => toKeyVerification(row, recordOf(row.id), nameOf)));
+}
+
+function ofHistory({ front }: Runbook): RecordedTest[] {
+  return (front.history ?? []).map(({ test, date, status }) => ({
+    kind: KIND_OF_EXERCISE[front.drills?.find(({ title }) => title === test)?.kind ?? 'rehearsal'],
+    system: front.system,
+    subject: front.id,
+    title: test,
+    at: `${date}T00:00:00.000Z`,
+    by: NOBODY,
+    result: 'inconclusive',
+    detail: `Status entered in the runbook: ${status}`,
+    reference: `runbook ${front.id}`,
+    not_counted: 'entered in a runbook',
+  }));
+}

@@ -1,0 +1,32 @@
+import type { CeremonyView, EscrowView } from '../../../../../electron/contract/key-register.ts';
+import { ConfirmDialog } from '../../../components/ConfirmDialog.tsx';
+import { useEngine } from '../../../engine-context.ts';
+import { sharesToSeal } from './stages.ts';
+import { CANCEL } from './texts.ts';
+
+/** Cancels a ceremony without writing a verification record. The start and the cancellation remain in the journal. */
+export function AbortCeremonyDialog({
+  ceremony,
+  onEnded,
+  onClose,
+}: {
+  ceremony: CeremonyView;
+  onEnded(view: EscrowView): void;
+  onClose(): void;
+}) {
+  const { client } = useEngine();
+  const open = sharesToSeal(ceremony);
+  return (
+    <ConfirmDialog
+      role="alertdialog"
+      {...CANCEL.dialog}
+      onClose={onClose}
+      id={`abort ${ceremony.id}`}
+      reason={{ label: CANCEL.reason }}
+      onConfirm={({ reason }) => client.call('escrow.ceremony.abort', { ceremony: ceremony.id, reason }).then(onEnded)}
+    >
+      <p>{CANCEL.consequence}</p>
+      {open.length > 0 && <p className="t2">{CANCEL.openBags(open.map(({ slot }) => slot).join(', '))}</p>}
+    </ConfirmDialog>
+  );
+}
