@@ -16,7 +16,7 @@ import {
   currentGeneration,
   currentVersion,
 } from '../engine/keys/register/register-state.ts';
-import type { EscrowRegisterHost } from '../engine/keys/register/register.ts';
+import type { KeyRegisterHost } from '../engine/keys/register/register.ts';
 import { listPrinters } from '../engine/keys/sheet/print-sheets.ts';
 import { askLine, untilAccepted } from './ask-line.ts';
 import { askForSheet } from './commands/keys-read-back.ts';
@@ -60,7 +60,7 @@ export function requireTerminal({ terminal }: Session, flags: string, hint: stri
 
 export async function askBackups(
   session: Session,
-  { backups }: EscrowRegisterHost,
+  { backups }: KeyRegisterHost,
   options: CreateOptions,
   isKnown: boolean,
 ): Promise<BackupsLocation | null> {
@@ -157,7 +157,7 @@ export const namesIn = (texts: readonly string[]): string[] =>
 /** @param before The details of the key's current sheets, which are the defaults. */
 export async function askPlan(
   session: Session,
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   options: CreateOptions,
   before: SplitDetails | null,
 ): Promise<Omit<SplitPlan, 'by'>> {
@@ -216,7 +216,7 @@ export function sheetDestinationOf(session: Session, { printer, folder }: Create
 
 export async function askSheetDestination(
   session: Session,
-  { env }: EscrowRegisterHost,
+  { env }: KeyRegisterHost,
   key: string,
 ): Promise<SheetDestination> {
   const printers = listPrinters(env);

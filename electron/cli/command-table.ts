@@ -159,7 +159,7 @@ export const COMMANDS: readonly CommandRow[] = [
     name: 'exercises',
     group: 'Exercises:',
     summary: 'show the exercise schedule and tabletop results',
-    load: async () => (await import('./commands/exercises.ts')).drillCommand(),
+    load: async () => (await import('./commands/exercises.ts')).exercisesCommand(),
   },
   {
     name: 'kit',
@@ -172,7 +172,7 @@ export const COMMANDS: readonly CommandRow[] = [
     printedName: 'escrow',
     group: 'Recovery kit and keys:',
     summary: 'split a recovery key into shares, and verify them',
-    load: async () => (await import('./commands/keys.ts')).escrowCommand(),
+    load: async () => (await import('./commands/keys.ts')).keysCommand(),
   },
   {
     name: 'credentials',

@@ -4,7 +4,7 @@ import { formatDuration, formatUtcDateTime, formatUtcTime, pluralize } from '../
 import type { Colour, Terminal } from './terminal.ts';
 import { judgeIncident } from '../contract/incident-outcome.ts';
 import type { Assessment, IncidentSummary } from '../contract/incident-summary.ts';
-import { describeFigures, describeOutage } from '../contract/incident-page.ts';
+import { describeFigures, describeIncidentPage } from '../contract/incident-page.ts';
 import type { ReportReader } from '../engine/data-folder/open/read-reports.ts';
 import type { ListSource } from '../engine/features/return-to-normal/list-preparation.ts';
 import { printRemainingWork } from './normal-text.ts';
@@ -45,7 +45,7 @@ export function formatMembers(terminal: Terminal, { members }: IncidentView, { s
 
 export function printIncidentResult(terminal: Terminal, summary: IncidentSummary): void {
   printOutcome(terminal, judgeIncident(summary));
-  terminal.line(...describeFigures({ figures: describeOutage(summary).figures, systems: [] }));
+  terminal.line(...describeFigures({ figures: describeIncidentPage(summary).figures, systems: [] }));
 }
 
 const STATE_STYLES: Readonly<

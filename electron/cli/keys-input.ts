@@ -4,7 +4,7 @@
 import { openSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
-import type { EscrowFormat, ShareScheme } from '../contract/recovery-keys.ts';
+import type { ShareFormat, ShareScheme } from '../contract/recovery-keys.ts';
 import { SIZE_LIMITS } from '../contract/limits.ts';
 import { readShareFile } from '../engine/keys/quorum/ask-quorum.ts';
 import type { ShareInput } from '../engine/keys/quorum/quorum.ts';
@@ -70,7 +70,7 @@ export async function readShareInput(session: Session, named: string, scheme: Sh
 }
 
 /** Reads an unsplit key. `-` reads stdin. */
-export async function readKeyInput(session: Session, named: string, format?: EscrowFormat): Promise<Uint8Array> {
+export async function readKeyInput(session: Session, named: string, format?: ShareFormat): Promise<Uint8Array> {
   if (named === '-' && session.terminal.interactive) return Buffer.from(await typeKey(session.io, format), 'utf8');
   if (named === '-') return readStdinSecret(session.io, 'Standard input', SIZE_LIMITS.secret);
   const path = session.path(named);

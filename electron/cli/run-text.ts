@@ -2,12 +2,18 @@
 import { describeLateBackup } from '../contract/restore-points.ts';
 import { NOT_ISOLATED } from '../contract/isolation.ts';
 import type { RunDocument, RunStepDocument, RunView, StepStatus } from '../contract/run.ts';
-import { isLineStep, LINE_STATUS_LABELS, linesOfRun, type LineStatus, type RunLine } from '../contract/run/stages.ts';
+import {
+  isStageStep,
+  STAGE_STATUS_LABELS,
+  stagesOfRun,
+  type StageStatus,
+  type RunStage,
+} from '../contract/run/stages.ts';
 import { formatClock, formatDuration, formatUtcDateTime, formatUtcTime, SPELLED_OUT } from '../contract/wording.ts';
 import { isRecoveryVerified, judgeRun, type RunOutcome } from '../contract/run/outcome.ts';
 import { formatForShell } from './own-command.ts';
 import type { Colour, Terminal } from './terminal.ts';
-import { describeOutageCorrection } from '../contract/start-correction.ts';
+import { describeStartCorrection } from '../contract/start-correction.ts';
 import { describeResult, type ExerciseResult } from '../contract/tabletop/result.ts';
 import {
   formatRecoveryTime,
@@ -95,7 +101,7 @@ export function printRun(terminal: Terminal, run: RunView): void {
   printResult(terminal, run);
 }
 
-const LINE_MARK: Readonly<Record<LineStatus, readonly [string, Colour]>> = {
+const LINE_MARK: Readonly<Record<StageStatus, readonly [string, Colour]>> = {
   pending: MARK.pending,
   ready: MARK.waiting,
   running: MARK.running,
@@ -113,14 +119,14 @@ const LINE_MARK: Readonly<Record<LineStatus, readonly [string, Colour]>> = {
 };
 
 /** Formats a stage, for example `✓ 2  Restore the database  Done  42 min of 1 h`. */
-export function formatStage(terminal: Terminal, line: RunLine, all: readonly RunLine[]): string {
+export function formatStage(terminal: Terminal, line: RunStage, all: readonly RunStage[]): string {
   const [mark, colour] = LINE_MARK[line.status];
   const title = line.title.padEnd(Math.max(...all.map((one) => one.title.length)));
   const times = [line.elapsed_s, line.target_s].flatMap((seconds) =>
     seconds === null ? [] : [formatDuration(seconds)],
   );
   const time = `${line.elapsed_s === null && line.target_s !== null ? 'budget ' : ''}${times.join(' of ')}`;
-  const status = terminal.paint(colour, LINE_STATUS_LABELS[line.status].padEnd(11));
+  const status = terminal.paint(colour, STAGE_STATUS_LABELS[line.status].padEnd(11));
   return `${terminal.paint(colour, mark)} ${line.number}  ${title}  ${status}  ${time}`.trimEnd();
 }
 
@@ -129,7 +135,7 @@ export function formatStage(terminal: Terminal, line: RunLine, all: readonly Run
  * they need attention.
  */
 export function printStages(terminal: Terminal, view: RunView): void {
-  const lines = linesOfRun(view, Date.now());
+  const lines = stagesOfRun(view, Date.now());
   const printSteps = (steps: readonly RunStepDocument[]): void => {
     for (const step of steps) for (const row of formatStepLines(terminal, step)) terminal.line(`       ${row}`);
   };
@@ -139,7 +145,8 @@ export function printStages(terminal: Terminal, view: RunView): void {
     if (!['pending', 'done', 'not-run'].includes(line.status)) printSteps(line.steps);
   }
   const others = view.steps.filter(
-    (step) => !isLineStep(step) && (step.waiting_for !== null || step.state === 'running' || step.state === 'deferred'),
+    (step) =>
+      !isStageStep(step) && (step.waiting_for !== null || step.state === 'running' || step.state === 'deferred'),
   );
   if (others.length > 0) terminal.line('  Notifications and cleanup');
   printSteps(others);
@@ -165,7 +172,7 @@ export function printResult(terminal: Terminal, run: RunView): void {
     return `${objective} ${span(target_s)}${verdict}`;
   };
   for (const correction of run.outage_corrections ?? [])
-    terminal.line(`Incident start corrected ${describeOutageCorrection(correction)}`);
+    terminal.line(`Incident start corrected ${describeStartCorrection(correction)}`);
   const time = recoveryTimeOf(run);
   const isInTime = time === null ? null : isWithinRto(time);
   const met = isInTime === true && !(judgeRun(run)?.ok ?? isRecoveryVerified(run)) ? null : isInTime;

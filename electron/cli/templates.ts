@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
-import type { BackupProof } from '../contract/restore-test.ts';
+import type { RestoreTest } from '../contract/restore-test.ts';
 import {
   listTemplates,
   readTemplate,
@@ -57,8 +57,8 @@ export function copyTemplate(session: Session, from: string, options: { backup?:
 }
 
 /** Suggests each template at most once, for the backup with the most rows. */
-export function offerTemplates(session: Session, proofs: readonly BackupProof[]): void {
-  const rowsOf = ({ tables }: BackupProof): number => tables.reduce((sum, { rows }) => sum + rows, 0);
+export function offerTemplates(session: Session, proofs: readonly RestoreTest[]): void {
+  const rowsOf = ({ tables }: RestoreTest): number => tables.reduce((sum, { rows }) => sum + rows, 0);
   const offered = new Set<string>();
   for (const { backup, tables, outcome } of proofs.toSorted((a, b) => rowsOf(b) - rowsOf(a))) {
     const starter = isVerified(outcome) ? templateFor({ backup, tables }) : null;

@@ -4,7 +4,7 @@
  */
 import { EngineError } from '../contract/errors.ts';
 import {
-  type EscrowFormat,
+  type ShareFormat,
   FORMATS_IN_LINES,
   FORMATS_TYPED_TWICE,
   isWholeKeyFormat,
@@ -28,7 +28,7 @@ export interface TypedEntry {
  * Prompts for a printed key, either as a single line or as multiple lines terminated by an empty one.
  * @throws EngineError `waiting` on Ctrl-C
  */
-export function typeKey(io: ProcessContext, format: EscrowFormat | undefined): Promise<string> {
+export function typeKey(io: ProcessContext, format: ShareFormat | undefined): Promise<string> {
   const questions = new Questions(io);
   const prompt = 'Secret (input hidden): ';
   if (format === 'age') return requireAnswer(questions.hiddenLines(prompt, nextLineOfIdentity));
@@ -61,7 +61,7 @@ function nextLineOfIdentity(typed: readonly string[]): string | null {
  */
 export async function typeEntries(
   io: ProcessContext,
-  format: EscrowFormat,
+  format: ShareFormat,
   total: number | undefined,
 ): Promise<TypedEntry[]> {
   const questions = new Questions(io);
@@ -90,7 +90,7 @@ export async function typeEntries(
 /** Lets the user correct rejected input. Returns the corrected entries, or null if the user cancels. */
 export async function correctEntries(
   io: ProcessContext,
-  format: EscrowFormat,
+  format: ShareFormat,
   entries: readonly TypedEntry[],
 ): Promise<TypedEntry[] | null> {
   const which =
@@ -123,7 +123,7 @@ function partsOf(text: string, unit: 'group' | 'word' | 'line'): Part[] {
 }
 
 /** Reveals one part at a time and erases it from the screen afterwards. */
-async function correctText(io: ProcessContext, format: EscrowFormat, typed: string): Promise<string> {
+async function correctText(io: ProcessContext, format: ShareFormat, typed: string): Promise<string> {
   const questions = new Questions(io);
   const unit = FORMATS_IN_LINES.has(format) ? 'line' : format === 'slip39' ? 'word' : 'group';
   for (let text = typed; ;) {

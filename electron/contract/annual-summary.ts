@@ -61,7 +61,7 @@ export const PeriodRequest = z.strictObject({
 });
 export type PeriodRequest = z.infer<typeof PeriodRequest>;
 
-export const YearReport = z.object({
+export const AnnualSummary = z.object({
   /** Both dates are inclusive and in UTC. */
   from: Day,
   to: Day,
@@ -73,4 +73,4 @@ export const YearReport = z.object({
   /** The action items that were open and past their due date on the last day. */
   overdue: z.array(OverdueItem),
 });
-export type YearReport = z.infer<typeof YearReport>;
+export type AnnualSummary = z.infer<typeof AnnualSummary>;

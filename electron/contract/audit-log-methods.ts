@@ -1,18 +1,18 @@
 /** RPC methods for the audit log and reports. */
 import { z } from 'zod';
 import { ExportedPack, PackVerification } from './audit-pack.ts';
-import { Checkpoint, ImportedRun, RecordMatch, RecordVerification } from './audit-log.ts';
+import { Checkpoint, ImportedRun, AuditLogMatch, AuditLogVerification } from './audit-log.ts';
 import { Replication, ReplicationRequest } from './replication.ts';
 import { ReportFacts } from './report-facts.ts';
 import { ReportStatus, ReportVerification } from './report-signature.ts';
 import { none } from './method-shapes.ts';
 import { PeriodRequest } from './annual-summary.ts';
 
-export const RECORD_METHODS = {
+export const AUDIT_LOG_METHODS = {
   /** Verifies this laptop's audit log, or the log that contains `run`, because the demo has its own log. */
   'record.verify': {
     params: z.strictObject({ anchors: z.array(z.string()).optional(), run: z.string().optional() }),
-    result: RecordVerification,
+    result: AuditLogVerification,
   },
   /** `html` is the checkpoint as a page, with its signature. */
   'record.checkpoint': { params: none, result: Checkpoint.extend({ html: z.string() }) },
@@ -26,7 +26,7 @@ export const RECORD_METHODS = {
    */
   'record.match': {
     params: z.strictObject({ text: z.string().optional(), path: z.string().optional() }),
-    result: RecordMatch,
+    result: AuditLogMatch,
   },
   /**
    * Lists copies of the audit log in an Object Lock bucket, latest first. `running` is the one in progress in this

@@ -3,20 +3,20 @@ import { z } from 'zod';
 import { RunSummary } from './run/summary.ts';
 
 const VerificationProblem = z.object({ seq: z.int().nullable(), kind: z.string(), message: z.string() });
-export const RecordVerification = z.object({
+export const AuditLogVerification = z.object({
   ok: z.boolean(),
   entries: z.int(),
   head: z.object({ size: z.int(), hash: z.string() }),
   checkpoints: z.int(),
   problems: z.array(VerificationProblem),
 });
-export type RecordVerification = z.infer<typeof RecordVerification>;
+export type AuditLogVerification = z.infer<typeof AuditLogVerification>;
 
 /**
  * Verification result for an evidence bundle, with its signer. `known` is true if the signer's key is in this data
  * folder or its trust folder.
  */
-export const BundleVerification = RecordVerification.extend({
+export const BundleVerification = AuditLogVerification.extend({
   run: z.string().nullable(),
   shown: z.int(), // entries included in full; the rest are included by hash only
   files: z.int(),
@@ -44,7 +44,7 @@ export const Person = z.object({
 export type Person = z.infer<typeof Person>;
 
 /** Result of comparing a printed checkpoint, a signed note or a QR code image with the audit log. */
-export const RecordMatch = z.object({
+export const AuditLogMatch = z.object({
   /** `newer`: it covers more entries than the log contains. `other-record`: it belongs to another laptop's log. */
   answer: z.enum(['matches', 'differs', 'newer', 'other-record']),
   kind: z.enum(['words', 'note']),
@@ -63,7 +63,7 @@ export const RecordMatch = z.object({
   ),
   message: z.string(), // one sentence
 });
-export type RecordMatch = z.infer<typeof RecordMatch>;
+export type AuditLogMatch = z.infer<typeof AuditLogMatch>;
 
 /** A checkpoint that a witness has cosigned. */
 export const CosignedCheckpoint = z.object({

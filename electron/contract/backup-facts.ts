@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import { BackupFault, type Evidence } from './readiness.ts';
-import { ProofLevel } from './vocabulary.ts';
+import { VerificationLevel } from './vocabulary.ts';
 import { RestoreSize } from './restore-size.ts';
 import { toSentence } from './wording.ts';
 import { HostKey } from './host-key.ts';
@@ -46,8 +46,8 @@ export const NOT_LOADED_SUBJECT = 'Not loaded';
 
 const VERDICT = {
   /** The highest level that was verified. */
-  level: ProofLevel.nullable(),
-  wanted: ProofLevel,
+  level: VerificationLevel.nullable(),
+  wanted: VerificationLevel,
   rungs: z.array(LevelRecord),
   /** The size and modification time that the restore point was listed with. */
   revision: Text,

@@ -5,7 +5,7 @@ import { Argv, Assertion, QueryAssertion } from './assertion.ts';
 import { KnownAnswer } from './known-answer.ts';
 import { Prerequisite } from './prerequisites.ts';
 import { Duration, Id, Name, Period, Sha256, Size } from './scalars.ts';
-import { ProofLevel } from './vocabulary.ts';
+import { VerificationLevel } from './vocabulary.ts';
 import { StoredData } from './stored-data.ts';
 import { DatabaseId, RestoreKind } from './databases.ts';
 
@@ -140,7 +140,7 @@ const backupKind = defineKind('backup', {
   holds: z.array(z.string()).optional(),
   /** Derived from the `restore` steps. The age limits also apply to the nested dumps and archives that they select. */
   restores: z.array(PartRestore).optional(),
-  level: ProofLevel,
+  level: VerificationLevel,
   assert: z.array(QueryAssertion).min(1).optional(),
   key: z.strictObject({ secret: Name, query: z.string(), answer: KnownAnswer }).optional(),
   /** Derived from the system file. */
@@ -167,7 +167,7 @@ const backupKind = defineKind('backup', {
     .optional(),
   ...keeping,
 });
-export const BackupToProve = backupKind.probe;
+export const BackupToTest = backupKind.probe;
 
 /** What a `restore` step writes to, in the terms of a snapshot. */
 export const RestoredTarget = z.strictObject({
@@ -189,7 +189,7 @@ const snapshotKind = defineKind('snapshot', {
   system: Id,
   prerequisite: Prerequisite,
   /** The `restore` steps, each with the id and the fields of its backup's check. */
-  restores: z.array(z.strictObject({ into: RestoredTarget, check: Id, backup: BackupToProve })).optional(),
+  restores: z.array(z.strictObject({ into: RestoredTarget, check: Id, backup: BackupToTest })).optional(),
   /** The ids of data that needs no backup. */
   excluded: z.array(z.string()).optional(),
   /** The database servers that a person restores from their provider's snapshots. */

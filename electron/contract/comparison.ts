@@ -18,13 +18,13 @@ export const ComparedCount = z.object({
 });
 export type ComparedCount = z.infer<typeof ComparedCount>;
 
-export const CopyChange = z.object({
+export const BackupChange = z.object({
   kind: z.enum(['gone', 'fewer', 'smaller', 'emptied', 'changed', 'noise', 'ransomware']),
   /** Path to the nested part in the restore test's tree. Empty for the backup itself. */
   path: z.array(z.string()),
   text: z.string(),
 });
-export type CopyChange = z.infer<typeof CopyChange>;
+export type BackupChange = z.infer<typeof BackupChange>;
 
 /** A session, cache, queue or log table, with its row count in both backups. */
 export const LeftOutTable = z.object({ name: z.string(), before: Count, now: Count });
@@ -36,7 +36,7 @@ export const Comparison = z.object({
   /** Null if a first backup looks suspicious and there is nothing to compare it with. */
   before: z.object({ name: z.string(), made_at: Timestamp }).nullable(),
   /** Unless `is_accepted` is set, `ransomware` fails the test and all other kinds are warnings. */
-  changes: z.array(CopyChange),
+  changes: z.array(BackupChange),
   is_accepted: z.boolean(),
   /** The counts that changed, followed by the totals. */
   counts: z.array(ComparedCount),
@@ -50,7 +50,7 @@ export type Comparison = z.infer<typeof Comparison>;
 /** Number of changes listed in the summary of a restore test. */
 export const CHANGES_SHOWN = 3;
 
-export function describeChange({ path, text }: CopyChange): string {
+export function describeChange({ path, text }: BackupChange): string {
   const part = path.at(-1);
   return part === undefined ? text : `In ${part}: ${text}`;
 }

@@ -68,7 +68,7 @@ export type TriggeredExercise = z.infer<typeof TriggeredExercise>;
 /**
  * Result of an exercise or recovery. Durations are in seconds. `run` is null for a result from the runbook's `history`.
  */
-export const DrillResult = z.object({
+export const ExerciseEntry = z.object({
   runbook: z.string(),
   runbook_title: z.string(),
   test: z.string(),
@@ -84,12 +84,12 @@ export const DrillResult = z.object({
   note: z.string().nullable(), // note from the runbook's history
   tabletop: TabletopSummary.optional(), // a tabletop has no timings, so `status` derives from this
 });
-export type DrillResult = z.infer<typeof DrillResult>;
+export type ExerciseEntry = z.infer<typeof ExerciseEntry>;
 
 export const ExerciseCalendar = z.object({
   drills: z.array(ScheduledExercise), // most overdue first
   ceremonies: z.array(ScheduledCeremony), // most overdue first
   after_events: z.array(TriggeredExercise),
-  results: z.array(DrillResult), // latest first
+  results: z.array(ExerciseEntry), // latest first
 });
 export type ExerciseCalendar = z.infer<typeof ExerciseCalendar>;

@@ -102,7 +102,7 @@ export type EscrowSource = Extract<SecretSource, { escrow: string }>;
 export const escrowSourcesOf = (spec: Pick<SecretSpec, 'sources'> | undefined): EscrowSource[] =>
   (spec?.sources ?? []).filter((source) => source !== 'prompt' && 'escrow' in source);
 
-const WrittenScratch = z.discriminatedUnion('kind', [
+const WrittenSandbox = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('postgres'),
     database: z.string().optional(),
@@ -117,8 +117,8 @@ const WrittenScratch = z.discriminatedUnion('kind', [
   }),
 ]);
 
-export const ScratchSpec = z.discriminatedUnion('kind', [
-  ...WrittenScratch.options,
+export const SandboxSpec = z.discriminatedUnion('kind', [
+  ...WrittenSandbox.options,
   /** An empty host without network access. Blackstart derives it from the system's `snapshot`. */
   z.strictObject({
     kind: z.literal('host'),
@@ -136,7 +136,7 @@ export const ScratchSpec = z.discriminatedUnion('kind', [
     namespace: z.string(),
   }),
 ]);
-export type ScratchSpec = z.infer<typeof ScratchSpec>;
+export type SandboxSpec = z.infer<typeof SandboxSpec>;
 
 export const WrittenFrontMatter = z.strictObject({
   blackstart: z.literal(1),
@@ -171,7 +171,7 @@ export const WrittenFrontMatter = z.strictObject({
     .optional(),
   params: z.record(Name, Param).optional(),
   secrets: z.record(Name, SecretSpec).optional(),
-  scratch: z.record(Name, WrittenScratch).optional(),
+  scratch: z.record(Name, WrittenSandbox).optional(),
   /** What a rehearsal only emulates, such as `AWS`. Such a rehearsal does not count as a scheduled exercise. */
   rehearsal_emulates: z.string().min(1).max(200).optional(),
   drills: z
@@ -228,5 +228,5 @@ export const WrittenFrontMatter = z.strictObject({
 });
 
 /** A rehearsal adds the sandbox resources that are derived from the system file. */
-export const FrontMatter = WrittenFrontMatter.extend({ scratch: z.record(Name, ScratchSpec).optional() });
+export const FrontMatter = WrittenFrontMatter.extend({ scratch: z.record(Name, SandboxSpec).optional() });
 export type FrontMatter = z.infer<typeof FrontMatter>;

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { ServerStatus } from './not-protected.ts';
 import { IncidentView } from './incident-view.ts';
 import { RunSummary } from './run/summary.ts';
-import { ExerciseKind, ActionItemStatus, ProofLevel } from './vocabulary.ts';
+import { ExerciseKind, ActionItemStatus, VerificationLevel } from './vocabulary.ts';
 import { RansomwareAlarm } from './comparison.ts';
 import { Fix, Prerequisites, SystemVerdict } from './prerequisites.ts';
 import { PlanStatus } from './recovery-plan.ts';
@@ -19,7 +19,7 @@ import { Finding } from './findings.ts';
 import { PlanOnly } from './plan-only.ts';
 import { Use } from './uses.ts';
 
-const DrillResult = z.object({
+const ExerciseEntry = z.object({
   run: z.string().nullable(),
   title: z.string(),
   kind: z.string(),
@@ -76,9 +76,9 @@ export const SystemRow = z.object({
   /** The runbook that rebuilds the system, or else the first one. */
   main_runbook: z.string(),
   checked: z.boolean(), // whether any of its checks has ever run
-  backup: z.object({ level: ProofLevel.nullable(), at: z.string().nullable(), summary: z.string() }).nullable(),
+  backup: z.object({ level: VerificationLevel.nullable(), at: z.string().nullable(), summary: z.string() }).nullable(),
   key: z.object({ level: z.string(), at: z.string().nullable() }).nullable(),
-  last_drill: DrillResult.nullable(), // latest measured recovery; never a tabletop exercise
+  last_drill: ExerciseEntry.nullable(), // latest measured recovery; never a tabletop exercise
   next_due: z.object({ title: z.string(), at: z.string(), overdue_days: z.int(), runbook: z.string() }).nullable(),
 });
 export type SystemRow = z.infer<typeof SystemRow>;

@@ -34,27 +34,27 @@ import {
 import { type IncidentOutcome, judgeIncident, listIncidentWarnings } from './incident-outcome.ts';
 import { describeHealth } from './health-results.ts';
 import { toHealthList } from './health-table.ts';
-import { timeInOutage } from './incident-times.ts';
+import { timeInIncident } from './incident-times.ts';
 import { describeUnrestored, NOT_RESTORED } from './recovery-time.ts';
 
-export interface OutageFigure {
+export interface IncidentFigure {
   label: string;
   value: string;
   judgement: string;
   met: boolean | null;
 }
 
-export interface OutageRow {
+export interface IncidentSystemRow {
   name: string;
   status: string;
   isBack: boolean;
-  downtime: OutageFigure;
-  loss: OutageFigure;
+  downtime: IncidentFigure;
+  loss: IncidentFigure;
   /** The time of the restored data. */
   restoredTo: string;
 }
 
-export const OUTAGE_COLUMNS = ['System', 'Status', 'Downtime', 'RTO', 'Restored to', 'Data loss', 'RPO'];
+export const INCIDENT_COLUMNS = ['System', 'Status', 'Downtime', 'RTO', 'Restored to', 'Data loss', 'RPO'];
 
 export interface IncidentPage {
   headline: string;
@@ -62,9 +62,9 @@ export interface IncidentPage {
   outcome: IncidentOutcome | null;
   warnings: string[];
   /** The downtime and the data loss of the whole incident. */
-  figures: OutageFigure[];
+  figures: IncidentFigure[];
   /** Empty if the incident has only one system. */
-  systems: OutageRow[];
+  systems: IncidentSystemRow[];
   sections: { title: string; paragraphs: string[]; isList?: true; timeline?: TimelineEntry[] }[];
 }
 
@@ -76,7 +76,7 @@ function withRest(texts: readonly string[], most: number, one: string, many: str
   return [...texts.slice(0, most), `The annex lists ${pluralize(texts.length - most, `more ${one}`, `more ${many}`)}.`];
 }
 
-export function describeOutage(outage: IncidentSummary): IncidentPage {
+export function describeIncidentPage(outage: IncidentSummary): IncidentPage {
   const { systems, closing, since } = outage;
   const only = systems.length === 1 ? systems[0] : undefined;
   const timeline = describeTimeline(outage);
@@ -163,13 +163,13 @@ function headlineOfMany(systems: readonly IncidentSystem[]): string {
 }
 
 function downtimeLabel(since: string, until: string | null): string {
-  const from = timeInOutage(since, since);
-  return until === null ? `Down since ${from} UTC` : `Downtime, ${from} to ${timeInOutage(until, since)} UTC`;
+  const from = timeInIncident(since, since);
+  return until === null ? `Down since ${from} UTC` : `Downtime, ${from} to ${timeInIncident(until, since)} UTC`;
 }
 
-const NO_DATA: OutageFigure = { label: 'Data loss', value: 'No data', met: null, judgement: 'not applicable' };
+const NO_DATA: IncidentFigure = { label: 'Data loss', value: 'No data', met: null, judgement: 'not applicable' };
 
-function figuresOf(one: IncidentSystem, since: string): [OutageFigure, OutageFigure] {
+function figuresOf(one: IncidentSystem, since: string): [IncidentFigure, IncidentFigure] {
   const judge = (met: boolean | null, target: number | null, word: string): string =>
     target === null
       ? `no ${word} set`
@@ -195,7 +195,7 @@ function figuresOf(one: IncidentSystem, since: string): [OutageFigure, OutageFig
 }
 
 /** The column says which objective it is, so a row gives only the target and the result. */
-function rowOf(one: IncidentSystem, { since }: IncidentSummary): OutageRow {
+function rowOf(one: IncidentSystem, { since }: IncidentSummary): IncidentSystemRow {
   const state = confirmedStateOf(one);
   const hasWarnings = (one.assessment?.warnings ?? []).length > 0;
   const status = state === 'back' && hasWarnings ? 'with warnings' : STATUS[state];
@@ -208,19 +208,19 @@ function rowOf(one: IncidentSystem, { since }: IncidentSummary): OutageRow {
     isBack: state === 'back' && !hasWarnings,
     downtime: { ...downtime, judgement: judge(downtime.met, one.rto_s) },
     loss: one.has_no_data ? loss : { ...loss, judgement: one.is_unstarted ? 'unknown' : judge(loss.met, one.rpo_s) },
-    restoredTo: one.newest_at === null ? '–' : timeInOutage(one.newest_at, since),
+    restoredTo: one.newest_at === null ? '–' : timeInIncident(one.newest_at, since),
   };
 }
 
 /** An objective is met only if every system has met it. */
-function judgeAll(results: readonly (boolean | null)[], word: string): Pick<OutageFigure, 'met' | 'judgement'> {
+function judgeAll(results: readonly (boolean | null)[], word: string): Pick<IncidentFigure, 'met' | 'judgement'> {
   const count = (result: boolean | null): number => results.filter((one) => one === result).length;
   if (count(false) > 0) return { met: false, judgement: `${word} missed by ${count(false)} of ${results.length}` };
   if (count(null) === 0) return { met: true, judgement: `${word} met by all` };
   return { met: null, judgement: `${word} not evaluated for ${count(null)} of ${results.length}` };
 }
 
-function totalsOf({ systems, since }: IncidentSummary): OutageFigure[] {
+function totalsOf({ systems, since }: IncidentSummary): IncidentFigure[] {
   if (systems.length === 0) return [];
   const isOver = systems.every(({ back_at }) => back_at !== null);
   const last = isOver ? systems.find(({ down_s }) => down_s === longestDowntime(systems)) : undefined;
@@ -279,7 +279,7 @@ function describeSigns({ is_attack, tampering, failed_tests: failed }: IncidentF
   return [
     ...attack,
     ...failures,
-    `The first backup with signs of ransomware is from ${timeInOutage(tampering.first_sign_at, since)}.`,
+    `The first backup with signs of ransomware is from ${timeInIncident(tampering.first_sign_at, since)}.`,
     ...withRest(tampering.signs.map(toSentence), MAX_COUNT.signs, 'sign', 'signs'),
   ];
 }
@@ -289,7 +289,7 @@ function describeRestorePoint(
   { since, systems }: IncidentSummary,
 ): string[] {
   if (point === null) return [];
-  const selected = `The selected restore point was ${timeInOutage(point, since)}`;
+  const selected = `The selected restore point was ${timeInIncident(point, since)}`;
   const later = systems.filter(({ copies }) => copies.some(({ made_at }) => Date.parse(made_at) > Date.parse(point)));
   if (later.length > 0)
     return [`${selected}, but a later backup was used for ${nameSystems(later.map(({ system }) => system))}.`];
@@ -297,7 +297,7 @@ function describeRestorePoint(
   const { last_clean } = tampering;
   if (last_clean === null) return [`${selected}. No restore point was known to be clean.`];
   const offset = Date.parse(point) - Date.parse(last_clean);
-  const clean = `the last clean one (${timeInOutage(last_clean, since)})`;
+  const clean = `the last clean one (${timeInIncident(last_clean, since)})`;
   if (offset === 0) return [`${selected}, the last clean one before the tampering.`];
   return [
     offset < 0
@@ -329,7 +329,7 @@ function describeSite({ old, new: now }: NonNullable<IncidentSystem['site']>): s
 function describeAttempts({ attempts, systems, since }: IncidentSummary): string[] {
   const [first] = attempts;
   const start = ({ operators, begun_at }: Attempt, what: string): string =>
-    `${operators[0] ?? 'Blackstart'} started ${what} at ${timeInOutage(begun_at, since)}.`;
+    `${operators[0] ?? 'Blackstart'} started ${what} at ${timeInIncident(begun_at, since)}.`;
   if (first === undefined) return ['No recovery was started.'];
   if (systems.length === 1)
     return attempts.map((attempt, index) =>
@@ -383,7 +383,7 @@ function describeEnds({ systems, closing, since }: IncidentSummary): string[] {
   const byStep = systems.flatMap(({ system, back_at, back_by }) =>
     systems.length > 1 || back_at === null || back_by === null
       ? []
-      : `${systemName(system)} was marked as restored at ${timeInOutage(back_at, since)} by the step “${back_by}”.`,
+      : `${systemName(system)} was marked as restored at ${timeInIncident(back_at, since)} by the step “${back_by}”.`,
   );
   const answers = ANSWERS.flatMap(([answer, words]) => {
     const names = systems.filter(({ said }) => said === answer).map(({ system }) => system);
@@ -427,7 +427,7 @@ function describeDeviations(attempt: Attempt, since: string): string[] {
     terminals > 0 && `${pluralize(terminals, 'terminal was', 'terminals were')} opened for manual work.`,
     early > 0 && `${early} of these ran while an approval was pending.`,
     aborted !== null &&
-      `This attempt was aborted${finished_at === null ? '' : ` at ${timeInOutage(finished_at, since)}`}: ${toSentence(aborted)}`,
+      `This attempt was aborted${finished_at === null ? '' : ` at ${timeInIncident(finished_at, since)}`}: ${toSentence(aborted)}`,
   ].filter((sentence) => sentence !== false);
 }
 
@@ -456,8 +456,8 @@ function whatIsLost(one: IncidentSystem, outage: IncidentSummary): string {
 
 /** Adds the seconds if both ends of the loss are in the same minute, as they often are with a WAL archive. */
 function timeOfLoss(end: string, otherEnd: string): string {
-  const minute = timeInOutage(end, otherEnd);
-  return minute === timeInOutage(otherEnd, end) ? formatUtcDateTime(end).slice(11, 19) : minute;
+  const minute = timeInIncident(end, otherEnd);
+  return minute === timeInIncident(otherEnd, end) ? formatUtcDateTime(end).slice(11, 19) : minute;
 }
 
 /** The table has each system's figures, so the text adds only their meaning and the exceptions. */
@@ -503,7 +503,7 @@ function describeLoss(
       : 'The data loss is unknown because the runbook does not measure it.';
   }
   if (loss_stated_by !== undefined)
-    return `${loss_stated_by} stated that the data was restored as of ${timeInOutage(newest_at, since)} UTC. This was not measured.`;
+    return `${loss_stated_by} stated that the data was restored as of ${timeInIncident(newest_at, since)} UTC. This was not measured.`;
   if (lost_s === 0) return 'No data written before the incident was lost.';
   const from = timeOfLoss(newest_at, since);
   return `Data written between ${from} and ${timeOfLoss(since, newest_at)} UTC was lost. ${is_by_copy ? 'This is based on the backup time.' : `The latest restored entry is from ${from}.`}`;
@@ -531,7 +531,7 @@ function describeCopy(
       : newer > 0 && newer_proven === 0
         ? ` ${newer === 1 ? 'It had not' : 'None of them had'} been verified.`
         : '';
-  return `${isNamed ? `For ${title}, the` : 'The'} backup from ${timeInOutage(made_at, since)} was restored. It ${TEST_RESULTS[standing]}.${others}${why}`;
+  return `${isNamed ? `For ${title}, the` : 'The'} backup from ${timeInIncident(made_at, since)} was restored. It ${TEST_RESULTS[standing]}.${others}${why}`;
 }
 
 function whatIsOpen(outage: IncidentSummary): IncidentPage['sections'][number] {

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { Closing, HealthCheckAnswer } from './closing.ts';
 import { compareCodeUnits } from './compare-code-units.ts';
-import { ChosenRestorePoint, RestoredCopy } from './restore-points.ts';
+import { ChosenRestorePoint, RestoredPoint } from './restore-points.ts';
 import { HealthReport } from './health-results.ts';
 import { ProductionComparison } from './production-comparison.ts';
 import { SiteHandover } from './rebuild.ts';
@@ -108,7 +108,7 @@ const Attempt = z.object({
   key_events: z.array(z.object({ at: z.string(), text: z.string() })).optional(),
   warnings: z.array(z.string()).optional(),
   notes: z.array(NoteView).optional(),
-  restored: z.array(RestoredCopy).optional(),
+  restored: z.array(RestoredPoint).optional(),
   /** Only in a rehearsal. */
   untested_steps: z.int().optional(),
   comparison: ProductionComparison.optional(),

@@ -2,7 +2,7 @@
 import { describeComparisons } from './comparison-view.ts';
 import type { Attempt, IncidentFacts, IncidentSummary } from './incident-summary.ts';
 import { listOpenItems, nameSystems } from './incident-open-items.ts';
-import { timeInOutage } from './incident-times.ts';
+import { timeInIncident } from './incident-times.ts';
 import type { KeyEvent } from './run/key-events.ts';
 import { joinWithAnd, pluralize, systemName } from './wording.ts';
 import { describeProvisioning } from './team-scripts.ts';
@@ -97,7 +97,7 @@ export function describeTimeline(outage: IncidentSummary): TimelineEntry[] {
   ];
   const dated = moments.flatMap(({ instants, text }) => {
     const sorted = instants.filter((one) => one != null).toSorted((a, b) => Date.parse(a) - Date.parse(b));
-    const times = new Set([...sorted.slice(0, 1), ...sorted.slice(-1)].map((one) => timeInOutage(one, since)));
+    const times = new Set([...sorted.slice(0, 1), ...sorted.slice(-1)].map((one) => timeInIncident(one, since)));
     return sorted[0] === undefined ? [] : { at: Date.parse(sorted[0]), time: [...times].join(' to '), text };
   });
   const open = listOpenItems(outage).length;

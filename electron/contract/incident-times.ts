@@ -2,7 +2,7 @@
 import { formatDuration, formatUtcDateTime } from './wording.ts';
 
 /** Formats a time, and includes the date if it differs from the date of the incident start. */
-export function timeInOutage(instant: string, since: string): string {
+export function timeInIncident(instant: string, since: string): string {
   const text = formatUtcDateTime(instant);
   return instant.slice(0, 10) === since.slice(0, 10) ? text.slice(11, 16) : text.slice(0, 16);
 }

@@ -4,7 +4,7 @@ import { Operator } from './run/operator.ts';
 import { ErrorCode } from './errors.ts';
 import { Id } from './scalars.ts';
 import { RunStatus, WaitingFor } from './vocabulary.ts';
-import { OutageCorrection } from './start-correction.ts';
+import { StartCorrection } from './start-correction.ts';
 import { FailedTests } from './failed-backup.ts';
 import { Provisioning } from './team-scripts.ts';
 
@@ -115,7 +115,7 @@ export const IncidentView = z.object({
   mode: IncidentMode,
   state: z.enum(['open', 'closed']),
   outage_at: z.string(),
-  outage_corrections: z.array(OutageCorrection).optional(), // oldest first
+  outage_corrections: z.array(StartCorrection).optional(), // oldest first
   declared_at: z.string(),
   opened: z.object({ by: z.string(), at: z.string() }),
   closed: z.object({ by: z.string(), at: z.string(), reason: z.string().nullable() }).nullable(),
@@ -157,7 +157,7 @@ export const IncidentView = z.object({
 export type IncidentView = z.infer<typeof IncidentView>;
 
 /** True for a live incident, and for one that a person has opened as an exercise. */
-export const isOutage = ({ is_joint_rehearsal }: IncidentView): boolean => is_joint_rehearsal !== true;
+export const isDeclaredIncident = ({ is_joint_rehearsal }: IncidentView): boolean => is_joint_rehearsal !== true;
 
 export const hasOpenRun = ({ run }: IncidentMember): boolean => run !== null && run.finished_at === null;
 

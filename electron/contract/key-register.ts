@@ -4,14 +4,14 @@
  */
 import { z } from 'zod';
 import { VaultSeal } from './vault.ts';
-import { EscrowFormat, EscrowLevel, KmsKeyRecord, ShareAgreement } from './recovery-keys.ts';
-import { ProofStrength } from './known-answer.ts';
+import { ShareFormat, KeyTestLevel, KmsKeyRecord, ShareAgreement } from './recovery-keys.ts';
+import { KeyTestStrength } from './known-answer.ts';
 import { Day } from './scalars.ts';
 import { MAX_SHEETS, SheetLayout, SheetProgress } from './share-sheets.ts';
 import { pluralize, toSentence } from './wording.ts';
 
 /** The id of an escrowed key, as used in runbooks: `{ escrow: ID }`. */
-export const EscrowKeyId = z
+export const RecoveryKeyId = z
   .string()
   .regex(
     /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/u,
@@ -67,7 +67,7 @@ export const DueVerification = z.object({
   version: z.int(),
   /** Share number for L1, or null if the verification applies to the whole key. */
   x: z.int().nullable(),
-  level: EscrowLevel,
+  level: KeyTestLevel,
   what: z.string(), // short description that names the share, its custodian and the task
   at: Instant,
   overdue: z.boolean(),
@@ -105,7 +105,7 @@ export const ShareRow = z.object({
   /** First 80 bits of the fingerprint, encoded as words. Null if the share was never entered on this laptop. */
   words: z.string().nullable(),
   state: ShareState,
-  last: z.object({ at: Instant, level: EscrowLevel, ok: z.boolean() }).nullable(),
+  last: z.object({ at: Instant, level: KeyTestLevel, ok: z.boolean() }).nullable(),
   /** Bag and seal at the last inspection. */
   seen: z.object({ at: Instant, seal: SealState, bag: z.string().nullable() }).nullable(),
   next_due: Instant.nullable(),
@@ -155,8 +155,8 @@ export type QuorumView = z.infer<typeof QuorumView>;
 export const CoverageCell = z.object({
   version: z.int(),
   set: z.string(),
-  level: EscrowLevel.nullable(), // null if nothing is verified
-  strength: ProofStrength.nullable(),
+  level: KeyTestLevel.nullable(), // null if nothing is verified
+  strength: KeyTestStrength.nullable(),
   at: Instant.nullable(),
   /** The samples that were tested most recently, and whether the key decrypted them. */
   samples: z.array(
@@ -164,7 +164,7 @@ export const CoverageCell = z.object({
       which: z.enum(['oldest', 'newest', 'given']),
       opens: z.boolean().nullable(),
       at: Instant,
-      strength: ProofStrength,
+      strength: KeyTestStrength,
     }),
   ),
   state: z.enum(['good', 'warning', 'bad', 'none']),
@@ -211,7 +211,7 @@ export const BackupSetView = z.object({
 });
 export type BackupSetView = z.infer<typeof BackupSetView>;
 
-const SetCopy = z.object({ name: z.string(), at: z.string(), size: z.int(), made_at: Instant });
+const SetRestorePoint = z.object({ name: z.string(), at: z.string(), size: z.int(), made_at: Instant });
 /**
  * A backup at a set's location, with the details that are visible without the key. The restore points in a repository
  * are not visible.
@@ -221,8 +221,8 @@ export const BackupInSet = z.object({
   encryption: z.string().nullable(),
   is_repository: z.boolean(),
   copies: z.int(),
-  oldest: SetCopy,
-  newest: SetCopy,
+  oldest: SetRestorePoint,
+  newest: SetRestorePoint,
 });
 export type BackupInSet = z.infer<typeof BackupInSet>;
 
@@ -230,7 +230,7 @@ export type BackupInSet = z.infer<typeof BackupInSet>;
 export const BackupsInSet = z.object({ backups: z.array(BackupInSet), obstacles: z.array(z.string()) });
 export type BackupsInSet = z.infer<typeof BackupsInSet>;
 
-export const EscrowAlarm = z.object({
+export const KeyAlarm = z.object({
   kind: z.enum([
     'silent-rotation',
     'mixed-generations',
@@ -255,7 +255,7 @@ export const EscrowAlarm = z.object({
   /** Set if the advice is to print new sheets, for the same key or for a new one. */
   remedy: z.enum(['reshare', 'rotate']).optional(),
 });
-export type EscrowAlarm = z.infer<typeof EscrowAlarm>;
+export type KeyAlarm = z.infer<typeof KeyAlarm>;
 
 export const KeyVersionView = z.object({
   version: z.int(),
@@ -264,7 +264,7 @@ export const KeyVersionView = z.object({
   until: Instant.nullable(),
   purpose: z.string(),
   algorithm: z.string(),
-  scheme: EscrowFormat,
+  scheme: ShareFormat,
   threshold: z.int(),
   total: z.int(),
   generation: z.int(),
@@ -280,8 +280,8 @@ export const KeyVersionView = z.object({
 });
 export type KeyVersionView = z.infer<typeof KeyVersionView>;
 
-export const EscrowKeyView = z.object({
-  key: EscrowKeyId,
+export const RecoveryKeyView = z.object({
+  key: RecoveryKeyId,
   title: z.string(),
   state: z.enum(['good', 'warning', 'bad']),
   why: z.string(), // one sentence
@@ -296,10 +296,10 @@ export const EscrowKeyView = z.object({
   versions: z.array(KeyVersionView), // latest first
   sets: z.array(BackupSetView),
   matrix: z.array(CoverageCell),
-  alarms: z.array(EscrowAlarm),
+  alarms: z.array(KeyAlarm),
   due: z.array(DueVerification), // earliest first
 });
-export type EscrowKeyView = z.infer<typeof EscrowKeyView>;
+export type RecoveryKeyView = z.infer<typeof RecoveryKeyView>;
 
 /** Whether this laptop had network connectivity, and how that was determined. */
 export const NetworkStatus = z.object({
@@ -339,7 +339,7 @@ export const VerifiedShare = z.object({
   generation: z.int().nullable(),
   commitment: z.string().nullable(),
   result: ShareResult,
-  level: EscrowLevel.nullable(),
+  level: KeyTestLevel.nullable(),
   detail: z.string(),
   custody: Custody.nullable(),
   bag_found: z.string().nullable(),
@@ -360,7 +360,7 @@ export const ChainStep = z.object({
 export type ChainStep = z.infer<typeof ChainStep>;
 
 /** Result of testing the key on one sample or backup, or a location where the test was not possible. */
-export const SampleProof = z.object({
+export const SampleTest = z.object({
   /** The links between the key and the backup, such as the kit and the password in it. The last one may have failed. */
   via: z.array(ChainStep).optional(),
   seal: VaultSeal.optional(),
@@ -369,13 +369,13 @@ export const SampleProof = z.object({
   name: z.string(),
   kind: z.string(),
   verdict: z.enum(['opens', 'refused', 'cannot-tell']),
-  strength: ProofStrength,
+  strength: KeyTestStrength,
   detail: z.string(),
   sample_sha256: z.string().nullable(),
   size: z.int().optional(),
   made_at: Instant.optional(),
 });
-export type SampleProof = z.infer<typeof SampleProof>;
+export type SampleTest = z.infer<typeof SampleTest>;
 
 /** The audit evidence for one verification (PCI DSS 3.7, NIST SP 800-57/800-130, the IANA KSK ceremony). */
 export const VerificationRecord = z.object({
@@ -389,7 +389,7 @@ export const VerificationRecord = z.object({
   commitment: z.string().nullable(),
   words: z.string().nullable(),
   sets: z.array(z.string()),
-  scheme: EscrowFormat,
+  scheme: ShareFormat,
   threshold: z.int(),
   total: z.int(),
   purpose: VerificationPurpose,
@@ -398,8 +398,8 @@ export const VerificationRecord = z.object({
   shares: z.array(VerifiedShare),
   agreement: ShareAgreement.nullable(),
   quorum: QuorumResult.nullable(),
-  proofs: z.array(SampleProof),
-  level: EscrowLevel.nullable(), // highest level reached, or null if none
+  proofs: z.array(SampleTest),
+  level: KeyTestLevel.nullable(), // highest level reached, or null if none
   ok: z.boolean(),
   result: z.string(), // one sentence
   deviations: z.array(z.string()),
@@ -429,7 +429,7 @@ export const VerificationRow = z.object({
   key: z.string(),
   version: z.int(),
   purpose: VerificationPurpose,
-  level: EscrowLevel.nullable(),
+  level: KeyTestLevel.nullable(),
   ok: z.boolean(),
   result: z.string(),
   /** Set if other tests suggest that the key does not decrypt the backups. */
@@ -514,7 +514,7 @@ export const CeremonyView = z.object({
   generation: z.int(),
   purpose: VerificationPurpose,
   goal: CeremonyGoal,
-  scheme: EscrowFormat,
+  scheme: ShareFormat,
   threshold: z.int(),
   total: z.int(),
   /** Length of a share in text form, if it is fixed. Used to lay out the input field. */
@@ -533,7 +533,7 @@ export const CeremonyView = z.object({
   entered: z.int(), // shares that matched and are held in memory
   agreement: ShareAgreement.nullable(),
   quorum: QuorumResult.nullable(),
-  proofs: z.array(SampleProof),
+  proofs: z.array(SampleTest),
   deviations: z.array(z.string()),
   state: z.enum(['open', 'proven', 'signing', 'finished', 'aborted']),
   /** Description of the next action, or null once the ceremony has ended. */
@@ -555,18 +555,18 @@ const CombineRow = z.object({
   detail: z.string(),
 });
 
-export const EscrowView = z.object({
+export const KeysView = z.object({
   headline: z.string(),
   detail: z.string(),
   state: z.enum(['none', 'good', 'warning', 'bad']),
-  keys: z.array(EscrowKeyView),
+  keys: z.array(RecoveryKeyView),
   due: z.array(DueVerification), // all keys, earliest first
   history: z.array(VerificationRow), // latest first
   combines: z.array(CombineRow), // latest first
   away: z.array(z.object({ custodian: z.string(), by: z.string(), at: Instant, until: Day.nullable() })),
   ceremony: CeremonyView.nullable(), // the active ceremony
 });
-export type EscrowView = z.infer<typeof EscrowView>;
+export type KeysView = z.infer<typeof KeysView>;
 
 /** Prefix of the deviation that explains why a ceremony was held online. */
 export const ONLINE_BECAUSE = 'The network was on: ';
@@ -575,7 +575,7 @@ export const RETIRING_DOES_NOT_REVOKE =
   'Retiring a version does not revoke it. Remove it from every repository that accepts it, and destroy its shares.';
 
 /** Lists each link between the key and a backup once. */
-export function listChainSteps(proofs: readonly SampleProof[]): (ChainStep & { set: string | null })[] {
+export function listChainSteps(proofs: readonly SampleTest[]): (ChainStep & { set: string | null })[] {
   const steps = proofs.flatMap(({ set, via = [] }) => via.map((step) => ({ ...step, set })));
   return [...new Map(steps.map((step) => [JSON.stringify(step), step])).values()];
 }
@@ -595,7 +595,7 @@ export interface SplitDetails {
 }
 
 /** Returns the details that new sheets keep. A custodian who has left, and their location, are left blank. */
-export function findSplitDetails({ versions, organisation = '' }: EscrowKeyView): SplitDetails | null {
+export function findSplitDetails({ versions, organisation = '' }: RecoveryKeyView): SplitDetails | null {
   const version = versions.find(({ state }) => state === 'current');
   if (version === undefined || version.kms !== null || version.total > MAX_SHEETS) return null;
   const kept = version.shares.map(({ custody, revoked }) => (revoked ? null : custody));

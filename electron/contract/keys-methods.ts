@@ -1,13 +1,13 @@
 /** RPC methods for escrowed keys, custodians and key ceremonies. */
 import { z } from 'zod';
-import { EscrowFormat } from './recovery-keys.ts';
+import { ShareFormat } from './recovery-keys.ts';
 import {
   CeremonyGoal,
   CeremonyPlan,
   CeremonyView,
   Custody,
-  EscrowView,
-  EscrowKeyId,
+  KeysView,
+  RecoveryKeyId,
   NetworkStatus,
   BackupSetView,
   BackupsInSet,
@@ -25,15 +25,15 @@ const setPlace = {
   newest: z.string().nullable(),
 };
 
-export const ESCROW_METHODS = {
-  'escrow.view': { params: none, result: EscrowView },
+export const KEYS_METHODS = {
+  'escrow.view': { params: none, result: KeysView },
   /** Inspects network interfaces and routes without sending any traffic. */
   'escrow.network': { params: none, result: NetworkStatus },
   /** Enrolls a key from its shares. The share bytes are overwritten afterwards, and only fingerprints are stored. */
   'escrow.enroll': {
     params: z.strictObject({
-      key: EscrowKeyId,
-      scheme: EscrowFormat,
+      key: RecoveryKeyId,
+      scheme: ShareFormat,
       threshold: z.int().min(1).max(255),
       total: z.int().min(1).max(255),
       shares: z
@@ -56,18 +56,18 @@ export const ESCROW_METHODS = {
       passphrase: z.instanceof(Uint8Array).optional(),
     }),
     /** `notes` contains notices for the user who enrolled the key. */
-    result: EscrowView.extend({ notes: z.array(z.string()) }),
+    result: KeysView.extend({ notes: z.array(z.string()) }),
   },
   /** Omitted fields keep their current values. */
   'escrow.custody': {
     params: z.strictObject({
-      key: EscrowKeyId,
+      key: RecoveryKeyId,
       version: z.int().optional(),
       x: z.int(),
       custody: Custody.partial(),
       by: z.string().min(1),
     }),
-    result: EscrowView,
+    result: KeysView,
   },
   'escrow.away': {
     params: z.strictObject({
@@ -76,25 +76,25 @@ export const ESCROW_METHODS = {
       until: z.string().nullable(),
       by: z.string().min(1),
     }),
-    result: EscrowView,
+    result: KeysView,
   },
   'escrow.revoke': {
     params: z.strictObject({ custodian: z.string(), reason: z.string().min(1), by: z.string().min(1) }),
-    result: EscrowView,
+    result: KeysView,
   },
   'escrow.lost': {
     params: z.strictObject({
-      key: EscrowKeyId,
+      key: RecoveryKeyId,
       version: z.int(),
       x: z.int(),
       reason: z.string().min(1),
       by: z.string().min(1),
     }),
-    result: EscrowView,
+    result: KeysView,
   },
   'escrow.destroyed': {
     params: z.strictObject({
-      key: EscrowKeyId,
+      key: RecoveryKeyId,
       version: z.int().optional(),
       generation: z.int(),
       shares: z.array(z.int()).min(1),
@@ -102,11 +102,11 @@ export const ESCROW_METHODS = {
       by: z.string().min(1),
       witness: z.string().nullable(),
     }),
-    result: EscrowView,
+    result: KeysView,
   },
   'escrow.retire': {
-    params: z.strictObject({ key: EscrowKeyId, version: z.int(), reason: z.string().min(1), by: z.string().min(1) }),
-    result: EscrowView,
+    params: z.strictObject({ key: RecoveryKeyId, version: z.int(), reason: z.string().min(1), by: z.string().min(1) }),
+    result: KeysView,
   },
   /**
    * Creates or updates a backup. `samples` is its location, `answer` is the canary definition in YAML, and `file`
@@ -114,7 +114,7 @@ export const ESCROW_METHODS = {
    */
   'escrow.set': {
     params: z.strictObject({
-      key: EscrowKeyId,
+      key: RecoveryKeyId,
       /** Defaults to a name derived from the location. */
       set: z.string().optional(),
       title: z.string().optional(),
@@ -123,11 +123,11 @@ export const ESCROW_METHODS = {
       ...setPlace,
       by: z.string().min(1),
     }),
-    result: EscrowView,
+    result: KeysView,
   },
   'escrow.set-remove': {
-    params: z.strictObject({ key: EscrowKeyId, set: z.string(), reason: z.string().min(1), by: z.string().min(1) }),
-    result: EscrowView,
+    params: z.strictObject({ key: RecoveryKeyId, set: z.string(), reason: z.string().min(1), by: z.string().min(1) }),
+    result: KeysView,
   },
   /**
    * Lists the backups at a set's location without decrypting them. If a canary is defined, all files count as one
@@ -136,7 +136,7 @@ export const ESCROW_METHODS = {
   'escrow.samples': { params: z.strictObject({ ...setPlace, has_answer: z.boolean() }), result: BackupsInSet },
   /** Lists the backups of this laptop's systems that can be added to a key. */
   'escrow.system-backups': { params: none, result: z.array(BackupSetView) },
-  'escrow.ceremony.plan': { params: z.strictObject({ key: EscrowKeyId, version: z.int() }), result: CeremonyPlan },
+  'escrow.ceremony.plan': { params: z.strictObject({ key: RecoveryKeyId, version: z.int() }), result: CeremonyPlan },
   /**
    * Starts a key ceremony. Only one can be active at a time. `operator` and `witnesses` are ids of registered people. A
    * key under dual control requires a set number of witnesses, and a witness cannot be the operator or a custodian of
@@ -144,7 +144,7 @@ export const ESCROW_METHODS = {
    */
   'escrow.ceremony.start': {
     params: z.strictObject({
-      key: EscrowKeyId,
+      key: RecoveryKeyId,
       version: z.int().optional(),
       purpose: VerificationPurpose,
       goal: CeremonyGoal,
@@ -216,7 +216,7 @@ export const ESCROW_METHODS = {
   /** Ends the ceremony at any point and overwrites all entered shares. */
   'escrow.ceremony.abort': {
     params: z.strictObject({ ceremony: z.string(), reason: z.string().min(1).max(400) }),
-    result: EscrowView,
+    result: KeysView,
   },
   /**
    * Passes the verified key to a waiting step or to a runbook's checks. It goes into a memory handle in the engine and
@@ -234,14 +234,14 @@ export const ESCROW_METHODS = {
   },
   /** Returns printable custodian cards for one share or for all shares. */
   'escrow.card': {
-    params: z.strictObject({ key: EscrowKeyId, version: z.int().optional(), x: z.int().optional() }),
+    params: z.strictObject({ key: RecoveryKeyId, version: z.int().optional(), x: z.int().optional() }),
     result: z.object({ html: z.string() }),
   },
   /** Exports custodian cards, fingerprints (signed note) or a verification record (JSON or HTML). */
   'escrow.write': {
     params: z.strictObject({
       what: z.enum(['card', 'commitments', 'record', 'report']),
-      key: EscrowKeyId.optional(),
+      key: RecoveryKeyId.optional(),
       version: z.int().optional(),
       x: z.int().optional(),
       id: z.string().optional(),

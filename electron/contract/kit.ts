@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import { SheetLayout } from './share-sheets.ts';
-import { EscrowFormat } from './recovery-keys.ts';
+import { ShareFormat } from './recovery-keys.ts';
 import { Sha256 } from './scalars.ts';
 
 /** `said` means that a person attested it and nothing was measured. */
@@ -123,7 +123,7 @@ export type KitImportProgress = z.infer<typeof KitImportProgress>;
 /** The escrowed key whose shares open a kit. `scheme` is `age` if the key was printed without splitting it. */
 export const KitKey = z.object({
   key: z.string(),
-  scheme: EscrowFormat,
+  scheme: ShareFormat,
   threshold: z.int(),
   total: z.int(),
   custodians: z.array(z.string()),

@@ -90,16 +90,16 @@ export type KnownAnswer = z.infer<typeof KnownAnswer>;
  * - `structural`: a wrong key would have to match at least 24 bits by chance.
  * - `none`: the result verifies nothing.
  */
-export const ProofStrength = z.enum(['authenticated', 'structural', 'none']);
-export type ProofStrength = z.infer<typeof ProofStrength>;
+export const KeyTestStrength = z.enum(['authenticated', 'structural', 'none']);
+export type KeyTestStrength = z.infer<typeof KeyTestStrength>;
 
 /** Result of testing one key on the samples. `opens` requires at least one sample, and all samples must decrypt. */
-export const KeyProof = z.object({
+export const KeyTestResult = z.object({
   verdict: z.enum(['opens', 'refused', 'cannot-tell']),
-  strength: ProofStrength,
+  strength: KeyTestStrength,
   detail: z.string(),
   samples: z.int(),
   opened: z.int(),
   sample_sha256: z.string().nullable(), // digest of the first sample, as stored
 });
-export type KeyProof = z.infer<typeof KeyProof>;
+export type KeyTestResult = z.infer<typeof KeyTestResult>;

@@ -11,7 +11,7 @@ import { ActionItemCorrection, ImprovementPlan, ActionItem, NewActionItem } from
 import { AudienceContacts, ContactBook, OutgoingMessage } from './comms.ts';
 import { CredentialName, CredentialStore, CredentialsView, DeviceKeyView } from './credentials.ts';
 import { ExerciseCalendar } from './exercises.ts';
-import { EscrowView } from './key-register.ts';
+import { KeysView } from './key-register.ts';
 import { KIT_METHODS } from './kit-methods.ts';
 import { ServiceStatusView } from './service-status.ts';
 import { Person } from './audit-log.ts';
@@ -22,11 +22,11 @@ import { LintReport, Runbook, SignatureState } from './runbook.ts';
 import { Greeting, HomeView } from './home.ts';
 import { Typed, none, id, held } from './method-shapes.ts';
 import { DEMO_METHODS } from './demo.ts';
-import { ESCROW_METHODS } from './keys-methods.ts';
+import { KEYS_METHODS } from './keys-methods.ts';
 import { SHEET_METHODS } from './sheet-methods.ts';
 import { ADD_SYSTEM_METHODS } from './add-system-methods.ts';
-import { PROVE_METHODS } from './restore-test-methods.ts';
-import { RECORD_METHODS } from './audit-log-methods.ts';
+import { RESTORE_TEST_METHODS } from './restore-test-methods.ts';
+import { AUDIT_LOG_METHODS } from './audit-log-methods.ts';
 import { NORMAL_METHODS } from './return-to-normal.ts';
 import { INCIDENT_START_METHODS } from './incident-start.ts';
 import { REBUILT_SITE_METHODS } from './rebuilt-site.ts';
@@ -200,10 +200,10 @@ export const METHODS = {
   ...TASK_METHODS,
   ...DEMO_METHODS,
   ...SHOP_DEMO_METHODS,
-  ...ESCROW_METHODS,
+  ...KEYS_METHODS,
   ...SHEET_METHODS,
   ...KIT_METHODS,
-  ...PROVE_METHODS,
+  ...RESTORE_TEST_METHODS,
   ...ADD_SYSTEM_METHODS,
   ...RUN_METHODS,
   ...REBUILT_SITE_METHODS,
@@ -214,7 +214,7 @@ export const METHODS = {
   ...SYSTEM_METHODS,
   ...SETTINGS_METHODS,
   ...RECOVERY_PLAN_METHODS,
-  ...RECORD_METHODS,
+  ...AUDIT_LOG_METHODS,
 } as const;
 export type MethodName = keyof typeof METHODS;
 export type MethodParams<M extends MethodName> = z.input<(typeof METHODS)[M]['params']>;
@@ -241,7 +241,7 @@ export const EngineEvent = z.discriminatedUnion('event', [
   /** Time has passed, the laptop has resumed or its clock was set, so ages are out of date. */
   z.object({ event: z.literal('clock.changed') }),
   /** The register or the ceremony changed. */
-  z.object({ event: z.literal('escrow.changed'), view: EscrowView }),
+  z.object({ event: z.literal('escrow.changed'), view: KeysView }),
   z.object({ event: z.literal('tasks.changed'), tasks: z.array(LongTask) }),
   z.object({ event: z.literal('notice'), level: z.enum(['info', 'attention', 'alarm']), text: z.string() }),
 ]);

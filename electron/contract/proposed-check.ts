@@ -1,6 +1,6 @@
 /** What is saved from a restore test: the checks proposed from its counts, and the runbook that contains them. */
 import { z } from 'zod';
-import { BackupProof } from './restore-test.ts';
+import { RestoreTest } from './restore-test.ts';
 import { Timestamp } from './scalars.ts';
 import { pluralize } from './wording.ts';
 
@@ -56,9 +56,9 @@ export const KeptRunbook = z.object({
   /** Null if no rehearsal was started. */
   rehearsal: z.object({ run: z.string(), ok: z.boolean(), server_isolated: z.boolean().optional() }).nullable(),
   /** The restore test that ran the saved checks, or the original test if they were not run. */
-  proof: BackupProof,
+  proof: RestoreTest,
   /** The restore tests of the system's other backups. */
-  other_proofs: z.array(BackupProof),
+  other_proofs: z.array(RestoreTest),
   /** When the check results expire, or null if any check did not pass. */
   good_until: Timestamp.nullable(),
 });

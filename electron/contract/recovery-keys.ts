@@ -3,7 +3,7 @@
  * contain a key or a share. The byte encoding of the fingerprints is specified in docs/dev/spec/keys.md.
  */
 import { z } from 'zod';
-import { KeyProof } from './known-answer.ts';
+import { KeyTestResult } from './known-answer.ts';
 
 /** The secret sharing scheme that was used to split a key. */
 export const ShareScheme = z.enum(['vault', 'ssss', 'slip39', 'horcrux', 'gfsplit']);
@@ -28,8 +28,8 @@ export const KeyFormat = z.enum([
 ]);
 export type KeyFormat = z.infer<typeof KeyFormat>;
 
-export const EscrowFormat = z.enum([...ShareScheme.options, ...KeyFormat.options]);
-export type EscrowFormat = z.infer<typeof EscrowFormat>;
+export const ShareFormat = z.enum([...ShareScheme.options, ...KeyFormat.options]);
+export type ShareFormat = z.infer<typeof ShareFormat>;
 
 const Hex32 = z.string().regex(/^[0-9a-f]{64}$/u, 'expected 64 hex digits');
 
@@ -130,21 +130,21 @@ export const KeyVerdict = z.object({ state: KeyState, detail: z.string(), facts:
 export type KeyVerdict = z.infer<typeof KeyVerdict>;
 
 /** The L4 result for one sample or a set of samples. The caller assigns `id`. */
-export const NamedRestoreTest = z.object({ id: z.string(), proof: KeyProof });
+export const NamedRestoreTest = z.object({ id: z.string(), proof: KeyTestResult });
 export type NamedRestoreTest = z.infer<typeof NamedRestoreTest>;
 
-export const EscrowLevel = z.enum(['L0', 'L1', 'L2', 'L3', 'L4', 'L5']);
-export type EscrowLevel = z.infer<typeof EscrowLevel>;
+export const KeyTestLevel = z.enum(['L0', 'L1', 'L2', 'L3', 'L4', 'L5']);
+export type KeyTestLevel = z.infer<typeof KeyTestLevel>;
 
 /** Result of verifying a set of shares or an unsplit key. */
-export const EscrowVerdict = z.object({
+export const KeyTestVerdict = z.object({
   /**
    * True if all requested checks passed: no invalid share, no mismatch, no sign of a wrong key, and every sample
    * decrypted.
    */
   ok: z.boolean(),
   /** Highest level that was verified, or null if none. */
-  level: EscrowLevel.nullable(),
+  level: KeyTestLevel.nullable(),
   /** One-sentence summary for display. */
   detail: z.string(),
   shares: z.array(ShareVerdict),
@@ -155,7 +155,7 @@ export const EscrowVerdict = z.object({
   key: KeyVerdict,
   proofs: z.array(NamedRestoreTest),
 });
-export type EscrowVerdict = z.infer<typeof EscrowVerdict>;
+export type KeyTestVerdict = z.infer<typeof KeyTestVerdict>;
 
 /** Lengths of the token and of the digits after the share number in an ssss share. */
 export const ShareTextLengths = z.object({ token: z.int(), digits: z.int() });
@@ -199,7 +199,7 @@ export const KmsKeyRecord = z.object({
 });
 export type KmsKeyRecord = z.infer<typeof KmsKeyRecord>;
 
-export const ESCROW_FORMAT_LABELS: Readonly<Record<EscrowFormat, string>> = {
+export const SHARE_FORMAT_LABELS: Readonly<Record<ShareFormat, string>> = {
   vault: 'Vault or OpenBao shares',
   ssss: 'ssss shares (ssss-split)',
   slip39: 'SLIP-39 words',
@@ -219,7 +219,7 @@ export const ESCROW_FORMAT_LABELS: Readonly<Record<EscrowFormat, string>> = {
 };
 
 /** Each value is a clause that can follow "verified that". */
-export const ESCROW_LEVEL_MEANINGS: Readonly<Record<EscrowLevel, string>> = {
+export const KEY_TEST_LEVEL_MEANINGS: Readonly<Record<KeyTestLevel, string>> = {
   L0: 'the sealed bags are present',
   L1: 'the shares are unchanged',
   L2: 'the shares are consistent',
@@ -229,10 +229,10 @@ export const ESCROW_LEVEL_MEANINGS: Readonly<Record<EscrowLevel, string>> = {
 };
 
 /** Returns true if the key is not split. Anyone who has it has the key, and checking it verifies L3 directly. */
-export const isWholeKeyFormat = (scheme: EscrowFormat): boolean => !ShareScheme.safeParse(scheme).success;
+export const isWholeKeyFormat = (scheme: ShareFormat): boolean => !ShareScheme.safeParse(scheme).success;
 
 /** Formats that can be protected with a passphrase. For SLIP-39, the passphrase applies to the shares. */
-export const FORMATS_WITH_PASSPHRASE: ReadonlySet<EscrowFormat> = new Set([
+export const FORMATS_WITH_PASSPHRASE: ReadonlySet<ShareFormat> = new Set([
   'slip39',
   'age',
   'pkcs12',
@@ -242,16 +242,16 @@ export const FORMATS_WITH_PASSPHRASE: ReadonlySet<EscrowFormat> = new Set([
 ]);
 
 /** Formats that cannot be typed in and must be read from a file. */
-export const FILE_ONLY_FORMATS: ReadonlySet<EscrowFormat> = new Set(['horcrux', 'raw', 'pkcs12', 'kms-wrapped']);
+export const FILE_ONLY_FORMATS: ReadonlySet<ShareFormat> = new Set(['horcrux', 'raw', 'pkcs12', 'kms-wrapped']);
 /** Formats that are printed with numbered lines. */
-export const FORMATS_IN_LINES: ReadonlySet<EscrowFormat> = new Set(['openpgp', 'borg']);
+export const FORMATS_IN_LINES: ReadonlySet<ShareFormat> = new Set(['openpgp', 'borg']);
 /** These formats have no checksum to catch a typo, so the key is entered twice at enrollment. */
-export const FORMATS_TYPED_TWICE: ReadonlySet<EscrowFormat> = new Set(['passphrase', 'hex', 'base64']);
+export const FORMATS_TYPED_TWICE: ReadonlySet<ShareFormat> = new Set(['passphrase', 'hex', 'base64']);
 
 /**
  * Returns true if a typo in a share would go undetected, which is the case without at least one spare share. SLIP-39
  * words have checksums, and with a threshold of 1 each share is the whole key.
  */
-export function cannotCheckEachOther(scheme: EscrowFormat, threshold: number, shares: number): boolean {
+export function cannotCheckEachOther(scheme: ShareFormat, threshold: number, shares: number): boolean {
   return !isWholeKeyFormat(scheme) && scheme !== 'slip39' && threshold > 1 && shares === threshold;
 }

@@ -23,7 +23,7 @@ import { SignatureState } from './runbook.ts';
 import { ExerciseView, InjectView } from './tabletop/view.ts';
 import { Mode, ReadinessState, RunStatus } from './vocabulary.ts';
 import { TakeoverOrigin } from './run/summary.ts';
-import { OutageCorrection } from './start-correction.ts';
+import { StartCorrection } from './start-correction.ts';
 import { IncidentSummary } from './incident-summary.ts';
 import { ExerciseOutcome } from './tabletop/result.ts';
 import { HealthReport } from './health-results.ts';
@@ -206,7 +206,7 @@ export type ReportPerson = z.infer<typeof ReportPerson>;
 
 const Activation = z.object({
   outage_at: Instant,
-  outage_corrections: z.array(OutageCorrection).optional(), // oldest first
+  outage_corrections: z.array(StartCorrection).optional(), // oldest first
   declared_at: Instant,
   declared_by: Text,
   criterion: Text,

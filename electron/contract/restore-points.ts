@@ -53,7 +53,7 @@ export const OfferedRestorePoint = z.object({
 export type OfferedRestorePoint = z.infer<typeof OfferedRestorePoint>;
 
 /** A backup that a runbook restores, and the parameter that selects its restore point. */
-export const CopySlot = z.object({
+export const RestorePointSlot = z.object({
   /** Parameter name, or `CALL/NAME` for a parameter of a called runbook. */
   name: z.string(),
   title: z.string(),
@@ -80,7 +80,7 @@ export const CopySlot = z.object({
   /** Why the restore points cannot be listed, or why the requested one is not used. */
   problem: z.string().nullable(),
 });
-export type CopySlot = z.infer<typeof CopySlot>;
+export type RestorePointSlot = z.infer<typeof RestorePointSlot>;
 
 /** The addresses that a search has found, and those that it could not choose between. */
 export const BackupSearch = z.object({ found: z.array(z.string()), ambiguous: z.array(z.string()) });
@@ -119,7 +119,7 @@ export const ChosenRestorePoint = OfferedRestorePoint.omit({
 export type ChosenRestorePoint = z.infer<typeof ChosenRestorePoint>;
 
 /** The backup that a step restored. `kept` is the name under which the previous data was preserved. */
-export const RestoredCopy = z.object({
+export const RestoredPoint = z.object({
   step: StepPath,
   backup: Id,
   copy: z.string(),
@@ -140,7 +140,7 @@ export const RestoredCopy = z.object({
 /** The files of two backups can have the same name. The title of a selection starts with the name of its backup. */
 export const isRestoreOf = (
   { name, source, title }: ChosenRestorePoint,
-  restored: z.infer<typeof RestoredCopy>,
+  restored: z.infer<typeof RestoredPoint>,
 ): boolean => name === restored.copy && (source === restored.source || title.split(' ')[0] === restored.backup);
 
 /**
@@ -148,7 +148,7 @@ export const isRestoreOf = (
  * comes last.
  */
 export function recommendRestorePoint(
-  { copies }: Pick<CopySlot, 'copies'>,
+  { copies }: Pick<RestorePointSlot, 'copies'>,
   outage = Infinity,
 ): OfferedRestorePoint | undefined {
   const own = copies.filter(({ is_other_series }) => is_other_series !== true);
@@ -160,11 +160,17 @@ export function recommendRestorePoint(
 }
 
 /** A shortened list still shows these, so that it never hides the copy in a kit. */
-export const isLatestOfLocation = (copy: OfferedRestorePoint, { copies }: Pick<CopySlot, 'copies'>): boolean =>
+export const isLatestOfLocation = (copy: OfferedRestorePoint, { copies }: Pick<RestorePointSlot, 'copies'>): boolean =>
   copies.find(({ location }) => location === copy.location) === copy;
 
 /** Returns the warning that the run may restore an attacker's changes. An unlisted backup is restored at its latest. */
-export function warnOfSuspectSlot({ title, copies, chosen, before, suspicions = [] }: CopySlot): string | undefined {
+export function warnOfSuspectSlot({
+  title,
+  copies,
+  chosen,
+  before,
+  suspicions = [],
+}: RestorePointSlot): string | undefined {
   if (chosen !== null || copies.some(({ location }) => location === undefined)) return chosen?.suspect;
   const suspicion = findSuspicion(suspicions, before === undefined ? Infinity : Date.parse(before));
   return (
@@ -175,7 +181,7 @@ export function warnOfSuspectSlot({ title, copies, chosen, before, suspicions = 
 
 /** Returns a warning if a newer backup matches the pattern, but is not part of the series. */
 export function warnOfNewerMatch(
-  { title, copies }: Pick<CopySlot, 'title' | 'copies'>,
+  { title, copies }: Pick<RestorePointSlot, 'title' | 'copies'>,
   selected: OfferedRestorePoint | null,
 ): string | null {
   if (selected === null) return null;

@@ -7,13 +7,13 @@ import { ErrorEnvelope } from './errors.ts';
 import { Typed, id, none } from './method-shapes.ts';
 import { NightlySetup, NightlyView, RestorePointSearch } from './nightly.ts';
 import { ProposedCheck } from './proposed-check.ts';
-import { BackupProof, BackupSource, RecognisedBackup } from './restore-test.ts';
+import { RestoreTest, BackupSource, RecognisedBackup } from './restore-test.ts';
 import { Size } from './scalars.ts';
 import { OwnSystem, SystemPart } from './system-answers.ts';
 import { ServerProposal } from './add-server.ts';
 
 /** The window's restore test. It is kept after it ends, until a page has shown the result. */
-export const ProveActivity = z.object({
+export const RestoreTestActivity = z.object({
   task: z.enum(['restore', 'search']),
   name: z.string(),
   source: BackupSource,
@@ -23,10 +23,10 @@ export const ProveActivity = z.object({
   was_stopped: z.boolean(),
   error: ErrorEnvelope.nullable(),
 });
-export type ProveActivity = z.infer<typeof ProveActivity>;
+export type RestoreTestActivity = z.infer<typeof RestoreTestActivity>;
 
 const RestoreTestView = z.object({
-  proof: BackupProof,
+  proof: RestoreTest,
   proposed: z.array(ProposedCheck),
   parts: z.array(SystemPart),
   /** Whether the rehearsal would run a database server outside a sandbox. */
@@ -50,7 +50,7 @@ export type RestoreTestView = z.infer<typeof RestoreTestView>;
 const Written = z.object({ path: z.string() });
 const Filled = z.string().trim().min(1);
 
-export const PROVE_METHODS = {
+export const RESTORE_TEST_METHODS = {
   /** Returns true if the dropped path is a written procedure or a folder of runbooks rather than a backup. */
   'prove.is-runbook': { params: z.strictObject({ path: z.string() }), result: z.boolean() },
   /** A correct passphrase stays in memory for later calls. `by` is the name of the current user account. */
@@ -70,14 +70,14 @@ export const PROVE_METHODS = {
     }),
     result: none,
   },
-  'prove.activity': { params: none, result: z.object({ activity: ProveActivity.nullable() }) },
+  'prove.activity': { params: none, result: z.object({ activity: RestoreTestActivity.nullable() }) },
   'prove.dismiss': { params: none, result: none },
   /** Latest first. */
   'prove.list': {
     params: none,
     result: z.object({
       proofs: z.array(
-        BackupProof.pick({ id: true, copy: true, ended_at: true, outcome: true, level: true, summary: true }),
+        RestoreTest.pick({ id: true, copy: true, ended_at: true, outcome: true, level: true, summary: true }),
       ),
     }),
   },

@@ -4,8 +4,8 @@ import { BackupEngine } from './check.ts';
 import { KnownAnswer } from './known-answer.ts';
 import { RESULT_WORDS } from './results.ts';
 
-export const ProofOutcome = z.enum(['pass', 'warn', 'fail', 'unknown']);
-export type ProofOutcome = z.infer<typeof ProofOutcome>;
+export const RestoreTestOutcome = z.enum(['pass', 'warn', 'fail', 'unknown']);
+export type RestoreTestOutcome = z.infer<typeof RestoreTestOutcome>;
 
 export const WORST_FIRST = ['fail', 'unknown', 'warn', 'pass'] as const;
 
@@ -25,7 +25,7 @@ export interface RestoreTestNode {
   /**
    * The worse of the node's own outcome and the outcome implied by its parts. `unknown` means that it was not opened.
    */
-  outcome: ProofOutcome;
+  outcome: RestoreTestOutcome;
   /** What was restored, what is wrong, or why the node was not opened. */
   summary: string;
   parts: RestoreTestNode[];
@@ -38,7 +38,7 @@ export const RestoreTestNode: z.ZodType<RestoreTestNode> = z.object({
   cipher: KnownAnswer.optional(),
   made_at: z.string().optional(),
   is_superseded: z.boolean().optional(),
-  outcome: ProofOutcome,
+  outcome: RestoreTestOutcome,
   summary: z.string(),
   get parts() {
     return z.array(RestoreTestNode);

@@ -8,7 +8,7 @@ import { KnownAnswer } from './known-answer.ts';
 import { Evidence } from './readiness.ts';
 import { CoveredRange } from './point-in-time.ts';
 import { Timestamp } from './scalars.ts';
-import { ProofLevel } from './vocabulary.ts';
+import { VerificationLevel } from './vocabulary.ts';
 import { RestoreTestNode } from './restore-test-tree.ts';
 import { capitalize } from './wording.ts';
 import { Comparison } from './comparison.ts';
@@ -144,7 +144,7 @@ export const CountedTable = z.object({
 export type CountedTable = z.infer<typeof CountedTable>;
 
 /** What a test does to reach each level. */
-export const LEVEL_TASKS: Readonly<Record<ProofLevel, string>> = {
+export const LEVEL_TASKS: Readonly<Record<VerificationLevel, string>> = {
   seen: 'Open the backup',
   listed: 'List the contents',
   intact: 'Verify file integrity',
@@ -157,7 +157,7 @@ export const RestoreTestProgress = z.object({
   /** Names the stage of the larger task that begins here. */
   stage: z.string().optional(),
   doing: z.string(),
-  level: ProofLevel,
+  level: VerificationLevel,
   done_bytes: Count.nullable(),
   total_bytes: Count.nullable(),
   left_ms: Count.nullable(),
@@ -181,7 +181,7 @@ export const RestorePointChoice = z.object({
 });
 export type RestorePointChoice = z.infer<typeof RestorePointChoice>;
 
-export const BackupProof = z.object({
+export const RestoreTest = z.object({
   id: z.string(),
   backup: RecognisedBackup.omit({
     copies: true,
@@ -200,7 +200,7 @@ export const BackupProof = z.object({
   ended_at: Timestamp,
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   summary: z.string(),
-  level: ProofLevel.nullable(),
+  level: VerificationLevel.nullable(),
   /**
    * Same format as for a backup check: verification levels, timings, the full-size estimate and the reason for
    * `unknown`.
@@ -219,7 +219,7 @@ export const BackupProof = z.object({
   /** The runbook whose checks were run. */
   runbook: z.string().nullable(),
 });
-export type BackupProof = z.infer<typeof BackupProof>;
+export type RestoreTest = z.infer<typeof RestoreTest>;
 
 const SKIP_REASON_LABELS: Readonly<Record<SkippedFiles['reason'], string>> = {
   unfinished: 'incomplete',
@@ -258,7 +258,7 @@ export function titleOfGroup({ part, units: { group } }: TableGroup): string {
 }
 
 /** Prefers the latest database entry over a file timestamp, which may only be the time of the dump. */
-export function findLatestEntry(proof: Pick<BackupProof, 'tables' | 'backup' | 'ended_at'>) {
+export function findLatestEntry(proof: Pick<RestoreTest, 'tables' | 'backup' | 'ended_at'>) {
   const dated = groupTables(proof).flatMap(({ units, tables }) =>
     tables.flatMap(({ name, newest }) => (newest === null ? [] : [{ name, isFile: units.item === 'file', ...newest }])),
   );
@@ -268,7 +268,7 @@ export function findLatestEntry(proof: Pick<BackupProof, 'tables' | 'backup' | '
 }
 
 /** Returns the tables that a runbook's queries can access, which excludes those in nested parts. */
-export const ownTables = ({ tables }: Pick<BackupProof, 'tables'>): CountedTable[] =>
+export const ownTables = ({ tables }: Pick<RestoreTest, 'tables'>): CountedTable[] =>
   tables.filter(({ part }) => part === undefined);
 
 export interface TableGroup {
@@ -279,7 +279,7 @@ export interface TableGroup {
 }
 
 /** Groups tables by the part that they came from. Databases come before files, because users look for them first. */
-export function groupTables({ tables, backup }: Pick<BackupProof, 'tables' | 'backup'>): TableGroup[] {
+export function groupTables({ tables, backup }: Pick<RestoreTest, 'tables' | 'backup'>): TableGroup[] {
   const groups = new Map<string | null, TableGroup>();
   for (const table of tables) {
     const { part = null, units = unitsOf(backup) } = table;

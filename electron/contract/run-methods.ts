@@ -10,8 +10,8 @@ import { RunSummary } from './run/summary.ts';
 import { Mode, ReadinessState } from './vocabulary.ts';
 import { none, id } from './method-shapes.ts';
 import { IncidentSummary } from './incident-summary.ts';
-import { OutageCorrectionRequest } from './start-correction.ts';
-import { BackupSearch, CopySlot } from './restore-points.ts';
+import { StartCorrectionRequest } from './start-correction.ts';
+import { BackupSearch, RestorePointSlot } from './restore-points.ts';
 import { ClosingAnswers } from './closing.ts';
 import { TargetTest } from './target-tests.ts';
 import { ExercisePaper } from './tabletop/handouts.ts';
@@ -19,7 +19,7 @@ import { ClusterParams } from './cluster-address.ts';
 import { HostParams } from './host-address.ts';
 import { HostKey } from './host-key.ts';
 import { SnapshotChoice } from './rebuild.ts';
-import { CopyToTest, RestoreTimeline, TimelineRequest } from './restore-timeline.ts';
+import { RestorePointToTest, RestoreTimeline, TimelineRequest } from './restore-timeline.ts';
 import { RefusedLogin } from './host-address.ts';
 import { NameRecordType } from './rebuild.ts';
 
@@ -38,7 +38,7 @@ export type ParamQuestion = z.infer<typeof ParamQuestion>;
 
 /** Preview of what starting a run would do. */
 export const StartOutlook = z.object({
-  copies: z.array(CopySlot),
+  copies: z.array(RestorePointSlot),
   /** The rehearsal would run a database server outside a sandbox, so the user must confirm. */
   is_unisolated: z.boolean().optional(),
   /** The first check that prevents the runbook from being ready. */
@@ -119,11 +119,14 @@ export const RUN_METHODS = {
   'run.locate-backups': { params: z.strictObject({ folder: z.string().min(1) }), result: BackupSearch },
   /** Tests one restore point with the checks of its runbook. */
   'run.prove-copy': {
-    params: CopyToTest.extend({ by: z.string() }),
+    params: RestorePointToTest.extend({ by: z.string() }),
     result: z.object({ summary: z.string() }),
   },
-  'run.prove-copy.stop': { params: CopyToTest, result: z.object({}) },
-  'run.copies': { params: z.strictObject({ run: z.string() }), result: z.object({ copies: z.array(CopySlot) }) },
+  'run.prove-copy.stop': { params: RestorePointToTest, result: z.object({}) },
+  'run.copies': {
+    params: z.strictObject({ run: z.string() }),
+    result: z.object({ copies: z.array(RestorePointSlot) }),
+  },
   /** Starts an exercise. A live recovery starts with `incident.start`. */
   'run.start': {
     params: z.strictObject({
@@ -190,7 +193,7 @@ export const RUN_METHODS = {
   },
   /** Gives the consent to correct the rebuilt DNS servers to all runs of the incident. */
   'incident.correct-dns': { params: id, result: z.object({}) },
-  'run.correct-outage': { params: OutageCorrectionRequest, result: RunView },
+  'run.correct-outage': { params: StartCorrectionRequest, result: RunView },
   /** Records a person's statement of how recent the data is that a finished rehearsal has restored. */
   'run.date-data': {
     params: z.strictObject({ run: z.string(), as_of: z.string().min(1), by: z.string() }),

@@ -14,7 +14,7 @@ import { ExerciseView } from './tabletop/view.ts';
 import { WaitingFor } from './vocabulary.ts';
 import { HostKey } from './host-key.ts';
 import { Closing } from './closing.ts';
-import { ChosenRestorePoint, RestoredCopy } from './restore-points.ts';
+import { ChosenRestorePoint, RestoredPoint } from './restore-points.ts';
 import { StepPath } from './run/step-path.ts';
 import {
   ChangedValue,
@@ -326,7 +326,7 @@ export const SiteChange = z.object({ old: z.string().nullable(), new: z.string()
 export const NoteView = z.object({ at: z.string(), by: z.string(), text: z.string(), step: StepPath.nullable() });
 
 /** Whether Enter starts a whole stage (`lines`) or a single step. */
-export const LinePace = z.enum(['lines', 'steps']);
+export const StagePace = z.enum(['lines', 'steps']);
 
 /** Everything that the Run screen shows, derived from the journal events. */
 export const RunView = RunDocument.extend({
@@ -342,7 +342,7 @@ export const RunView = RunDocument.extend({
   phases: z.array(
     z.object({ id: z.string(), title: z.string(), budget_s: Seconds, started_at: z.string().optional() }),
   ),
-  pace: LinePace.optional(), // absent in a tabletop and if the runbook is not paced by stage
+  pace: StagePace.optional(), // absent in a tabletop and if the runbook is not paced by stage
   steps: z.array(StepView),
   spans: z.array(TimelineSpan),
   params: z.record(z.string(), z.string()),
@@ -352,7 +352,7 @@ export const RunView = RunDocument.extend({
   /** Host addresses with which a live data restore started, where they differ from the system file. */
   moved_hosts: z.array(ChangedValue).optional(),
   copies: z.array(ChosenRestorePoint).default([]),
-  restored: z.array(RestoredCopy).default([]),
+  restored: z.array(RestoredPoint).default([]),
   rebuild: RebuildProgress.optional(),
   health_checks: HealthReport.optional(),
   created_roles: z.array(CreatedRole).optional(),
@@ -481,7 +481,7 @@ export const RunCommand = z.discriminatedUnion('do', [
   z.object({ do: z.literal('undo'), step: StepPath, reason: z.string() }),
   z.object({ do: z.literal('stop-step'), step: StepPath, reason: z.string() }),
   z.object({ do: z.literal('block'), step: StepPath, reason: z.string() }),
-  z.object({ do: z.literal('pace'), pace: LinePace }),
+  z.object({ do: z.literal('pace'), pace: StagePace }),
   z.object({ do: z.literal('unblock'), step: StepPath }),
   /** Kills the processes that a crash left behind, or checks again whether they have exited. */
   z.object({ do: z.literal('survivors'), step: StepPath, then: z.enum(['kill', 'look']) }),

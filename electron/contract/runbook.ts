@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { ChannelName } from './notification-channel.ts';
 import { CheckBlock, CheckKindName } from './check.ts';
-import { FrontMatter, Param, ScratchSpec, Targets } from './front-matter.ts';
+import { FrontMatter, Param, SandboxSpec, Targets } from './front-matter.ts';
 import { RebuildBlock } from './listed-step.ts';
 import { Day, Duration, Id, Name } from './scalars.ts';
 import { StepBlock } from './step.ts';
@@ -311,7 +311,7 @@ const InheritedSystem = z.object({
   procedure: z.string().optional(),
   /** The same with the address of its site, as earlier releases recorded it. */
   addressed_procedure: z.string().optional(),
-  rehearsal: z.object({ pins: z.array(PinnedTarget), scratch: z.record(Name, ScratchSpec) }),
+  rehearsal: z.object({ pins: z.array(PinnedTarget), scratch: z.record(Name, SandboxSpec) }),
 });
 export type InheritedSystem = z.infer<typeof InheritedSystem>;
 

@@ -1,6 +1,6 @@
 /** RPC methods for setting up a key escrow. The key and the share sheets stay in the engine's memory. */
 import { z } from 'zod';
-import { EscrowKeyId, ShareResult, StoreOptions, VerificationRecord } from './key-register.ts';
+import { RecoveryKeyId, ShareResult, StoreOptions, VerificationRecord } from './key-register.ts';
 import { MAX_SHEETS, NewKeyKind, SheetTarget } from './share-sheets.ts';
 import { none } from './method-shapes.ts';
 
@@ -21,7 +21,7 @@ export const ChosenKeyView = z.object({
 });
 export type ChosenKeyView = z.infer<typeof ChosenKeyView>;
 
-const EscrowDraftView = z.object({
+const SharesDraftView = z.object({
   threshold: z.int(),
   people: z.array(z.string()),
   printed: z.object({ at: z.string(), to: SheetTarget }).nullable(),
@@ -29,18 +29,18 @@ const EscrowDraftView = z.object({
 });
 
 /** The setup state that is currently held in memory. */
-export const EscrowSetupView = z.object({
+export const SharesSetupView = z.object({
   chosen: ChosenKeyView.nullable(),
-  draft: EscrowDraftView.nullable(),
+  draft: SharesDraftView.nullable(),
   /** Sheets that were read back and are held for testing against a backup. */
   held: z.object({ key: z.string(), sheets: z.array(z.int()) }).nullable(),
 });
-export type EscrowSetupView = z.infer<typeof EscrowSetupView>;
+export type SharesSetupView = z.infer<typeof SharesSetupView>;
 
 export const NewKey = z.object({ kind: NewKeyKind, text: z.string(), recipient: z.string().nullable() });
 export type NewKey = z.infer<typeof NewKey>;
 
-const SheetOfKey = z.strictObject({ key: EscrowKeyId, sheet: LabelledShare });
+const SheetOfKey = z.strictObject({ key: RecoveryKeyId, sheet: LabelledShare });
 const SheetReading = z.object({ x: z.int().nullable(), result: ShareResult, detail: z.string() });
 
 export const SHEET_METHODS = {
@@ -68,7 +68,7 @@ export const SHEET_METHODS = {
       backups: Target.nullable(),
       is_unused: z.boolean(),
     }),
-    result: EscrowSetupView,
+    result: SharesSetupView,
   },
   'sheets.split': {
     params: z.strictObject({
@@ -78,20 +78,20 @@ export const SHEET_METHODS = {
       organisation: Line.nullable(),
       by: z.string().min(1).max(200),
     }),
-    result: EscrowSetupView,
+    result: SharesSetupView,
   },
-  'sheets.print': { params: z.strictObject({ printer: z.string(), only }), result: EscrowSetupView },
+  'sheets.print': { params: z.strictObject({ printer: z.string(), only }), result: SharesSetupView },
   /** Returns the sheets as HTML, including the shares, for the shell to convert to PDF. */
   'sheets.pages': { params: z.strictObject({ only }), result: z.object({ html: z.string() }) },
   /** Called after printing. A newly generated key is returned in this response only. */
-  'sheets.enroll': { params: none, result: z.object({ making: EscrowSetupView, new_key: NewKey.nullable() }) },
-  'sheets.read': { params: SheetOfKey, result: SheetReading.extend({ making: EscrowSetupView }) },
+  'sheets.enroll': { params: none, result: z.object({ making: SharesSetupView, new_key: NewKey.nullable() }) },
+  'sheets.read': { params: SheetOfKey, result: SheetReading.extend({ making: SharesSetupView }) },
   /** Unlike `sheets.read`, this does not keep the share in memory. */
   'sheets.verify': { params: SheetOfKey, result: SheetReading },
   /** `backups` is for a key that has no backup yet. */
   'sheets.prove': {
-    params: z.strictObject({ key: EscrowKeyId, backups: z.string().nullable(), by: z.string().min(1).max(200) }),
+    params: z.strictObject({ key: RecoveryKeyId, backups: z.string().nullable(), by: z.string().min(1).max(200) }),
     result: VerificationRecord,
   },
-  'sheets.forget': { params: none, result: EscrowSetupView },
+  'sheets.forget': { params: none, result: SharesSetupView },
 } as const;

@@ -3,14 +3,14 @@
  * it in full.
  */
 import { z } from 'zod';
-import { BackupToProve, PartRestore } from './check.ts';
+import { BackupToTest, PartRestore } from './check.ts';
 import { Id, Name } from './scalars.ts';
 
 /** The strings are templates. An empty string counts as unset. */
 export const StageRequest = z.strictObject({
   /** Name of the backup in the system file. */
   name: Id,
-  backup: BackupToProve,
+  backup: BackupToTest,
   /** If any of these services is down, the backup is fetched from `or_at`. */
   needs_alive: z.array(Id),
   /** For JSON output only. A run derives them from `backup`. */

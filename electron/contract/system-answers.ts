@@ -3,7 +3,7 @@
  * their validation.
  */
 import { z } from 'zod';
-import type { BackupProof } from './restore-test.ts';
+import type { RestoreTest } from './restore-test.ts';
 import { parseTypedDuration } from './typed-duration.ts';
 import { DAY_MS, HOUR_MS } from './wording.ts';
 import { RestoreKind, ADDRESSING } from './databases.ts';
@@ -240,7 +240,7 @@ export function proposeTarget(part: SystemPart, system: string, host: string, in
 export const mayNeedSudo = (host: string): boolean => host.trim() !== '' && !host.trim().startsWith('root@');
 
 /** Returns the time of the latest dump or archive inside the backup, or else its own. */
-function timeOfContent({ copy, tree }: BackupProof): number {
+function timeOfContent({ copy, tree }: RestoreTest): number {
   const times = (tree?.parts ?? []).flatMap(({ made_at }) => (made_at === undefined ? [] : Date.parse(made_at)));
   const made = Date.parse(copy.made_at);
   // A much older dump is a leftover or a stopped job, and no reason for a longer RPO.
@@ -248,9 +248,9 @@ function timeOfContent({ copy, tree }: BackupProof): number {
   return made - latest < 2 * DAY_MS ? Math.min(made, latest) : made;
 }
 
-export function proposeAnswers(proofs: readonly BackupProof[]): Omit<SystemAnswers, 'parts'> {
+export function proposeAnswers(proofs: readonly RestoreTest[]): Omit<SystemAnswers, 'parts'> {
   // With a WAL archive, the age of the full backup does not determine the data loss.
-  const ageOf = (proof: BackupProof): number => {
+  const ageOf = (proof: RestoreTest): number => {
     const { newest_s: archived } = proof.evidence;
     return typeof archived === 'number' ? archived * 1000 : Date.parse(proof.ended_at) - timeOfContent(proof);
   };

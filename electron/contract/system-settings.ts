@@ -10,7 +10,7 @@ import { none, Typed } from './method-shapes.ts';
 import { Prerequisite } from './prerequisites.ts';
 import { BackupSource } from './restore-test.ts';
 import { SandboxChoice } from './sandbox-choice.ts';
-import { SystemPlace } from './system-view.ts';
+import { SystemTarget } from './system-view.ts';
 import { MasterKey } from './system.ts';
 import { joinWithAnd, pluralize, systemName } from './wording.ts';
 import { TeamScripts } from './team-scripts.ts';
@@ -47,7 +47,7 @@ export const SystemSettings = z.object({
   is_check_unverified: z.boolean(),
   check_kinds: z.array(CheckKind),
   sql_databases: z.array(z.object({ id: z.string(), name: z.string() })),
-  parameters: SystemPlace.shape.fields,
+  parameters: SystemTarget.shape.fields,
   /** Null unless the system runs on a cluster. */
   cluster: z
     .object({ context: z.string(), kubeconfig: z.string(), sandbox: z.string(), registry: z.string() })

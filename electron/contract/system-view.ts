@@ -39,13 +39,13 @@ export const BackupHistory = z.object({
 });
 export type BackupHistory = z.infer<typeof BackupHistory>;
 
-export const SystemPlace = z.object({
+export const SystemTarget = z.object({
   name: z.string(),
   title: z.string(),
   /** The editable fields. `name` is the parameter name that a live run uses for the field. */
   fields: z.array(z.object({ name: z.string(), label: z.string(), value: z.string() })),
 });
-export type SystemPlace = z.infer<typeof SystemPlace>;
+export type SystemTarget = z.infer<typeof SystemTarget>;
 
 export const SnapshotView = z.object({
   id: z.string(),
@@ -95,7 +95,7 @@ export const SystemView = z.object({
   /** The reasons that the system file gives. */
   not_needed: z.partialRecord(Prerequisite, z.string()),
   backups: z.array(BackupHistory),
-  places: z.array(SystemPlace),
+  places: z.array(SystemTarget),
   contacts: z.array(ContactBook),
   /** Audiences that have no contact list, each with the addresses that the runbook gives. */
   notify: z.array(z.string()),

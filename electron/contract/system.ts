@@ -4,7 +4,7 @@ import { StoredData } from './stored-data.ts';
 import { z } from 'zod';
 import { Application, HealthCheck, SAME_CHECKS } from './application.ts';
 import { HealthChecks, MAX_HEALTH_CHECKS } from './health-checks.ts';
-import { BackupAge, BackupEngine, BackupToProve, keeping, OtherSource, RowCount, BucketCopy } from './check.ts';
+import { BackupAge, BackupEngine, BackupToTest, keeping, OtherSource, RowCount, BucketCopy } from './check.ts';
 import { WrittenFrontMatter, Param } from './front-matter.ts';
 import { KnownAnswer } from './known-answer.ts';
 import { Prerequisite } from './prerequisites.ts';
@@ -98,8 +98,8 @@ export const Backup = z.strictObject({
   rows: z.record(z.string(), RowCount).optional(),
   holds: z.array(z.string()).optional(),
   /** Additional assertions for the backup check. `app_key` is the application key that must decrypt the stored data. */
-  assert: BackupToProve.shape.assert,
-  app_key: BackupToProve.shape.key,
+  assert: BackupToTest.shape.assert,
+  app_key: BackupToTest.shape.key,
   /** Check id. Defaults to backup-NAME. */
   check: Id.optional(),
   /** Severity of the check. By default, it is only a blocker if a step restores the backup unconditionally. */

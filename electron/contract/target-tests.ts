@@ -1,6 +1,6 @@
 /** Results of the preflight tests of a recovery's targets. */
 import { z } from 'zod';
-import type { CopySlot } from './restore-points.ts';
+import type { RestorePointSlot } from './restore-points.ts';
 import { HostKey } from './host-key.ts';
 import { RebuildFinding } from './rebuild.ts';
 import { formatBytes } from './wording.ts';
@@ -59,7 +59,7 @@ export function findFailure(
 /** Lists the test results, and compares each target's free space with all backups that will be restored to its disk. */
 export function listFindings(
   tests: readonly TargetTest[],
-  slots: readonly CopySlot[],
+  slots: readonly RestorePointSlot[],
 ): { title: string; findings: TargetFinding[] }[] {
   return mergeLoginFailures(tests).map(({ title, findings, room }) => {
     if (room === undefined) return { title, findings };
@@ -73,7 +73,7 @@ export function listFindings(
 }
 
 /** Returns NaN if a size is unknown. */
-export function sumNeeds(needs: TargetDiskSpace['needs'], slots: readonly CopySlot[]): number {
+export function sumNeeds(needs: TargetDiskSpace['needs'], slots: readonly RestorePointSlot[]): number {
   const sizes = needs.map((need) => {
     const chosen = slots.find(({ name }) => name === need?.slot)?.chosen;
     if (need?.only === undefined) return need && chosen?.[need.as];

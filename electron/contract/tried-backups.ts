@@ -1,22 +1,22 @@
 /** Wording for the backups that a key was tested on, shared by the terminal, the window and the verification record. */
-import type { BackupInSet, SampleProof } from './key-register.ts';
+import type { BackupInSet, SampleTest } from './key-register.ts';
 import { DAY_MS, formatAgo, formatBytes } from './wording.ts';
 
-export const TRIAL_VERDICTS: Readonly<Record<SampleProof['verdict'], string>> = {
+export const TRIAL_VERDICTS: Readonly<Record<SampleTest['verdict'], string>> = {
   opens: 'decrypts',
   refused: 'does not decrypt',
   'cannot-tell': 'could not be tested',
 };
 
 /** Display names. The audit log and JSON output keep the stored values. */
-export const POSITION_NAMES: Readonly<Record<SampleProof['which'], string>> = {
+export const POSITION_NAMES: Readonly<Record<SampleTest['which'], string>> = {
   oldest: 'oldest',
   newest: 'latest',
   given: 'given',
 };
 
 /** Returns text such as "created 9 h ago, 1.2 GB", or an empty string if both values are unknown. */
-export function describeAgeAndSize({ made_at, size }: Pick<SampleProof, 'made_at' | 'size'>, now: number): string {
+export function describeAgeAndSize({ made_at, size }: Pick<SampleTest, 'made_at' | 'size'>, now: number): string {
   return [
     ...(made_at === undefined ? [] : [`created ${formatAgo(made_at, now)}`]),
     ...(size === undefined ? [] : [formatBytes(size)]),
@@ -24,14 +24,14 @@ export function describeAgeAndSize({ made_at, size }: Pick<SampleProof, 'made_at
 }
 
 /** Returns text such as "shop.dump.age (created 9 h ago, 1.2 GB)". */
-export function describeCopy(copy: Pick<SampleProof, 'name' | 'made_at' | 'size'>, now: number): string {
+export function describeCopy(copy: Pick<SampleTest, 'name' | 'made_at' | 'size'>, now: number): string {
   const facts = describeAgeAndSize(copy, now);
   return facts === '' ? copy.name : `${copy.name} (${facts})`;
 }
 
 /** If a series has only one backup, it is both the oldest and the latest, and is listed once. */
-export function withoutRepeats(proofs: readonly SampleProof[]): SampleProof[] {
-  const isNewestToo = ({ set, name, verdict }: SampleProof): boolean =>
+export function withoutRepeats(proofs: readonly SampleTest[]): SampleTest[] {
+  const isNewestToo = ({ set, name, verdict }: SampleTest): boolean =>
     proofs.some((one) => one.which === 'newest' && one.set === set && one.name === name && one.verdict === verdict);
   return proofs.filter((proof) => proof.which !== 'oldest' || !isNewestToo(proof));
 }
@@ -43,7 +43,7 @@ const RARELY_WRITTEN: ReadonlySet<string> = new Set(['LUKS', 'SOPS', 'Ansible Va
 
 /** Returns a warning, without a final full stop, for each series whose latest backup is stale at `now`. */
 export function warnOfOldCopies(
-  proofs: readonly (Pick<SampleProof, 'which' | 'name' | 'made_at'> & { kind?: string | undefined })[],
+  proofs: readonly (Pick<SampleTest, 'which' | 'name' | 'made_at'> & { kind?: string | undefined })[],
   now: number,
 ): string[] {
   return proofs.flatMap(({ which, name, kind = '', made_at: madeAt }) =>

@@ -27,8 +27,8 @@ export const WaitingFor = z.enum([
 ]);
 export type WaitingFor = z.infer<typeof WaitingFor>;
 
-export const ProofLevel = z.enum(['seen', 'listed', 'intact', 'restored', 'asserted', 'key-proven']);
-export type ProofLevel = z.infer<typeof ProofLevel>;
+export const VerificationLevel = z.enum(['seen', 'listed', 'intact', 'restored', 'asserted', 'key-proven']);
+export type VerificationLevel = z.infer<typeof VerificationLevel>;
 
 /** Whether the checks of one runbook allow a run to start. A system has a `SystemVerdict` instead. */
 export const ReadinessState = z.enum(['READY', 'READY_WITH_OVERRIDES', 'NOT_READY', 'NEEDS_VERIFICATION']);

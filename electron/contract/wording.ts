@@ -1,12 +1,12 @@
 /** Formatting of times and quantities, shared by the window, the reports and the terminal. */
-import type { ProofLevel } from './vocabulary.ts';
+import type { VerificationLevel } from './vocabulary.ts';
 
 export const DAY_S = 86_400;
 export const DAY_MS = DAY_S * 1000;
 export const HOUR_MS = 3_600_000;
 
 /** Display names. Runbooks and JSON use the ids. */
-export const PROOF_LEVEL_NAMES: Readonly<Record<ProofLevel, string>> = {
+export const VERIFICATION_LEVEL_NAMES: Readonly<Record<VerificationLevel, string>> = {
   seen: 'Found',
   listed: 'Readable',
   intact: 'Intact',

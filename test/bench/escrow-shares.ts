@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { split } from 'shamir-secret-sharing';
 import { KnownAnswer } from '../../electron/contract/known-answer.ts';
-import { proveKnownAnswer, readSample } from '../../electron/engine/keys/verify/known-answer.ts';
+import { testKnownAnswer, readSample } from '../../electron/engine/keys/verify/known-answer.ts';
 import { verifyShares } from '../../electron/engine/keys/quorum/ask-quorum.ts';
 import { commitShare } from '../../electron/engine/keys/quorum/commitment.ts';
 import { compareShares } from '../../electron/engine/keys/share/agreement.ts';
@@ -113,7 +113,7 @@ async function largeFiles(): Promise<void> {
   ] as const;
   for (const [name, file, answer, key] of cases) {
     const before = bytesRead();
-    const proof = await proveKnownAnswer({
+    const proof = await testKnownAnswer({
       answer,
       secret: readFileSync(join(folder, key)),
       samples: [readSample(join(folder, file), answer)],

@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
-import { verifyRecord } from '../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import {
   benchSize,
   makeBenchFolder,
@@ -73,7 +73,7 @@ async function timeHash(): Promise<number> {
 async function measure(size: number): Promise<TimeAtSize & { ratio: number }> {
   const before = await timeHash();
   const seconds = await secondsOf(async () => {
-    const found = await verifyRecord(dir);
+    const found = await verifyAuditLog(dir);
     if (!found.ok) throw new Error(found.problems[0]?.message ?? 'the record does not verify');
   });
   const ours = seconds / size;

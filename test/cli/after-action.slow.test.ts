@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { ActionItem } from '../../electron/contract/after-action.ts';
-import { DrillResult } from '../../electron/contract/exercises.ts';
+import { ExerciseEntry } from '../../electron/contract/exercises.ts';
 import { Report } from '../../electron/contract/report.ts';
-import { YearReport } from '../../electron/contract/annual-summary.ts';
+import { AnnualSummary } from '../../electron/contract/annual-summary.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 
@@ -63,10 +63,10 @@ const items = async () =>
     .object({ findings: z.array(ActionItem) })
     .parse((await good('action-items', 'list', '--all', '--json')).json())
     .findings.filter(({ run }) => run !== null);
-const year = async () => YearReport.parse((await good('report', 'year', '--json')).json());
+const year = async () => AnnualSummary.parse((await good('report', 'year', '--json')).json());
 const Schedule = z.object({
   schedule: z.array(z.object({ last: z.string().nullable() })),
-  results: z.array(DrillResult),
+  results: z.array(ExerciseEntry),
 });
 const schedule = async () =>
   Schedule.parse((await good('exercises', 'schedule', '--days', '3650', '--json', '--runbooks', '.')).json());
@@ -245,7 +245,7 @@ describe('a tabletop that release 85f2703 signed as met, with an objective that 
     expect((await good('report', 'last', '--format', 'md')).stdout).toContain('**Met.');
     expect(await items()).toMatchObject([{ title: LESSON.text, owner: LESSON.owner, closed: false }]);
     expect((await here.run('exercises', 'score', 'last')).status).toBe(1);
-    expect(YearReport.parse((await good('report', 'year', '2026', '--json')).json()).tests).toMatchObject([
+    expect(AnnualSummary.parse((await good('report', 'year', '2026', '--json')).json()).tests).toMatchObject([
       { result: 'failed' },
     ]);
     await good('people', 'enroll', 'Ola Berg', '--role', 'witness', ...PASSPHRASE, '--device-passphrase-env', 'PHRASE');

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { RecordVerification } from '../../electron/contract/audit-log.ts';
+import { AuditLogVerification } from '../../electron/contract/audit-log.ts';
 import { toResult, type CommandResult } from '../integration/command-line.ts';
 import { callCommand } from '../support/call-command.ts';
 import { wikiRunbook, wikiStep } from '../support/command-folder.ts';
@@ -45,7 +45,7 @@ async function judged(
   ...more: string[]
 ): Promise<{ status: number | null; kinds: string[]; messages: string[] }> {
   const result = await run(dir, 'audit-log', 'verify', ...more, '--json');
-  const { ok, problems } = RecordVerification.parse(result.json());
+  const { ok, problems } = AuditLogVerification.parse(result.json());
   expect(result.status).toBe(ok ? 0 : 1);
   return {
     status: result.status,
@@ -161,7 +161,10 @@ describe('a bundle that another program repacked', () => {
     const result = await run(data, 'audit-log', 'verify-bundle', file, '--json');
     const python = spawnSync(PYTHON, [script, file], { encoding: 'utf8' });
     return {
-      ours: { status: result.status, kinds: RecordVerification.parse(result.json()).problems.map(({ kind }) => kind) },
+      ours: {
+        status: result.status,
+        kinds: AuditLogVerification.parse(result.json()).problems.map(({ kind }) => kind),
+      },
       python: { status: python.status, said: python.stdout },
     };
   }

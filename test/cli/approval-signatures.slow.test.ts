@@ -4,7 +4,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { RecordVerification } from '../../electron/contract/audit-log.ts';
+import { AuditLogVerification } from '../../electron/contract/audit-log.ts';
 import { Report } from '../../electron/contract/report.ts';
 import { ReportVerification } from '../../electron/contract/report-signature.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
@@ -49,7 +49,9 @@ afterEach(() => [here, other].forEach((laptop) => laptop.remove()));
 /** Returns each verifier's result for the last run. */
 async function verifyEverywhere() {
   const kindsOf = async (...argv: string[]): Promise<string[]> =>
-    RecordVerification.parse((await here.run('audit-log', ...argv, '--json')).json()).problems.map(({ kind }) => kind);
+    AuditLogVerification.parse((await here.run('audit-log', ...argv, '--json')).json()).problems.map(
+      ({ kind }) => kind,
+    );
   await here.run('audit-log', 'export', 'last', '-o', 'run.zip');
   execFileSync(PYTHON, ['-m', 'zipfile', '-e', 'run.zip', 'unpacked'], { cwd: here.folder });
   const { stdout } = spawnSync(PYTHON, ['unpacked/verify.py'], { cwd: here.folder, encoding: 'utf8' });

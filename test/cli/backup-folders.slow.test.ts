@@ -4,7 +4,7 @@ import { copyFileSync, linkSync, mkdirSync, symlinkSync, utimesSync } from 'node
 import { dirname } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { BackupProof } from '../../electron/contract/restore-test.ts';
+import { RestoreTest } from '../../electron/contract/restore-test.ts';
 import { DAY_MS, iso } from '../../electron/contract/wording.ts';
 import { splitIntoSeries } from '../../electron/engine/backups/names/successors.ts';
 import { RestoreBench } from '../support/restore-step.ts';
@@ -33,9 +33,9 @@ function backUp(name: string, madeMs = MADE): string {
   return pathOf(name);
 }
 
-async function prove(at: string): Promise<BackupProof[]> {
+async function prove(at: string): Promise<RestoreTest[]> {
   const said = await bench.cli.run('prove', at, '--json');
-  return z.object({ proofs: z.array(BackupProof) }).parse(said.json()).proofs;
+  return z.object({ proofs: z.array(RestoreTest) }).parse(said.json()).proofs;
 }
 
 function check(at: string) {

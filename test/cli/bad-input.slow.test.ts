@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { RecordVerification } from '../../electron/contract/audit-log.ts';
+import { AuditLogVerification } from '../../electron/contract/audit-log.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { BLACKSTART, type CommandResult } from '../integration/command-line.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
@@ -122,7 +122,7 @@ describe.runIf(isRoot)('a disk', () => {
       expect((await run(...argv)).status, argv.join(' ')).toBe(0);
     const record = await run('audit-log', 'verify', '--json');
     expect(record.status).toBe(0);
-    expect(RecordVerification.parse(record.json())).toMatchObject({ ok: true, problems: [] });
+    expect(AuditLogVerification.parse(record.json())).toMatchObject({ ok: true, problems: [] });
     expect((await run('report', 'last', '--format', 'md', '-o', join(data, 'report.md'), '--json')).status).toBe(7);
   });
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { ReadinessReport } from '../../electron/contract/readiness.ts';
-import { RecordVerification } from '../../electron/contract/audit-log.ts';
+import { AuditLogVerification } from '../../electron/contract/audit-log.ts';
 import { Report } from '../../electron/contract/report.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { LintReport } from '../../electron/contract/runbook.ts';
@@ -346,7 +346,7 @@ describe('the audit log and the report', () => {
   it('verify, until a byte of the journal changes', async () => {
     const good = await run('audit-log', 'verify', '--json');
     expect(good.status, good.stdout).toBe(0);
-    expect(RecordVerification.parse(good.json())).toMatchObject({ ok: true, problems: [] });
+    expect(AuditLogVerification.parse(good.json())).toMatchObject({ ok: true, problems: [] });
     const path = join(data, 'journal.sqlite');
     const bytes = readFileSync(path);
     // Replace every occurrence, because a page split leaves a stale copy that belongs to no entry.
@@ -358,7 +358,7 @@ describe('the audit log and the report', () => {
     writeFileSync(path, changed);
     const bad = await run('audit-log', 'verify', '--json');
     expect(bad.status).toBe(1);
-    expect(RecordVerification.parse(bad.json()).ok).toBe(false);
+    expect(AuditLogVerification.parse(bad.json()).ok).toBe(false);
   });
 
   it('can continue after corruption with a name and reason, which verification keeps reporting', async () => {
@@ -371,7 +371,7 @@ describe('the audit log and the report', () => {
     expect((await run('audit-log', 'verify', '--by', 'Kim')).status).toBe(2);
     const accepted = await run('audit-log', 'verify', '--accept-damage', 'the disk died', '--by', 'Kim Lee', '--json');
     expect(accepted.status, accepted.stderr).toBe(1);
-    expect(RecordVerification.parse(accepted.json()).problems.map(({ kind }) => kind)).toContain('record.damaged');
+    expect(AuditLogVerification.parse(accepted.json()).problems.map(({ kind }) => kind)).toContain('record.damaged');
     expect((await run(...again)).status).toBe(0);
     const journal = openJournal({ dataDir: data, clock: systemClock() });
     expect([...journal.events({ types: ['record.damaged'] })]).toMatchObject([
@@ -398,7 +398,7 @@ describe('the audit log and the report', () => {
     expect((await run('audit-log', 'export', 'last', '-o', file)).status).toBe(0);
     const verified = await run('audit-log', 'verify-bundle', file, '--json');
     expect(verified.status, verified.stdout).toBe(0);
-    expect(RecordVerification.parse(verified.json()).ok).toBe(true);
+    expect(AuditLogVerification.parse(verified.json()).ok).toBe(true);
   });
 
   it('are written in every format', async () => {

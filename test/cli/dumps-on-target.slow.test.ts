@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { startScratchMariaDb } from '../../electron/engine/databases/mysql/server/temp-mariadb.ts';
+import { startTempMariaDb } from '../../electron/engine/databases/mysql/server/temp-mariadb.ts';
 import { listAddedServers } from '../../electron/engine/backups/servers/added-servers.ts';
 import { DOWNLOAD_MS } from '../support/conda-programs.ts';
 import { folderWithServer } from '../support/kit-server.ts';
@@ -166,7 +166,7 @@ it('loads a dump of MySQL that is compressed with zstd', { timeout: DOWNLOAD_MS 
   const scratch = makeBench();
   onTestFinished(scratch.remove);
   const [mysql = null] = listAddedServers(kit.data, 'mysql');
-  const server = await startScratchMariaDb(scratch.context(), scratch.folder, { mysql });
+  const server = await startTempMariaDb(scratch.context(), scratch.folder, { mysql });
   onTestFinished(() => server.stop());
   const create = (table: string): string => `CREATE TABLE ${table} (id int PRIMARY KEY, note blob, KEY (note(8)));
     INSERT INTO ${table} WITH RECURSIVE ids AS (SELECT 1 AS id UNION ALL SELECT id + 1 FROM ids WHERE id < 4500)

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { Encrypter } from 'age-encryption';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { EscrowView, SampleProof } from '../../electron/contract/key-register.ts';
+import { KeysView, SampleTest } from '../../electron/contract/key-register.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import { findProgramPath } from '../../electron/engine/base/tool/find-program.ts';
 import { LAMPS_SQL, runIn } from '../engine/backups/conformance/sample.ts';
@@ -26,7 +26,7 @@ const WRONG = 'nine white gulls';
 const Answer = z.object({
   level: z.string(),
   result: z.string(),
-  proofs: z.array(SampleProof),
+  proofs: z.array(SampleTest),
   deviations: z.array(z.string()),
 });
 let here: CommandFolder;
@@ -60,7 +60,7 @@ async function verify(key = 'right', input = ['--secret-file', key]) {
 
 async function status() {
   const done = await here.run('keys', 'status', '--json');
-  return { status: done.status, key: EscrowView.omit({ ceremony: true }).parse(done.json()).keys[0] };
+  return { status: done.status, key: KeysView.omit({ ceremony: true }).parse(done.json()).keys[0] };
 }
 
 async function sealWithAge(name: string, passphrase: string, plain: Uint8Array = readFileSync(at('shop.db'))) {

@@ -5,7 +5,7 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, 
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { EXIT } from '../../electron/contract/exit-codes.ts';
-import { EscrowView } from '../../electron/contract/key-register.ts';
+import { KeysView } from '../../electron/contract/key-register.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, errorOf, type CommandFolder } from '../support/command-folder.ts';
 import { scanOfPdf } from '../support/drive-sheets.ts';
@@ -42,7 +42,7 @@ async function runForJson(here: CommandFolder, command: string, ...more: string[
 }
 
 async function keyOf(here: CommandFolder) {
-  const [key] = EscrowView.omit({ ceremony: true }).parse((await here.run('keys', 'status', '--json')).json()).keys;
+  const [key] = KeysView.omit({ ceremony: true }).parse((await here.run('keys', 'status', '--json')).json()).keys;
   return {
     state: key?.state,
     alarms: key?.alarms.map(({ kind }) => kind),

@@ -5,7 +5,7 @@ import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { z } from 'zod';
-import { SampleProof } from '../../electron/contract/key-register.ts';
+import { SampleTest } from '../../electron/contract/key-register.ts';
 import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
 import { bareLaptop, pack, printSnapshotKey, writeSheets } from '../support/second-laptop.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
@@ -33,7 +33,7 @@ async function ceremony() {
     '--backups',
     '--json',
   );
-  const { level, proofs } = z.object({ level: z.string(), proofs: z.array(SampleProof) }).parse(json());
+  const { level, proofs } = z.object({ level: z.string(), proofs: z.array(SampleTest) }).parse(json());
   const latest = proofs.at(-1);
   return {
     status,

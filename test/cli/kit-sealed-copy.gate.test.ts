@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { EscrowView } from '../../electron/contract/key-register.ts';
+import { KeysView } from '../../electron/contract/key-register.ts';
 import { wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { typedPage } from '../support/paper-sheets.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
@@ -33,7 +33,7 @@ it(
 
     const open = async (...how: string[]) => {
       expect(await second.run('kit', 'open', ...how)).toMatchObject({ status: 0 });
-      return EscrowView.omit({ ceremony: true }).parse((await second.run('keys', 'status', '--json')).json());
+      return KeysView.omit({ ceremony: true }).parse((await second.run('keys', 'status', '--json')).json());
     };
     await second.run('kit', 'setup', kit, '--trust', join(kit, 'signer.vkey'));
     expect(await open('--secret-file', second.write('key', SAMPLE_KEY))).toMatchObject({

@@ -1,7 +1,7 @@
 /** Follows one unattended recovery through the terminal, the JSON output, the report and the annual summary. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { formatDuration } from '../../electron/contract/wording.ts';
-import { YearReport } from '../../electron/contract/annual-summary.ts';
+import { AnnualSummary } from '../../electron/contract/annual-summary.ts';
 import { RunAnswer } from '../integration/command-line.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
@@ -32,7 +32,7 @@ async function recover(step: string, answers = '{}') {
 
 const pageOne = async () => (await here.run('report', 'last', '--format', 'md')).stdout.split('# Annex')[0] ?? '';
 const lastRun = async () => RunAnswer.parse((await here.run('status', 'last', '--json')).json()).run;
-const year = async () => YearReport.parse((await here.run('report', 'year', '--json')).json());
+const year = async () => AnnualSummary.parse((await here.run('report', 'year', '--json')).json());
 
 it('keeps the recovery time of a run without a decisive step when its incident is closed', async () => {
   const ended = await recover('kind: run\nrun: [echo, loaded]');

@@ -11,7 +11,7 @@ import { NightlyResult } from '../../electron/contract/nightly.ts';
 import { listFiles } from '../../electron/engine/base/files/file-access.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
-import { proveAll } from '../../electron/engine/features/nightly/run-nightly.ts';
+import { testAll } from '../../electron/engine/features/nightly/run-nightly.ts';
 import { addWithoutSource } from '../../electron/engine/features/add-system/add-without-source.ts';
 import { offerParts } from '../../electron/engine/features/system-plan/offer-parts.ts';
 import { listKitBackups } from '../../electron/engine/runbooks/kit/kit-contents.ts';
@@ -305,7 +305,7 @@ describe('a saved system', () => {
       expect(runbook).toMatch(/--repo1-s3-bucket=pitr .*--repo1-storage-ca-file=.* --type=time /u);
       for (const later of [0, 60_000]) {
         now += later;
-        const night = await proveAll(folder, { by: 'Kim', olderEvery: 0, signal: new AbortController().signal });
+        const night = await testAll(folder, { by: 'Kim', olderEvery: 0, signal: new AbortController().signal });
         outcomes.push(NightlyResult.parse(night).backups.map(({ brief }) => brief));
       }
     } finally {

@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished 
 import { z } from 'zod';
 import { SystemProposal } from '../../electron/contract/add-system.ts';
 import { DAY_MS, HOUR_MS, iso } from '../../electron/contract/wording.ts';
-import { startScratchPostgres } from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
+import { startTempPostgres } from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { type Source, startSource } from '../support/postgres.ts';
 import { makeBench } from '../support/probe.ts';
 import { RestoreBench } from '../support/restore-step.ts';
@@ -63,7 +63,7 @@ it.each(['--clean', '--clean --if-exists'])(
       "$1 WITH TEMPLATE = template0 LOCALE = 'zz_ZZ.utf8';",
     );
     expect(foreign.match(/zz_ZZ/gu)).toHaveLength(2);
-    const target = await startScratchPostgres(servers.context(), { database: 'postgres' });
+    const target = await startTempPostgres(servers.context(), { database: 'postgres' });
     onTestFinished(() => target.stop());
     const { host, port, user } = target;
     const places = { server: { postgres: 'postgres', host, port, user }, db: { postgres: 'single', host, port, user } };

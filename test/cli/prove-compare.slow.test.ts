@@ -10,12 +10,12 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { NightlyResult } from '../../electron/contract/nightly.ts';
-import { BackupProof } from '../../electron/contract/restore-test.ts';
+import { RestoreTest } from '../../electron/contract/restore-test.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { proveIn } from '../support/prove.ts';
 import { filesWith } from '../support/secret-traces.ts';
 
-const Compared = z.object({ proofs: z.tuple([BackupProof, BackupProof]), outcome: z.string() });
+const Compared = z.object({ proofs: z.tuple([RestoreTest, RestoreTest]), outcome: z.string() });
 const KEY = 'APP_KEY=the-key-of-this-test';
 const place = commandFolder();
 const shell = (script: string): void =>
@@ -23,7 +23,7 @@ const shell = (script: string): void =>
 const day = (age: number): string => new Date(Date.now() - age * 86_400_000).toISOString().slice(0, 10);
 const rows = (table: string, count: number): string =>
   `CREATE TABLE ${table} AS WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${count}) SELECT i FROM n;`;
-const kindsOf = ({ comparison }: BackupProof): string[] | undefined =>
+const kindsOf = ({ comparison }: RestoreTest): string[] | undefined =>
   comparison?.changes.map(({ kind, path }) => [...path, kind].join(' '));
 
 /** Modifies the site and archives it as that night's backup. */

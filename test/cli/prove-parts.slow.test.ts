@@ -5,7 +5,7 @@ import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { flattenTree } from '../../electron/contract/restore-test-tree.ts';
-import type { BackupProof } from '../../electron/contract/restore-test.ts';
+import type { RestoreTest } from '../../electron/contract/restore-test.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { proveIn } from '../support/prove.ts';
 import { filesWith } from '../support/secret-traces.ts';
@@ -14,7 +14,7 @@ const ROW = 'keeper.private@example.org';
 const place = commandFolder();
 const prove = (...words: string[]) => proveIn(place, ...words);
 const shell = (script: string): void => void execFileSync('sh', ['-ec', script], { cwd: place.folder, stdio: 'pipe' });
-const nodesOf = ({ tree }: BackupProof): string[] =>
+const nodesOf = ({ tree }: RestoreTest): string[] =>
   (tree === undefined ? [] : flattenTree(tree)).map(({ depth, name, outcome }) => `${depth} ${name} ${outcome}`);
 
 /** Archives a folder that contains one page plus whatever `script` creates. */

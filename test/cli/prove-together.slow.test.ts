@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { createCipheriv, createHmac, randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { BackupProof } from '../../electron/contract/restore-test.ts';
+import { RestoreTest } from '../../electron/contract/restore-test.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { makeBench } from '../support/probe.ts';
 import { proveIn } from '../support/prove.ts';
@@ -46,7 +46,7 @@ describe('in one backup', () => {
       tar -cf ${name} app.db uploads.tar.gz .env`);
     return name;
   }
-  const nodesOf = ({ tree }: BackupProof) => tree?.parts.map(({ name, outcome }) => `${name} ${outcome}`).slice(2);
+  const nodesOf = ({ tree }: RestoreTest) => tree?.parts.map(({ name, outcome }) => `${name} ${outcome}`).slice(2);
 
   it('rows pass if all their files exist and the key decrypts them', async () => {
     const { proof } = await prove(pack('sound.tar', '.'));
@@ -102,7 +102,7 @@ describe('across the backups of a folder', () => {
     ]);
     expect((await place.run('prove', 'nas', '--no-save')).stdout).toContain('2 of 2 backups passed, 1 with warnings.');
     const listed = z
-      .object({ proofs: z.array(BackupProof) })
+      .object({ proofs: z.array(RestoreTest) })
       .parse((await place.run('prove', '--list', '--json')).json());
     expect(listed.proofs.filter(({ id }) => id === warned[0]?.id)).toEqual(warned);
   });

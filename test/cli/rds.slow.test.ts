@@ -7,10 +7,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
-import {
-  type ScratchPostgres,
-  startScratchPostgres,
-} from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
+import { type TempPostgres, startTempPostgres } from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { sealValue } from '../../electron/engine/features/demo/seal-value.ts';
 import { readKitContents } from '../../electron/engine/runbooks/kit/kit-contents.ts';
 import { ROOT } from '../../scripts/places.mjs';
@@ -24,7 +21,7 @@ const KEY = 'the key of the wiki';
 const LOGIN = ['--master-username=wiki', '--master-user-password=made-up-password'];
 const bench = makeBench();
 let rds: RdsStandIn;
-let server: ScratchPostgres;
+let server: TempPostgres;
 let kmsKey: string;
 
 const aws = (...words: string[]): string => rds.aws(...words, '--output=text').trim();
@@ -40,7 +37,7 @@ function createInstance(name: string, ...more: string[]): void {
 }
 
 beforeAll(async () => {
-  server = await startScratchPostgres(bench.context(), { database: 'wiki' });
+  server = await startTempPostgres(bench.context(), { database: 'wiki' });
   await server.query(`CREATE TABLE tokens AS SELECT '${sealValue('token', Buffer.from(KEY))}'::text AS value`);
   rds = await startRdsStandIn(() => server.host);
   kmsKey = aws('kms', 'create-key', '--query=KeyMetadata.KeyId');

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
 import { Report } from '../../electron/contract/report.ts';
-import { YearReport } from '../../electron/contract/annual-summary.ts';
+import { AnnualSummary } from '../../electron/contract/annual-summary.ts';
 import { commandFolder } from '../support/command-folder.ts';
 
 test('the rehearsal that saves a system knows the earlier restore test', { timeout: 120_000 }, async () => {
@@ -21,7 +21,7 @@ test('the rehearsal that saves a system knows the earlier restore test', { timeo
   const { stdout } = await here.run('report', 'last', '--format', 'md');
   expect(stdout).toContain('latest row not measured');
   expect(stdout).not.toMatch(/Latest recovered row|no earlier successful test/u);
-  const { tests } = YearReport.parse((await here.run('report', 'year', '--json')).json());
+  const { tests } = AnnualSummary.parse((await here.run('report', 'year', '--json')).json());
   expect(tests.filter(({ not_counted }) => not_counted === null)).toMatchObject([{ kind: 'restore', system: 'till' }]);
   expect(tests.at(-1)).toMatchObject({ kind: 'restore', reference: expect.stringMatching(/^run /u) });
 });

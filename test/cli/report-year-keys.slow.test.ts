@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { YearReport } from '../../electron/contract/annual-summary.ts';
+import { AnnualSummary } from '../../electron/contract/annual-summary.ts';
 import { unzip } from '../support/audit-pack.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { ageBackup, typedPage } from '../support/paper-sheets.ts';
@@ -33,7 +33,7 @@ test('a read-back is one test in the summary, and has one record in the audit pa
     here.write(`${x}.txt`, typedPage(x, readFileSync(join(here.folder, `sheets/sheet-${x}.html`), 'utf8'))),
   );
   await here.run('keys', 'read-back', '--key', 'shop', '--by', 'Kim Lee', '--sheets', ...sheets);
-  const { tests } = YearReport.parse((await here.run('report', 'year', '--json')).json());
+  const { tests } = AnnualSummary.parse((await here.run('report', 'year', '--json')).json());
   expect(tests).toMatchObject([{ kind: 'key', result: 'passed', by: 'Kim Lee' }]);
 
   await here.run('report', 'pack', '-o', 'pack.zip');

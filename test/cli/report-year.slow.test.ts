@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { YearReport } from '../../electron/contract/annual-summary.ts';
+import { AnnualSummary } from '../../electron/contract/annual-summary.ts';
 import { accountName } from '../../electron/engine/base/platform/account-name.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 
@@ -10,7 +10,7 @@ function place() {
   const here = commandFolder();
   onTestFinished(() => here.remove());
   const year = async (...argv: string[]) =>
-    YearReport.parse(JSON.parse((await here.run('report', 'year', '--json', '--runbooks', '.', ...argv)).stdout));
+    AnnualSummary.parse(JSON.parse((await here.run('report', 'year', '--json', '--runbooks', '.', ...argv)).stdout));
   const page = async (): Promise<string> => {
     await year('-o', 'year.html');
     return readFileSync(join(here.folder, 'year.html'), 'utf8').replaceAll(/(?:<[^>]+>)+/gu, ' ');

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { describeOutage } from '../../electron/contract/incident-page.ts';
+import { describeIncidentPage } from '../../electron/contract/incident-page.ts';
 import { listFindings } from '../../electron/contract/target-tests.ts';
 import { Report } from '../../electron/contract/report.ts';
 import { type MariaDbSource, startMariaDbSource } from '../support/mariadb.ts';
@@ -44,7 +44,7 @@ const save = (name: string, bytes: Buffer | string): void => writeFileSync(bench
 async function openAfterOutage(): Promise<string[]> {
   await bench.cli.run('report', 'last', '--format', 'json', '-o', bench.at('report.json'));
   const { outage } = Report.parse(JSON.parse(readFileSync(bench.at('report.json'), 'utf8')));
-  const { sections = [] } = outage === undefined ? {} : describeOutage(outage);
+  const { sections = [] } = outage === undefined ? {} : describeIncidentPage(outage);
   return sections.find(({ title }) => title === 'Open items')?.paragraphs ?? [];
 }
 

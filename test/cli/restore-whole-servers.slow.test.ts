@@ -6,10 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import { KeptRunbook } from '../../electron/contract/proposed-check.ts';
-import {
-  requirePostgres,
-  startScratchPostgres,
-} from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
+import { requirePostgres, startTempPostgres } from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { baseBackupSample, pgBackRestSample } from '../engine/backups/conformance/server-samples.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { DOWNLOAD_MS, installPrograms } from '../support/conda-programs.ts';
@@ -59,7 +56,7 @@ describe('a saved runbook', { timeout: 240_000 }, () => {
       `CREATE ROLE staff; CREATE ROLE app LOGIN CREATEDB PASSWORD 'its password' IN ROLE staff; ALTER ROLE postgres PASSWORD 'old';
       CREATE TABLE users AS SELECT '${ROW}' AS mail; ALTER TABLE users OWNER TO app; ALTER DATABASE ampora SET work_mem = 777`,
     );
-    const target = await startScratchPostgres(bench.context(), { database: 'postgres' });
+    const target = await startTempPostgres(bench.context(), { database: 'postgres' });
     onTestFinished(() => Promise.all([server.stop(), target.stop()]).then(bench.remove));
     await server.query(`CREATE DATABASE "it's two"`);
     await server.query('CREATE TABLE notes AS SELECT generate_series(1, 5)', "it's two");

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSy
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import { EscrowView } from '../../electron/contract/key-register.ts';
+import { KeysView } from '../../electron/contract/key-register.ts';
 import { SystemRow } from '../../electron/contract/home.ts';
 import { KitOverview, KitStatus, type PackedKit } from '../../electron/contract/kit.ts';
 import { parseRegisterCopy, planRegisterCopy } from '../../electron/engine/keys/register/copy-register.ts';
@@ -43,7 +43,7 @@ const trust = (kit = drive): string[] => [kit, '--trust', join(kit, 'signer.vkey
 const Status = z.object({ systems: z.array(SystemRow), kit: KitStatus });
 const statusOf = async (one: CommandFolder) => Status.parse((await one.run('status', '--json')).json());
 const keysOf = async (one: CommandFolder) =>
-  EscrowView.omit({ ceremony: true }).parse((await one.run('keys', 'status', '--json')).json());
+  KeysView.omit({ ceremony: true }).parse((await one.run('keys', 'status', '--json')).json());
 
 const manifestOf = (kit: string): string => readFileSync(join(kit, 'MANIFEST'), 'utf8');
 /** Returns the error code, after checking that the kit in the folder is still signed and unchanged. */

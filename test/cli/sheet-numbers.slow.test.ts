@@ -3,7 +3,7 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { EscrowView } from '../../electron/contract/key-register.ts';
+import { KeysView } from '../../electron/contract/key-register.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { ageBackup, linesOfPage, typedPage } from '../support/paper-sheets.ts';
 import { useCheapCommitmentsStandIn } from '../support/scrypt.ts';
@@ -41,7 +41,7 @@ it("blames nobody for another key's sheet, its QR code, or a sheet that is enter
   const digits = linesOfPage(pageOf(1, 'other')).map(({ groups }) => groups.replaceAll(' ', ''));
   const foreign = [typedAs(1, 1, 'other'), cli.write('code.txt', `1-${digits.join('')}`)];
   expect((await keys('verify', '--shares', ...foreign, typedAs(2, 2), typedAs(3, 2))).status).not.toBe(0);
-  const view = EscrowView.omit({ ceremony: true }).parse((await cli.run('keys', 'status', '--json')).json());
+  const view = KeysView.omit({ ceremony: true }).parse((await cli.run('keys', 'status', '--json')).json());
   const [first, second] = view.keys.find(({ key }) => key === 'mill')?.versions[0]?.shares ?? [];
   expect(view.history[0]?.ok).toBe(false);
   expect([first?.last, second?.last?.ok]).toEqual([null, true]);

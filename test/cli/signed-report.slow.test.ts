@@ -6,7 +6,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { RecordMatch } from '../../electron/contract/audit-log.ts';
+import { AuditLogMatch } from '../../electron/contract/audit-log.ts';
 import { ReportStatus, ReportVerification } from '../../electron/contract/report-signature.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
@@ -158,21 +158,21 @@ describe('a printed checkpoint', { timeout: 180_000 }, () => {
     here.write('checkpoint.note', checkpoint.note);
     words = `${checkpoint.size} ${checkpoint.words}`;
     const byWords = await here.run('audit-log', 'match', ...words.split(' '), '--json');
-    expect([byWords.status, RecordMatch.parse(byWords.json())]).toMatchObject([
+    expect([byWords.status, AuditLogMatch.parse(byWords.json())]).toMatchObject([
       0,
       { answer: 'matches', size: checkpoint.size, kind: 'words' },
     ]);
     expect(
-      RecordMatch.parse((await here.run('audit-log', 'match', '--file', 'checkpoint.note', '--json')).json()),
+      AuditLogMatch.parse((await here.run('audit-log', 'match', '--file', 'checkpoint.note', '--json')).json()),
     ).toMatchObject({ answer: 'matches', kind: 'note', signatures: [{ kind: 'device', holds: true }] });
   });
 
   it('does not match with a wrong word, and reveals a rolled-back audit log', async () => {
     const other = words.replace(/\w+$/u, words.endsWith('zoo') ? 'abandon' : 'zoo');
     const differs = await here.run('audit-log', 'match', other, '--json');
-    expect([differs.status, RecordMatch.parse(differs.json()).answer]).toEqual([1, 'differs']);
+    expect([differs.status, AuditLogMatch.parse(differs.json()).answer]).toEqual([1, 'differs']);
     const newer = await here.run('audit-log', 'match', words.replace(/^\d+/u, '99999'), '--json');
-    expect([newer.status, RecordMatch.parse(newer.json()).answer]).toEqual([1, 'newer']);
+    expect([newer.status, AuditLogMatch.parse(newer.json()).answer]).toEqual([1, 'newer']);
   });
 
   it('is rejected if invalid, with a description of the expected input', async () => {

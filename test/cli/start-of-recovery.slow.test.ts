@@ -7,7 +7,7 @@ import { listFindings } from '../../electron/contract/target-tests.ts';
 import { parseDatabase, withDatabaseLogin } from '../../electron/contract/system-answers.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
-import { proveOfferedRestorePoint } from '../../electron/engine/features/test-and-restore/test-offered-restore-point.ts';
+import { testOfferedRestorePoint } from '../../electron/engine/features/test-and-restore/test-offered-restore-point.ts';
 import { testTargets } from '../../electron/engine/features/test-targets/test-targets.ts';
 import type { RestorePointListings } from '../../electron/engine/recovery/point-selection/offer-restore-points.ts';
 import { type CommandFolder, errorOf } from '../support/command-folder.ts';
@@ -80,7 +80,7 @@ it('offers a newer backup that matches the pattern under another name, never ski
   const { folder, prepare } = open(cli);
   const { copies: slots } = await prepare('restore-files');
   expect(slots[0]?.copies[0]).toMatchObject({ name, value: path, is_other_series: true });
-  await proveOfferedRestorePoint(folder, {
+  await testOfferedRestorePoint(folder, {
     id: 'restore-files',
     check: slots[0]?.check ?? null,
     copy: name,

@@ -9,7 +9,7 @@ import { SystemRow } from '../../electron/contract/home.ts';
 import { NightlyResult } from '../../electron/contract/nightly.ts';
 import { proposeRestorePoint, selectRestorePoint } from '../../electron/contract/restore-timeline.ts';
 import { DAY_MS, iso } from '../../electron/contract/wording.ts';
-import { proveOfferedRestorePoint } from '../../electron/engine/features/test-and-restore/test-offered-restore-point.ts';
+import { testOfferedRestorePoint } from '../../electron/engine/features/test-and-restore/test-offered-restore-point.ts';
 import { prepareIncident } from '../../electron/engine/features/start-incident/prepare-incident.ts';
 import { recordStart } from '../../electron/engine/features/start-incident/record-start.ts';
 import { findIncident } from '../../electron/engine/recovery/incident/incidents.ts';
@@ -107,7 +107,7 @@ it('marks the later backups of both systems everywhere, and proposes the last cl
   const folder = openFolder(cli);
   const request = { runbooks: ['shop-restore', 'wiki-restore'], mode: 'live' as const, params: {} };
   const older = { id: 'shop-restore', check: 'backup-uploads', copy: fileOf('uploads', '01:00'), by: KIM.name };
-  expect((await proveOfferedRestorePoint(folder, older)).outcome).toBe('pass');
+  expect((await testOfferedRestorePoint(folder, older)).outcome).toBe('pass');
   const timeline = await readRestoreTimeline(folder, request);
   expect(timeline.signs).toMatchObject([suspicion]);
   expect(timeline.systems.flatMap(({ tracks }) => tracks.map(({ points }) => points.map((one) => one.status)))).toEqual(
@@ -195,7 +195,7 @@ it('selects the snapshot from before the attack for a rebuild', async () => {
     const made = new Date(at(time));
     execFileSync('tar', ['-cf', `nas/${copy}`, '-C', 'source', '.'], { cwd: cli.folder });
     utimesSync(join(cli.folder, 'nas', copy), made, made);
-    await proveOfferedRestorePoint(folder, { id: 'shop-rebuild', check: 'backup-volume', copy, by: KIM.name });
+    await testOfferedRestorePoint(folder, { id: 'shop-rebuild', check: 'backup-volume', copy, by: KIM.name });
     const timeline = await readRestoreTimeline(folder, { runbooks: ['shop-rebuild'], mode: 'live', params: {} });
     return selectRestorePoint(timeline, at('02:00'), at('05:40')).systems[0]?.params['snapshot'];
   };

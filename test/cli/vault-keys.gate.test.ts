@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
-import { SampleProof } from '../../electron/contract/key-register.ts';
+import { SampleTest } from '../../electron/contract/key-register.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import { STORED_KEYS } from '../../electron/engine/keys/vault/seal.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
@@ -24,7 +24,7 @@ useCheapCommitmentsStandIn();
 
 const PASSWORD = 'made-up "pass" für restic';
 const TOKEN = 'made-up-dns-token';
-const Verified = z.object({ level: z.string().nullable(), result: z.string(), proofs: z.array(SampleProof) });
+const Verified = z.object({ level: z.string().nullable(), result: z.string(), proofs: z.array(SampleTest) });
 
 let made: string;
 let shares: Record<'first' | 'second' | 'recovery', string[]>;

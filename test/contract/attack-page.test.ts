@@ -3,7 +3,7 @@ import type { IncidentFacts } from '../../electron/contract/incident-summary.ts'
 import { listKeepOffers } from '../../electron/contract/keep-offers.ts';
 import { listOpenItems } from '../../electron/contract/incident-open-items.ts';
 import { summariseIncident } from '../../electron/contract/summarise-incident.ts';
-import { describeOutage } from '../../electron/contract/incident-page.ts';
+import { describeIncidentPage } from '../../electron/contract/incident-page.ts';
 import type { RunView } from '../../electron/contract/run.ts';
 import { at, nightClosing, nightFacts, nightRun } from '../support/attack-night.ts';
 import { stepView } from '../support/run-view.ts';
@@ -12,7 +12,7 @@ const SYSTEMS = ['login', 'shop', 'wiki'];
 const ALL = SYSTEMS.map((system) => nightRun(system));
 
 function pageOf(runs: readonly RunView[], facts: Partial<IncidentFacts> = {}, closing = nightClosing({})) {
-  const page = describeOutage(summariseIncident(runs, closing, nightFacts(SYSTEMS, facts)));
+  const page = describeIncidentPage(summariseIncident(runs, closing, nightFacts(SYSTEMS, facts)));
   const [happened = '', , lost = '', open = ''] = page.sections.map(({ paragraphs }) => paragraphs.join('\n'));
   return { ...page, happened, lost, open };
 }
@@ -108,7 +108,7 @@ describe('page one after an attack', () => {
     const many = Array.from({ length: 30 }, (_, index) => `app-${index + 1}`);
     const runs = many.map((system) => nightRun(system, { open_warnings: [`Check ${system}.`] }));
     const summary = summariseIncident(runs, nightClosing({}), nightFacts(many));
-    const { systems, sections } = describeOutage(summary);
+    const { systems, sections } = describeIncidentPage(summary);
     expect([systems.length, sections[3]?.paragraphs.at(-1)]).toEqual([30, 'The annex lists 22 more open items.']);
     expect(sections[0]?.paragraphs.join(' ')).toContain('App 4 and 26 other systems were restored');
     expect(listOpenItems(summary, true).at(-1)).toContain('App 29 and App 30: Backups');

@@ -3,7 +3,7 @@ import { findTargetToChange } from '../../electron/contract/cutover.ts';
 import type { HealthRow } from '../../electron/contract/health-results.ts';
 import { listFailedTogether } from '../../electron/contract/failed-checks.ts';
 import { describeProduction, nameRow, splitRows, toHealthList } from '../../electron/contract/health-table.ts';
-import { describeOutage } from '../../electron/contract/incident-page.ts';
+import { describeIncidentPage } from '../../electron/contract/incident-page.ts';
 import type { RunView } from '../../electron/contract/run.ts';
 import { summariseIncident } from '../../electron/contract/summarise-incident.ts';
 import { checkedRun, ofScript, proposed } from '../support/health-rows.ts';
@@ -88,7 +88,7 @@ it('advises another target only if no check passes on this one', () => {
 
 it("counts the checks in an incident's summary, without a script's output", () => {
   const runs = ['dc', 'files'].map((system) => checkedRun(system, SCRIPT));
-  const page = JSON.stringify(describeOutage(summariseIncident(runs, null)));
+  const page = JSON.stringify(describeIncidentPage(summariseIncident(runs, null)));
   expect(page).toContain('1 of 2 health checks failed.');
   expect(page).not.toContain('salaries');
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type Closing, NOTHING_SAID } from '../../electron/contract/closing.ts';
 import { judgeIncident, proposeStatuses } from '../../electron/contract/incident-outcome.ts';
 import { type IncidentFacts, metRto } from '../../electron/contract/incident-summary.ts';
-import { describeOutage } from '../../electron/contract/incident-page.ts';
+import { describeIncidentPage } from '../../electron/contract/incident-page.ts';
 import type { RunView } from '../../electron/contract/run.ts';
 import { judgeHealth } from '../../electron/contract/run/health.ts';
 import { summariseIncident } from '../../electron/contract/summarise-incident.ts';
@@ -120,11 +120,11 @@ describe('the result', () => {
     const summary = results({ steps }, { shop: 'yes', wiki: 'yes' });
     const text = 'Wiki: “Check” was overridden. Failure: HTTP 502. Reason given: It is warming up.';
     expect(judgeIncident(summary)).toMatchObject({ result: 'warning', warnings: [text] });
-    const { headline, outcome, warnings, systems } = describeOutage(summary);
+    const { headline, outcome, warnings, systems } = describeIncidentPage(summary);
     expect(headline).toBe('1 of 2 systems was recovered. Wiki is not confirmed to be working.');
     expect([outcome?.title, outcome?.ok, warnings]).toEqual(['Recovery not verified', false, [text]]);
     expect(systems.map(({ isBack }) => isBack)).toEqual([true, false]);
-    expect(describeOutage(results({ steps })).figures[0]?.met).toBeNull();
+    expect(describeIncidentPage(results({ steps })).figures[0]?.met).toBeNull();
     expect(proposeStatuses(results({ steps }))).toEqual({ shop: 'yes' });
   });
 
@@ -136,7 +136,7 @@ describe('the result', () => {
       approval_history: [21, 24].map((minute) => ({ ...approval, at: at(minute) })),
       status_updates: [{ whom: 'the CEO', text: '', expected_at: null, next_at: null, by: 'Nina', at: at(25) }],
     });
-    const timeline = describeOutage(summary).sections.find(({ title }) => title === 'Timeline')?.paragraphs;
+    const timeline = describeIncidentPage(summary).sections.find(({ title }) => title === 'Timeline')?.paragraphs;
     expect(timeline?.filter((line) => line.includes('Wiki: '))).toEqual([
       '01:21: Wiki: Ruth approved “Restore”.',
       '01:22: Wiki: “Step 1” failed or was interrupted.',
@@ -159,14 +159,14 @@ describe('the result', () => {
     });
     expect(judgeIncident(summary).title).toBe('Recovery not verified');
     expect(summary.systems[1]?.assessment?.health.state).toBe('failed');
-    expect(describeOutage(summary).headline).toContain('Wiki is not confirmed');
+    expect(describeIncidentPage(summary).headline).toContain('Wiki is not confirmed');
   });
 
   it('leaves a system without data out of the data loss, but not one whose loss is unknown', () => {
     const rpo = { target_s: 60, achieved_s: null, met: null, newest_at: null };
-    expect(describeOutage(results({ rpo })).figures[1]?.met).toBeNull();
+    expect(describeIncidentPage(results({ rpo })).figures[1]?.met).toBeNull();
     const summary = results({ rpo: { ...rpo, has_no_data: true } });
-    expect(describeOutage(summary).figures[1]?.met).toBe(true);
+    expect(describeIncidentPage(summary).figures[1]?.met).toBe(true);
     expect(judgeIncident(summary).result).toBe('success');
   });
 
@@ -181,7 +181,7 @@ describe('the result', () => {
     const summary = summariseIncident([owner, client], null);
     expect(summary.systems.map(({ lost_s }) => lost_s)).toEqual([27, 27]);
     expect(judgeIncident(summary).warnings).toEqual(['Shop: The RPO was exceeded.']);
-    expect(JSON.stringify(describeOutage(summary))).toContain('between 01:12:08 and 01:12:35 UTC was lost');
+    expect(JSON.stringify(describeIncidentPage(summary))).toContain('between 01:12:08 and 01:12:35 UTC was lost');
     expect(summariseIncident([client], null).systems).toMatchObject([{ has_no_data: true, lost_s: null }]);
   });
 });

@@ -3,7 +3,7 @@ import { NOTHING_SAID } from '../../electron/contract/closing.ts';
 import { type ChosenRestorePoint, LATE_BACKUP } from '../../electron/contract/restore-points.ts';
 import { summariseIncident } from '../../electron/contract/summarise-incident.ts';
 import type { IncidentSummary } from '../../electron/contract/incident-summary.ts';
-import { describeOutage } from '../../electron/contract/incident-page.ts';
+import { describeIncidentPage } from '../../electron/contract/incident-page.ts';
 import { runView } from '../support/run-view.ts';
 
 const COPY: ChosenRestorePoint = {
@@ -50,7 +50,7 @@ function firstPage(
       },
     ],
   };
-  return JSON.stringify(describeOutage(outage));
+  return JSON.stringify(describeIncidentPage(outage));
 }
 
 describe('page one of an incident report', () => {
@@ -63,7 +63,7 @@ describe('page one of an incident report', () => {
     const handover = { dns: [], paused: [], action_items: ['Backups of the new site are not running yet'] };
     const run = runView({ mode: 'live', rebuild: { site: 'server', server: null, snapshot: null, handover } });
     const closing = { ...NOTHING_SAID, unkept: [], by: 'Kim', at: '2026-03-04T04:10:00Z', unattended: false };
-    const { sections } = describeOutage(summariseIncident([run, { ...run, id: 'second' }], closing));
+    const { sections } = describeIncidentPage(summariseIncident([run, { ...run, id: 'second' }], closing));
     expect(sections.flatMap(({ paragraphs }) => paragraphs).filter((text) => text.startsWith('Backups of'))).toEqual([
       'Backups of the new site are not running yet.',
     ]);

@@ -9,7 +9,7 @@ import { ROOT } from '../../scripts/places.mjs';
 import { PLANNER } from '../../renderer/src/screens/exercises/plan/texts.ts';
 import { ACTION_ITEMS } from '../../renderer/src/screens/action-items/texts.ts';
 import { DRIVE } from '../../renderer/src/screens/kit/texts.ts';
-import { ESCROW_HEAD } from '../../renderer/src/screens/keys/texts.ts';
+import { KEYS_HEAD } from '../../renderer/src/screens/keys/texts.ts';
 import { KEYS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { REPORTS } from '../../renderer/src/screens/reports/texts.ts';
 import { EXAMPLE_DEMO } from '../../renderer/src/screens/demo/texts.ts';
@@ -56,7 +56,7 @@ it('describes the five examples, opens one on its demo, and lists its runbooks',
 
 it.each([
   ['Exercises', PLANNER.detail],
-  ['Keys', ESCROW_HEAD.noKey],
+  ['Keys', KEYS_HEAD.noKey],
   ['Reports', REPORTS.introduction],
   ['Settings', KEYS.signingKey],
   ['Action items', ACTION_ITEMS.noneOpen.title],

@@ -28,7 +28,7 @@ import { SHEET } from '../../renderer/src/screens/keys/sheet/texts.ts';
 import { CALENDAR, EXERCISES } from '../../renderer/src/screens/exercises/texts.ts';
 import { CANCEL, CEREMONY } from '../../renderer/src/screens/keys/ceremony/texts.ts';
 import { REVOKE, START_CEREMONY } from '../../renderer/src/screens/keys/dialogs/texts.ts';
-import { CUSTODIANS, ESCROW_HEAD, REMEDIES } from '../../renderer/src/screens/keys/texts.ts';
+import { CUSTODIANS, KEYS_HEAD, REMEDIES } from '../../renderer/src/screens/keys/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { assignCustodians, linesOfPdf, saveSheets, selectSheets, typeSheetLines } from '../support/drive-sheets.ts';
@@ -115,7 +115,7 @@ describe('creating an escrow', { timeout: 600_000 }, () => {
   });
 
   it('splits the passphrase of a restic repository among five people', async () => {
-    await button(ESCROW_HEAD.makeEscrow).click();
+    await button(KEYS_HEAD.makeEscrow).click();
     await page.getByLabel(CHOOSE_KEY.backups.label, { exact: true }).fill(repository);
     await page.getByLabel(CHOOSE_KEY.id.label).fill('workshop');
     await page.getByLabel(CHOOSE_KEY.name.label).fill('Workshop’s backups');
@@ -137,14 +137,14 @@ describe('creating an escrow', { timeout: 600_000 }, () => {
     await typeSheetLines(page, [...linesOf(2), ...linesOf(1)]);
     await expect.poll(() => page.getByText(READ.matches).count()).toBe(2);
     await button(MAKE.later).click();
-    await button(ESCROW_HEAD.finishEscrow).waitFor();
+    await button(KEYS_HEAD.finishEscrow).waitFor();
     await look('6-unfinished');
   });
 
   it('resumes from photos after a restart, and decrypts the backup', async () => {
     await opened.close();
     await start();
-    await button(ESCROW_HEAD.finishEscrow).click();
+    await button(KEYS_HEAD.finishEscrow).click();
     const pdf = readFileSync(at('workshop-sheets.pdf'));
     const photos = [11, -33, 172].map((degrees, index) => photograph(pdf, index + 3, at(`${index + 3}.jpg`), degrees));
     await selectSheets(page, photos);
@@ -223,8 +223,8 @@ describe('creating an escrow', { timeout: 600_000 }, () => {
 
   it('shows a generated key once, and never stores it', async () => {
     await goTo(page, MAKE.keys);
-    await page.getByRole('button', { name: ESCROW_HEAD.change }).first().click();
-    await page.getByRole('menuitem', { name: ESCROW_HEAD.makeEscrow }).click();
+    await page.getByRole('button', { name: KEYS_HEAD.change }).first().click();
+    await page.getByRole('menuitem', { name: KEYS_HEAD.makeEscrow }).click();
     await page.getByLabel(CHOOSE_KEY.id.label).fill('shop');
     await page.getByRole('radio', { name: CHOOSE_KEY.sources.age }).check();
     await button(CHOOSE_KEY.submit).click();

@@ -33,7 +33,7 @@ import {
   START_CEREMONY,
 } from '../../renderer/src/screens/keys/dialogs/texts.ts';
 import { CEREMONY, VERDICT, RECORD_SIDE } from '../../renderer/src/screens/keys/ceremony/texts.ts';
-import { ESCROW_HEAD, KEY_SERVICE, SEAL_WORD } from '../../renderer/src/screens/keys/texts.ts';
+import { KEYS_HEAD, KEY_SERVICE, SEAL_WORD } from '../../renderer/src/screens/keys/texts.ts';
 import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 const pictures = join(ROOT, 'screenshots', 'escrow-more');
@@ -423,13 +423,13 @@ describe('backups and other key types in the window', () => {
     await look('retire', false);
     await enterToHide(page, dialog());
     await page.getByRole('rowheader').getByText('retired, until', { exact: false }).waitFor();
-    await page.getByText(ESCROW_HEAD.status('Beacon key', TEXTS.allVersionsRetired)).waitFor();
+    await page.getByText(KEYS_HEAD.status('Beacon key', TEXTS.allVersionsRetired)).waitFor();
     expect(await primaryLabel(page)).toBeNull();
   });
 
   it('verifies an unsplit key, tests it on the backups, and does not store it', async () => {
     await choose('Tide gauge key');
-    expect(await primaryLabel(page)).toContain(ESCROW_HEAD.startCeremony);
+    expect(await primaryLabel(page)).toContain(KEYS_HEAD.startCeremony);
     await begin(GOAL_LABELS.L4, { signed: true });
     expect(await dialog().getByRole('radio', { name: GOAL_LABELS.L1 }).count()).toBe(0);
     await look('whole-start', false);

@@ -8,7 +8,7 @@ import { END } from '../../renderer/src/screens/keys/ceremony/texts.ts';
 import { START_CEREMONY } from '../../renderer/src/screens/keys/dialogs/texts.ts';
 import { MAKE, PEOPLE, PROVE } from '../../renderer/src/screens/keys/create/texts.ts';
 import { SHEET, VERIFY_SHEET } from '../../renderer/src/screens/keys/sheet/texts.ts';
-import { ESCROW_HEAD } from '../../renderer/src/screens/keys/texts.ts';
+import { KEYS_HEAD } from '../../renderer/src/screens/keys/texts.ts';
 import { KIT } from '../../renderer/src/screens/kit/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
@@ -105,7 +105,7 @@ it('verifies a pasted sheet from the kit page, for that share only', SLOW, async
 
 it('takes sheets in any order in a ceremony, without bags or witnesses', SLOW, async () => {
   await goTo(page, MAKE.keys);
-  await click(ESCROW_HEAD.startCeremony);
+  await click(KEYS_HEAD.startCeremony);
   expect(await page.locator('table.mx').count()).toBe(0);
   const dialog = page.getByRole('dialog');
   await dialog.getByText(/^This laptop is (?:offline|online)\.$/u).waitFor();

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { RecordVerification } from '../../electron/contract/audit-log.ts';
+import { AuditLogVerification } from '../../electron/contract/audit-log.ts';
 import { ensureBuilt } from '../../scripts/build.mjs';
 import { ROOT, blackstart, type CommandResult } from '../integration/command-line.ts';
 import { driveRun, DEMO_DRIVE_OPTIONS, primaryLabel, stepHeading } from '../support/drive-console.ts';
@@ -50,7 +50,7 @@ it.runIf(process.platform === 'linux')(
       .toMatch(/^(?:interrupted|waiting)$/u);
     const record = await run('audit-log', 'verify', '--json');
     expect(record.status, record.stdout).toBe(0);
-    expect(RecordVerification.parse(record.json())).toMatchObject({ ok: true, problems: [] });
+    expect(AuditLogVerification.parse(record.json())).toMatchObject({ ok: true, problems: [] });
 
     const again = await startScreen();
     const second = await launchConsole({ dataDir, env: { DISPLAY: again.display } });

@@ -143,7 +143,7 @@ async function tellBossAndAddRole(opened: LaunchedConsole): Promise<void> {
   await look(opened, 'end');
 }
 
-async function closeOutage(opened: LaunchedConsole): Promise<void> {
+async function concludeIncident(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   await enterToShow(page, page.getByRole('heading', { name: CLOSING.title }));
   await write(page, page.getByLabel(CLOSING.note), 'I placed an order');
@@ -194,7 +194,7 @@ it(
       opened = await launchConsole({ dataDir });
       await resume(opened);
       await tellBossAndAddRole(opened);
-      await closeOutage(opened);
+      await concludeIncident(opened);
     } catch (thrown) {
       await opened.page.screenshot({ path: join(pictures, 'failure.png') });
       throw thrown;

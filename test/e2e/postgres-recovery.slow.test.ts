@@ -7,7 +7,7 @@ import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { withAddedServers } from '../../electron/engine/databases/postgres/server/find-postgres.ts';
-import { startScratchPostgres } from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
+import { startTempPostgres } from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { CHOOSE, CHOSEN, KEEP, TABLES } from '../../renderer/src/screens/restore-test/texts.ts';
 import { NO_RETURN } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
@@ -32,7 +32,7 @@ describe('a dump of PostgreSQL 18 in the window', () => {
     onTestFinished(() => bench.remove());
     const PATH = withAddedServers(process.env['PATH'] ?? '', place.data).join(':');
     const context = bench.context({ env: { ...bench.context().env, PATH } });
-    const server = await startScratchPostgres(context, { database: 'shop', major: 18 });
+    const server = await startTempPostgres(context, { database: 'shop', major: 18 });
     onTestFinished(() => server.stop());
     await server.query('CREATE TABLE orders AS SELECT n AS id FROM generate_series(1, 1342) n');
     const env = { PGHOST: server.host, PGUSER: server.user };

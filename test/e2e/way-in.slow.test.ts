@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { HOME } from '../../renderer/src/screens/home/texts.ts';
 import {
-  CORRECT_OUTAGE,
+  CORRECT_INCIDENT_START,
   MISSING,
   MODES,
   OPERATOR,
@@ -121,10 +121,10 @@ describe('starting a recovery', { timeout: 120_000 }, () => {
   });
 
   it('corrects the outage time, and the report and the start page count from it', async () => {
-    await more(page, CORRECT_OUTAGE.open);
+    await more(page, CORRECT_INCIDENT_START.open);
     const dialog = page.getByRole('dialog');
     await button(OUTAGE.ago(3600));
-    await write(page, dialog.getByLabel(CORRECT_OUTAGE.reason.label), 'The first alert');
+    await write(page, dialog.getByLabel(CORRECT_INCIDENT_START.reason.label), 'The first alert');
     await look('correct');
     await enterToHide(page, dialog);
     await driveRun(page, { passphrase: '' }, 60_000);
@@ -138,7 +138,7 @@ describe('starting a recovery', { timeout: 120_000 }, () => {
       .getByText(/wiki-2\.example/u)
       .first()
       .waitFor();
-    await page.getByRole('button', { name: CORRECT_OUTAGE.open }).waitFor();
+    await page.getByRole('button', { name: CORRECT_INCIDENT_START.open }).waitFor();
     await look('report');
     await page.keyboard.press('Control+h');
     await page

@@ -20,7 +20,7 @@ describe('the nightly run of a namespace', { timeout: 600_000 }, () => {
   let lab: HostLab;
   let production: ShopProduction;
 
-  async function runNight() {
+  async function runNightly() {
     const result = await production.laptop.run('prove', '--all', '--json');
     const { backups, systems } = NightlyRun.parse(result.json());
     const [{ refresh, prerequisites }] = systems;
@@ -46,7 +46,7 @@ describe('the nightly run of a namespace', { timeout: 600_000 }, () => {
     await shop.changeChart(`sed -i 's/^tag: .*/tag: 1.5.0/' values.yaml
       sed -i 's/^version: .*/version: 1.1.0/' Chart.yaml; sed -i s/weekdays/Mondays/ charts/notices/values.yaml`);
     await shop.renewCertificate(10);
-    const { status, changes, prerequisites } = await runNight();
+    const { status, changes, prerequisites } = await runNightly();
     expect.soft(changes).toMatch(/image of deployment\/web changed from .*web:1\.4\.1.* to .*web:1\.5\.0/u);
     expect.soft(changes).toMatch(/Helm release shop changed from .*1\.0\.0.* to .*1\.1\.0/u);
     expect.soft(changes).toContain('configmap/notices');
@@ -64,7 +64,7 @@ describe('the nightly run of a namespace', { timeout: 600_000 }, () => {
     await database.host.sql('TRUNCATE orders RESTART IDENTITY', 'shop');
     await shop.order('Storm lantern');
     await pgbackrest(database.host, 'check');
-    const { status, changes, prerequisites } = await runNight();
+    const { status, changes, prerequisites } = await runNightly();
     expect.soft(changes).toContain('Secret shop-secrets/APP_KEY changed');
     const decrypts = { state: 'ok', summary: expect.stringContaining('decrypts 1 of 1') };
     expect.soft(prerequisites).toMatchObject({ keys: decrypts, tls: { state: 'ok' } });
@@ -82,7 +82,7 @@ describe('the nightly run of a namespace', { timeout: 600_000 }, () => {
     await pause(Math.max(0, (Number(archived) + RPO_MINUTES * 60) * 1000 - Date.now()));
     await shop.order('Teapot');
     await database.host.sql('SELECT pg_switch_wal()');
-    const stopped = await runNight();
+    const stopped = await runNightly();
     expect(stopped).toMatchObject({
       status: 1,
       database: { outcome: 'fail', summary: expect.stringContaining('WAL archiving has stopped') },
@@ -93,6 +93,6 @@ describe('the nightly run of a namespace', { timeout: 600_000 }, () => {
     await database.host.sql(`ALTER SYSTEM SET archive_command = '${ARCHIVE_COMMAND}'; SELECT pg_reload_conf()`);
     await shop.order('Kettle');
     await pgbackrest(database.host, 'check');
-    expect((await runNight()).database).toMatchObject({ outcome: 'pass' });
+    expect((await runNightly()).database).toMatchObject({ outcome: 'pass' });
   });
 });

@@ -3,7 +3,7 @@
  * Tests that a release's systems, snapshots, baselines, kit, recovery plan and audit pack still work. They were
  * recorded by `record-systems.ts`. Nothing here connects to production.
  */
-import { EscrowView } from '../../electron/contract/key-register.ts';
+import { KeysView } from '../../electron/contract/key-register.ts';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
@@ -138,7 +138,7 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
 
   it('its ceremony, which decrypted only a sample, counts as a test of the shares and of no backup', async () => {
     const { stdout } = await call('keys', 'status', '--json');
-    const { state, history, keys } = EscrowView.omit({ ceremony: true }).parse(JSON.parse(stdout));
+    const { state, history, keys } = KeysView.omit({ ceremony: true }).parse(JSON.parse(stdout));
     expect([state, history[0]?.level]).toEqual(['warning', 'L3']);
     expect(new Set(keys.flatMap(({ matrix }) => matrix.map((cell) => cell.state)))).toEqual(new Set(['none']));
   });

@@ -10,7 +10,7 @@ import { z } from 'zod';
 import { BLOCKS, Contacts, type Runbook, type Step } from '../../electron/contract/runbook.ts';
 import { SystemFile } from '../../electron/contract/system.ts';
 import { createExerciseCalendar } from '../../electron/engine/data-folder/exercises/calendar.ts';
-import { linesOfRunbook } from '../../electron/contract/run/stages.ts';
+import { stagesOfRunbook } from '../../electron/contract/run/stages.ts';
 import { listDueExercises } from '../../electron/engine/data-folder/exercises/due-exercises.ts';
 import { stubRunSummary } from '../support/paper-drills.ts';
 import { plansIn } from '../released/questions.ts';
@@ -57,7 +57,7 @@ describe('the shipped runbooks', () => {
 
   it('have at most seven stages, and the AKKO rebuild at most 60 steps including its calls', () => {
     const long = SYSTEMS.flatMap(inFolder).filter(
-      (one) => one.front.pace !== 'lines' || linesOfRunbook(one).length > 7,
+      (one) => one.front.pace !== 'lines' || stagesOfRunbook(one).length > 7,
     );
     expect(long.map(({ front }) => front.id)).toEqual([]);
     expect(plansIn(SHIPPED).get('akko-full-cluster')?.steps.length).toBeLessThanOrEqual(60);

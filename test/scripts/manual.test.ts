@@ -8,7 +8,7 @@ import { findSubcommand } from '../../electron/cli/cli-command.ts';
 import { loadProgram } from '../../electron/cli/command-line.ts';
 import { BackupEngine, CheckBlock } from '../../electron/contract/check.ts';
 import { StepBlock } from '../../electron/contract/step.ts';
-import { ESCROW_EVENTS } from '../../electron/engine/keys/register/events.ts';
+import { KEY_EVENTS } from '../../electron/engine/keys/register/events.ts';
 import { parseAnswers } from '../../electron/engine/recovery/run/manager/answers.ts';
 import { FLOORS } from '../../scripts/dependency-rule.config.mjs';
 import { PICTURES } from '../../scripts/manual-pictures.mjs';
@@ -142,7 +142,7 @@ it('the answers shown in the manual are valid', () => {
 
 it('the escrow specification lists every escrow event', () => {
   const text = page('dev/spec/keys.md');
-  expect(Object.keys(ESCROW_EVENTS).filter((type) => !text.includes(`\`${type}\``))).toEqual([]);
+  expect(Object.keys(KEY_EVENTS).filter((type) => !text.includes(`\`${type}\``))).toEqual([]);
 });
 
 it("the architecture lists the engine's layers and folders in their import order", () => {

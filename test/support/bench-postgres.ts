@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { runAsAccount, serverAccount } from '../../electron/engine/backups/contents/account.ts';
 import { findPostgres } from '../../electron/engine/databases/postgres/server/find-postgres.ts';
-import { makeScratchFolder } from '../../electron/engine/backups/contents/temp-folder.ts';
+import { makeTempServerFolder } from '../../electron/engine/backups/contents/temp-folder.ts';
 import { startPostgresServer } from '../../electron/engine/databases/postgres/server/server.ts';
 import { benchSize, makeBenchFolder, say } from './bench-figures.ts';
 import { timeAgainstBaseline, measureProof, runShell, sayAtMost } from './bench-proof.ts';
@@ -28,7 +28,7 @@ export async function withPeerServer(cwd: string, work: (server: PeerServer) => 
   const context = bench.context();
   const programs = findPostgres(context.env);
   const account = serverAccount();
-  const folder = makeScratchFolder(account);
+  const folder = makeTempServerFolder(account);
   try {
     if (programs === null)
       return say('PostgreSQL is missing, so nothing is measured. Install it: sudo apt install postgresql');

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { requireMariaDb } from '../../electron/engine/databases/mysql/server/find-mariadb.ts';
-import { startScratchServer, readServerLog } from '../../electron/engine/backups/contents/temp-server.ts';
+import { startTempServer, readServerLog } from '../../electron/engine/backups/contents/temp-server.ts';
 import { serverAccount, runAsAccount } from '../../electron/engine/backups/contents/account.ts';
 
 export interface MariaDbSource {
@@ -40,7 +40,7 @@ export async function startMariaDbSource(): Promise<MariaDbSource> {
   // A server that starts deletes the temporary tables of every other server in its temporary folder.
   const folders = [`--datadir=${data}`, `--tmpdir=${data}`];
   run([installer, '--no-defaults', ...folders, '--auth-root-authentication-method=normal', '--skip-test-db']);
-  const running = await startScratchServer({
+  const running = await startTempServer({
     clock: systemClock(),
     name: 'MariaDB',
     argv: runAsAccount(

@@ -6,7 +6,7 @@ import type { BackupEngine } from '../../electron/contract/check.ts';
 import type { DatabaseId } from '../../electron/contract/databases.ts';
 import type { ComparisonRow } from '../../electron/contract/production-comparison.ts';
 import type { Deployment } from '../../electron/contract/snapshot.ts';
-import type { ScratchPostgres } from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
+import type { TempPostgres } from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import type { OpenedContent } from '../../electron/engine/backups/core/context.ts';
 import { openBackup } from '../../electron/engine/restore/open/open-backup.ts';
 import { compareDatabases } from '../../electron/engine/comparison/databases/compare.ts';
@@ -58,7 +58,7 @@ export function localPostgres({
   port,
   user,
   database,
-}: Pick<ScratchPostgres, 'host' | 'port' | 'user' | 'database'>): LocalDatabase {
+}: Pick<TempPostgres, 'host' | 'port' | 'user' | 'database'>): LocalDatabase {
   return {
     engine: 'postgres',
     name: database,

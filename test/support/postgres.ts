@@ -1,21 +1,18 @@
 /** Creates dumps of a real PostgreSQL server with the real pg_dump. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import {
-  startScratchPostgres,
-  type ScratchPostgres,
-} from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
+import { startTempPostgres, type TempPostgres } from '../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import type { Bench } from './probe.ts';
 
 export interface Source {
-  server: ScratchPostgres;
+  server: TempPostgres;
   /** Runs pg_dump on the source with these options and returns its output. */
   dump(options: readonly string[]): Buffer;
 }
 
 /** Starts a server and populates it with `sql`. The caller must stop `server`. */
 export async function startSource(bench: Bench, sql: string): Promise<Source> {
-  const server = await startScratchPostgres(bench.context(), { database: 'ampora' });
+  const server = await startTempPostgres(bench.context(), { database: 'ampora' });
   await server.query(sql);
   const dump = (options: readonly string[]): Buffer =>
     execFileSync(

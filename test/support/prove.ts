@@ -1,14 +1,14 @@
 /** Runs `blackstart prove --json` and parses its output. */
 import { z } from 'zod';
-import { BackupProof } from '../../electron/contract/restore-test.ts';
+import { RestoreTest } from '../../electron/contract/restore-test.ts';
 import { commandFolder, type CommandFolder } from './command-folder.ts';
 
 const Answer = z.object({
   outcome: z.string(),
-  proofs: z.tuple([BackupProof], BackupProof),
+  proofs: z.tuple([RestoreTest], RestoreTest),
   errors: z.array(z.unknown()),
 });
-export type ProveAnswer = z.infer<typeof Answer> & { status: number | null; proof: BackupProof };
+export type ProveAnswer = z.infer<typeof Answer> & { status: number | null; proof: RestoreTest };
 
 export async function proveIn(place: CommandFolder, ...words: string[]): Promise<ProveAnswer> {
   const result = await place.run('prove', ...words, '--json');
@@ -23,6 +23,6 @@ export function proveOnce(env: Readonly<Record<string, string>>, ...words: strin
   return proveIn(place, ...words).finally(() => place.remove());
 }
 
-export function rowsOf({ tables }: BackupProof): Record<string, number> {
+export function rowsOf({ tables }: RestoreTest): Record<string, number> {
   return Object.fromEntries(tables.map(({ name, rows }) => [name, rows]));
 }

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import type { Comparison } from '../../electron/contract/comparison.ts';
 import type { CountedTable } from '../../electron/contract/restore-test.ts';
 import { compareWithReference } from '../../electron/engine/comparison/previous/compare-with-reference.ts';
-import type { CountedCopy } from '../../electron/engine/comparison/previous/counts.ts';
+import type { CountedBackup } from '../../electron/engine/comparison/previous/counts.ts';
 import { CountsStore } from '../../electron/engine/comparison/previous/kept-counts.ts';
 import { Tally } from '../../electron/engine/comparison/previous/tally.ts';
 import { SQLITE_TABLES } from '../../electron/engine/databases/sqlite/file/dialect.ts';
@@ -43,7 +43,7 @@ export function openShop(schema: string, seed = 1) {
   };
   let nights = 0;
 
-  async function backUp(sql = '', days = 1): Promise<CountedCopy> {
+  async function backUp(sql = '', days = 1): Promise<CountedBackup> {
     database.exec(sql);
     nights += days;
     const madeMs = FIRST_NIGHT + nights * DAY_MS;
@@ -54,7 +54,7 @@ export function openShop(schema: string, seed = 1) {
     await tally.noteRows(SQLITE_TABLES, { query }, new AbortController().signal);
     return { name: `night-${nights}`, madeMs, size: 1, counts: tally.counts };
   }
-  const test = (copy: CountedCopy, isComplete = true): Comparison | null =>
+  const test = (copy: CountedBackup, isComplete = true): Comparison | null =>
     compareWithReference(store, 'shop', copy, { stamp: copy.madeMs, isComplete });
 
   return {

@@ -2,14 +2,14 @@ import { expect, it } from 'vitest';
 import {
   fileSystemLimit,
   requireStorableName,
-  scratchServerLimit,
+  tempServerLimit,
 } from '../../electron/engine/backups/core/system-limits.ts';
 import { InconclusiveError } from '../../electron/engine/backups/core/outcome.ts';
 
 it('a scratch server is reported as unavailable on Windows, with a workaround', () => {
-  expect([scratchServerLimit('MariaDB', 'linux'), scratchServerLimit('MariaDB', 'darwin')]).toEqual([null, null]);
-  expect(scratchServerLimit('MariaDB', 'win32')?.code).toBe('not-found');
-  expect(scratchServerLimit('MariaDB', 'win32')?.hint).toContain('WSL');
+  expect([tempServerLimit('MariaDB', 'linux'), tempServerLimit('MariaDB', 'darwin')]).toEqual([null, null]);
+  expect(tempServerLimit('MariaDB', 'win32')?.code).toBe('not-found');
+  expect(tempServerLimit('MariaDB', 'win32')?.hint).toContain('WSL');
 });
 
 it('a file that was not restored fails the backup only on Linux', () => {

@@ -1,7 +1,7 @@
 /** Asks what a scan of production would have found. Enter accepts the default. */
 import { dirname } from 'node:path';
 import { describeError, EngineError } from '../../contract/errors.ts';
-import type { BackupProof } from '../../contract/restore-test.ts';
+import type { RestoreTest } from '../../contract/restore-test.ts';
 import {
   answerProblem,
   isOnServer,
@@ -30,7 +30,7 @@ export type KeepChoice = Pick<KeepRequest, 'name' | 'into' | 'backups' | 'depend
   answers: SystemAnswers;
 };
 
-export function chosenRestoreTests({ backups, answers }: KeepChoice): BackupProof[] {
+export function chosenRestoreTests({ backups, answers }: KeepChoice): RestoreTest[] {
   return backups.map(({ proof }) => proof).filter((proof) => answers.parts.some((part) => isPartOf(part, proof)));
 }
 

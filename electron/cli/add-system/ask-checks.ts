@@ -6,12 +6,12 @@ import {
   type KnownSecret,
   type ProposedCheck,
 } from '../../contract/proposed-check.ts';
-import { type BackupProof, ownTables, unitsOf } from '../../contract/restore-test.ts';
+import { type RestoreTest, ownTables, unitsOf } from '../../contract/restore-test.ts';
 import type { BackupToKeep } from '../../engine/features/system-plan/try-checks.ts';
 import type { Dialog } from '../prove/dialog.ts';
 
 /** @param location a table, `TABLE.COLUMN` or a file path */
-export function findBackupContaining<T extends { proof: BackupProof }>(
+export function findBackupContaining<T extends { proof: RestoreTest }>(
   backups: readonly T[],
   place: string,
 ): T | undefined {

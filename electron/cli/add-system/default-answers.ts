@@ -1,6 +1,6 @@
 /** The answers that Enter gives at every prompt of `system add` without a source. */
 import { posix } from 'node:path';
-import type { BackupProof } from '../../contract/restore-test.ts';
+import type { RestoreTest } from '../../contract/restore-test.ts';
 import {
   isAtUrl,
   type PartAnswer,
@@ -15,18 +15,18 @@ import { systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
 import type { KeepOptions } from '../prove/keep-options.ts';
 
 /** Databases come first. */
-export const listParts = (proofs: readonly BackupProof[]): SystemPart[] =>
+export const listParts = (proofs: readonly RestoreTest[]): SystemPart[] =>
   proofs.flatMap(offerParts).toSorted((a, b) => Number(a.kind === 'folder') - Number(b.kind === 'folder'));
 
 /** No part is selected yet. */
-export function defaultAnswers(proofs: readonly BackupProof[], options: KeepOptions): SystemAnswers {
+export function defaultAnswers(proofs: readonly RestoreTest[], options: KeepOptions): SystemAnswers {
   const proposed = proposeAnswers(proofs);
   return { ...proposed, rto: options.rto ?? proposed.rto, rpo: options.rpo ?? proposed.rpo, parts: [] };
 }
 
 /** Where the prompt would reject the default target as shared or already used, the part gets a numbered one. */
 export function defaultTargets(
-  proofs: readonly BackupProof[],
+  proofs: readonly RestoreTest[],
   name: string,
   into: string,
 ): (SystemPart & PartAnswer)[] {

@@ -10,7 +10,7 @@ import {
   type KnownSecret,
   type ProposedCheck,
 } from '../../contract/proposed-check.ts';
-import type { BackupProof } from '../../contract/restore-test.ts';
+import type { RestoreTest } from '../../contract/restore-test.ts';
 import { addWithoutSource, type KeepRequest } from '../../engine/features/add-system/add-without-source.ts';
 import { proposeNightly } from '../../engine/features/add-system/nightly-offer.ts';
 import { isServersOwn, offerParts, proposeSystemName } from '../../engine/features/system-plan/offer-parts.ts';
@@ -31,13 +31,13 @@ import { describeNightly } from './print-server.ts';
 import { defaultAnswers, defaultTargets } from './default-answers.ts';
 
 export interface VerifiedBackup {
-  proof: BackupProof;
+  proof: RestoreTest;
   passphrase: Uint8Array | undefined;
 }
 
 export interface Kept {
   /** Each runbook with the restore tests it was created from, in the same order as the runbook's own tests. */
-  runbooks: { kept: KeptRunbook; added: AddedSystem; from: BackupProof[] }[];
+  runbooks: { kept: KeptRunbook; added: AddedSystem; from: RestoreTest[] }[];
   /** Backups that were verified, but whose runbook could not be saved. */
   unsaved: { path: string; error: ErrorEnvelope }[];
   finished?: Finished;
@@ -82,7 +82,7 @@ export async function saveSystems(
 }
 
 /** With `--save` or `--yes`, a rehearsal without isolation is the only thing that is asked. */
-async function mayRehearse({ session, options, dialog }: Context, proofs: readonly BackupProof[]): Promise<boolean> {
+async function mayRehearse({ session, options, dialog }: Context, proofs: readonly RestoreTest[]): Promise<boolean> {
   if (options.rehearse === false || dialog === null) return options.rehearse !== false;
   if (!isRehearsalUnisolated(session.writer(), proofs))
     return options.save === true || dialog.agrees('\nRehearse now in a sandbox on this laptop?');
@@ -183,7 +183,7 @@ function addUnasked(context: Context, request: KeepRequest) {
   return add(context, choice, chosenRestoreTests(choice));
 }
 
-async function add({ session, withProgress }: Context, request: KeepRequest, from: BackupProof[]) {
+async function add({ session, withProgress }: Context, request: KeepRequest, from: RestoreTest[]) {
   const { terminal } = session;
   const folder = await session.signing();
   const { kept, added } = await withProgress((work) => addWithoutSource(folder, { ...work, ...request }));

@@ -5,7 +5,7 @@ import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
 import { type NewPassphraseOptions, readNamedNewPassphrase, requireNewSecret } from '../passphrase.ts';
 
-export function recordKeyCommand(): CliCommand {
+export function auditLogKeyCommand(): CliCommand {
   return new CliCommand('key')
     .description('show the device key’s fingerprint, its protection and whether it is unlocked')
     .example('blackstart audit-log key --json')
@@ -30,7 +30,7 @@ interface ProtectOptions extends NewPassphraseOptions {
   by?: string;
 }
 
-export function recordProtectKeyCommand(): CliCommand {
+export function auditLogProtectKeyCommand(): CliCommand {
   return new CliCommand('protect-key')
     .description('protect the device key with the system keyring, a passphrase, or both (either one unlocks it)')
     .option('--keyring', 'use the system keyring')

@@ -10,14 +10,14 @@ import { readDeviceVkey, readTrustedKeys } from '../../engine/data-folder/open/t
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { verifyBundle } from '../../engine/audit-log/verify/verify-bundle.ts';
 import { withIndexChecked } from '../../engine/data-folder/open/check-index.ts';
-import { verifyRecordInChild } from '../../engine/audit-log/verify/verify-in-child.ts';
+import { verifyAuditLogInChild } from '../../engine/audit-log/verify/verify-in-child.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { readPassphrase } from '../passphrase.ts';
-import { recordKeyCommand, recordProtectKeyCommand } from './audit-log-key.ts';
+import { auditLogKeyCommand, auditLogProtectKeyCommand } from './audit-log-key.ts';
 import type { Session } from '../session.ts';
 import type { Terminal } from '../terminal.ts';
-import type { RecordMatch, RecordVerification } from '../../contract/audit-log.ts';
+import type { AuditLogMatch, AuditLogVerification } from '../../contract/audit-log.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
 import { openDeviceKey } from '../../engine/audit-log/journal/inspect-device-key.ts';
@@ -33,14 +33,14 @@ export function auditLogCommand(): CliCommand {
     .addCommand(cosignCommand())
     .addCommand(witnessedCommand())
     .addCommand(importCommand())
-    .addCommand(recordKeyCommand())
-    .addCommand(recordProtectKeyCommand())
+    .addCommand(auditLogKeyCommand())
+    .addCommand(auditLogProtectKeyCommand())
     .addCommand(exportCommand())
     .addCommand(verifyBundleCommand());
 }
 
 /** Prints the verification result and returns the matching exit code. */
-function printVerification(terminal: Terminal, verification: RecordVerification, what = 'The audit log') {
+function printVerification(terminal: Terminal, verification: AuditLogVerification, what = 'The audit log') {
   terminal.document(verification);
   const { ok, entries, checkpoints, head, problems } = verification;
   terminal.line(
@@ -84,7 +84,7 @@ function verifyCommand(): CliCommand {
             hint: 'Add --accept-damage REASON.',
           });
         // Do not open the data folder first: this command must also work on a database that is unsafe to use.
-        const found = await verifyRecordInChild(dataDir, { anchors: anchor.map(path) }, installation.node);
+        const found = await verifyAuditLogInChild(dataDir, { anchors: anchor.map(path) }, installation.node);
         return printVerification(
           terminal,
           withIndexChecked(found, dataDir, () => session.reader().journal),
@@ -152,7 +152,7 @@ function matchCommand(): CliCommand {
     });
 }
 
-function printMatch(terminal: Terminal, match: RecordMatch) {
+function printMatch(terminal: Terminal, match: AuditLogMatch) {
   const fits = match.answer === 'matches';
   terminal.document(match);
   terminal.line(terminal.paint(fits ? 'green' : 'red', match.message));

@@ -70,7 +70,7 @@ export function demoCommand(): CliCommand {
     });
 }
 
-export function drillFirstCommand(): CliCommand {
+export function exercisesFirstCommand(): CliCommand {
   return withDemoOptions(new CliCommand('first'))
     .description('practise a recovery with an approval and a failed step')
     .option('--by-hand', 'fail instead of running unattended if there is no terminal')

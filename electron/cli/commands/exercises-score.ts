@@ -9,7 +9,7 @@ import { isPassed, type ExerciseResult } from '../../contract/tabletop/result.ts
 import { inOrderOfTime } from '../../engine/reports/run-report/after-action/course.ts';
 import { formatExerciseResult } from '../run-text.ts';
 
-export function drillScoreCommand(): CliCommand {
+export function exercisesScoreCommand(): CliCommand {
   return new CliCommand('score')
     .description('show the result, ratings and score of a tabletop exercise')
     .runArgument()

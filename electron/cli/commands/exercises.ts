@@ -10,17 +10,17 @@ import { pluralize } from '../../contract/wording.ts';
 import { wholeNumber } from '../option-values.ts';
 import { paperSourceOf } from '../../engine/recovery/tabletop/exercise-handouts.ts';
 import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../write-handouts.ts';
-import { drillFirstCommand } from './demo.ts';
-import { drillScoreCommand } from './exercises-score.ts';
+import { exercisesFirstCommand } from './demo.ts';
+import { exercisesScoreCommand } from './exercises-score.ts';
 
-export function drillCommand(): CliCommand {
+export function exercisesCommand(): CliCommand {
   return new CliCommand('exercises')
     .description('show the exercise schedule, and print or score tabletop exercises')
-    .addCommand(drillFirstCommand())
+    .addCommand(exercisesFirstCommand())
     .addCommand(dueCommand())
     .addCommand(scheduleCommand())
-    .addCommand(drillPrintCommand())
-    .addCommand(drillScoreCommand());
+    .addCommand(exercisesPrintCommand())
+    .addCommand(exercisesScoreCommand());
 }
 
 function dueCommand(): CliCommand {
@@ -100,7 +100,7 @@ function scheduleCommand(): CliCommand {
     });
 }
 
-function drillPrintCommand(): CliCommand {
+function exercisesPrintCommand(): CliCommand {
   return new CliCommand('print')
     .description('export the facilitator guide and handout of a tabletop exercise for printing')
     .runArgument()

@@ -7,7 +7,7 @@ import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { wholeNumber } from '../option-values.ts';
 import { NOTHING_SAID, OpenWork, HealthCheckAnswer } from '../../contract/closing.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
-import { closeOutage } from '../../engine/features/after-incident/close-incident.ts';
+import { concludeIncident } from '../../engine/features/after-incident/close-incident.ts';
 import { askToClose } from '../run-in-terminal/closing.ts';
 import { newReportFile } from '../new-report-file.ts';
 import { incidentCorrectCommand } from './incident-correct.ts';
@@ -162,7 +162,13 @@ function closeCommand(): CliCommand {
         printIncident(
           session,
           folder,
-          await closeOutage(folder, { id, by, reason, answers: isSaid ? answers : undefined, data_as_of: dataAsOf }),
+          await concludeIncident(folder, {
+            id,
+            by,
+            reason,
+            answers: isSaid ? answers : undefined,
+            data_as_of: dataAsOf,
+          }),
         );
         return EXIT.good;
       },

@@ -28,7 +28,7 @@ interface SetOptions extends SourceOptions {
   by?: string;
 }
 
-export function escrowSetCommand(): CliCommand {
+export function keysBackupSetCommand(): CliCommand {
   const command = new CliCommand('backup-set')
     .description('add or remove a backup that is encrypted with a key')
     .requiredOption('--key <id>', 'ID of the key, from "keys status"')

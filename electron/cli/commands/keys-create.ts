@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
-import { type EscrowKeyView, findSplitDetails } from '../../contract/key-register.ts';
+import { type RecoveryKeyView, findSplitDetails } from '../../contract/key-register.ts';
 import {
   MAX_SHEETS,
   NEW_KEY_ADVICE,
@@ -16,13 +16,13 @@ import { withDiskErrors, writeSecretDurably } from '../../engine/base/files/dura
 import { isFolder } from '../../engine/base/files/file-access.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import {
-  chooseEscrowKey,
+  chooseRecoveryKey,
   type ChosenKey,
   requireKeyForAction,
 } from '../../engine/features/keys/choose-recovery-key.ts';
-import { draftEscrow, type EscrowDraft, requireThreshold } from '../../engine/features/keys/shares-draft.ts';
+import { draftShares, type SharesDraft, requireThreshold } from '../../engine/features/keys/shares-draft.ts';
 import { SheetReadBack } from '../../engine/keys/register/read-back.ts';
-import { type EscrowRegisterHost, requireKey } from '../../engine/keys/register/register.ts';
+import { type KeyRegisterHost, requireKey } from '../../engine/keys/register/register.ts';
 import { keyView } from '../../engine/keys/register/view-register.ts';
 import { requireSplitProgram } from '../../engine/keys/sheet/split-key.ts';
 import {
@@ -44,7 +44,7 @@ import { BY_OPTION, wholeNumber } from '../option-values.ts';
 import type { Session } from '../session.ts';
 import { printNextStep, readBackSheets } from './keys-read-back.ts';
 
-interface CreatedEscrow {
+interface CreatedShares {
   key: string;
   version: number;
   generation: number;
@@ -55,7 +55,7 @@ interface CreatedEscrow {
   warnings: readonly string[];
 }
 
-export function escrowCreateCommand(): CliCommand {
+export function keysCreateCommand(): CliCommand {
   return new CliCommand('create')
     .description('split a key among custodians and print share sheets that also work without Blackstart')
     .option('--key <id>', 'short name for the key, by which later commands refer to it')
@@ -107,7 +107,7 @@ async function create(session: Session, given: CreateOptions): Promise<ExitStatu
   try {
     for (const warning of chosen.warnings) terminal.progress(warning);
     if (chosen.wrapping !== null && plan.people.length > 1) terminal.progress(chosen.wrapping);
-    const draft = await draftEscrow(host, chosen, { ...plan, by: actorName(options.by) });
+    const draft = await draftShares(host, chosen, { ...plan, by: actorName(options.by) });
     const files =
       givenPlace === null
         ? await untilAccepted(session, async () =>
@@ -137,16 +137,16 @@ async function create(session: Session, given: CreateOptions): Promise<ExitStatu
 /** Returns the key that gets new sheets, or null for a new key. */
 async function askReplacedKey(
   session: Session,
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { key, snapshotKey, reshare, rotate }: CreateOptions,
-): Promise<EscrowKeyView | null> {
+): Promise<RecoveryKeyView | null> {
   if (reshare !== true && rotate !== true) return null;
   const id = key ?? (snapshotKey === true ? SNAPSHOT_ESCROW : await askKeyId(session, null));
   const register = host.registerState();
   return keyView(register, requireKey(register, id), host.clock.now());
 }
 
-async function finish(session: Session, readBack: SheetReadBack, made: CreatedEscrow): Promise<ExitStatus> {
+async function finish(session: Session, readBack: SheetReadBack, made: CreatedShares): Promise<ExitStatus> {
   if (session.terminal.interactive) {
     const { status, document } = await readBackSheets(session, readBack);
     session.terminal.document({ ...made, ...document });
@@ -214,7 +214,7 @@ async function chooseKey(session: Session, folder: DataFolder, options: CreateOp
   const as = options.reshare === true ? 'reshare' : options.rotate === true ? 'rotate' : 'new';
   const by = actorName(options.by);
   if (options.snapshotKey === true)
-    return chooseEscrowKey(folder, {
+    return chooseRecoveryKey(folder, {
       key: options.key ?? SNAPSHOT_ESCROW,
       title: options.title,
       as,
@@ -230,7 +230,7 @@ async function chooseKey(session: Session, folder: DataFolder, options: CreateOp
     const before = requireKeyForAction(folder.escrow.host, { key: id, as });
     key = id;
     const from = await askKeySource(session, options, before);
-    return chooseEscrowKey(folder, {
+    return chooseRecoveryKey(folder, {
       key: id,
       title: options.title,
       as,
@@ -246,7 +246,7 @@ async function chooseKey(session: Session, folder: DataFolder, options: CreateOp
 }
 
 /** Prints or saves the share sheets, and returns the paths of any files written. */
-function outputSheets({ terminal }: Session, draft: EscrowDraft, place: SheetDestination): string[] {
+function outputSheets({ terminal }: Session, draft: SharesDraft, place: SheetDestination): string[] {
   const { people, threshold } = draft.plan;
   const files = 'folder' in place ? draft.writePages(place.folder) : [];
   if ('printer' in place) draft.print(place.printer);

@@ -16,7 +16,7 @@ import { CliCommand } from '../cli-command.ts';
 import { RETIRING_DOES_NOT_REVOKE } from '../../contract/key-register.ts';
 import { Id } from '../../contract/scalars.ts';
 
-export function escrowCustodianCommand(): CliCommand {
+export function keysCustodianCommand(): CliCommand {
   return new CliCommand('custodian')
     .description('manage share custodians')
     .addCommand(setCustodianCommand())
@@ -107,7 +107,7 @@ function revokeCommand(): CliCommand {
     });
 }
 
-export function escrowAwayCommand(): CliCommand {
+export function keysMarkAwayCommand(): CliCommand {
   return new CliCommand('mark-away')
     .description('mark a custodian as away or back')
     .argument('<name>', 'name of the person who holds the share')
@@ -138,7 +138,7 @@ interface LostOptions {
   by?: string;
 }
 
-export function escrowLostCommand(): CliCommand {
+export function keysMarkLostCommand(): CliCommand {
   return new CliCommand('mark-lost')
     .description('mark a share as lost; it no longer counts towards the quorum')
     .requiredOption('--key <id>', 'ID of the key, from "keys status"')
@@ -171,7 +171,7 @@ interface DestroyedOptions {
   by?: string;
 }
 
-export function escrowDestroyedCommand(): CliCommand {
+export function keysMarkDestroyedCommand(): CliCommand {
   return new CliCommand('mark-destroyed')
     .description('record the destruction of old shares')
     .requiredOption('--key <id>', 'ID of the key, from "keys status"')
@@ -200,7 +200,7 @@ export function escrowDestroyedCommand(): CliCommand {
     );
 }
 
-export function escrowRetireCommand(): CliCommand {
+export function keysRetireCommand(): CliCommand {
   return new CliCommand('retire')
     .description('retire a key version that is no longer needed for any backup')
     .requiredOption('--key <id>', 'ID of the key, from "keys status"')
@@ -224,7 +224,7 @@ export function escrowRetireCommand(): CliCommand {
     );
 }
 
-export function escrowObserveCommand(): CliCommand {
+export function keysRecordFingerprintCommand(): CliCommand {
   return new CliCommand('record-fingerprint')
     .description('record which key encrypted the latest backup, to detect key rotation')
     .requiredOption('--key <id>', 'ID of the escrowed key')
@@ -244,7 +244,7 @@ export function escrowObserveCommand(): CliCommand {
     );
 }
 
-export function escrowPlaceCommand(): CliCommand {
+export function keysShareFolderCommand(): CliCommand {
   return new CliCommand('share-folder')
     .description("set the folder that runs search for share files, such as the custodians' USB drive")
     .requiredOption('--key <id>', 'ID of the key, from "keys status"')

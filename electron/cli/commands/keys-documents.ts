@@ -1,13 +1,13 @@
 /** Commands that show the escrow register and export documents from it. */
 import { EngineError } from '../../contract/errors.ts';
-import type { EscrowKeyView, EscrowView } from '../../contract/key-register.ts';
+import type { RecoveryKeyView, KeysView } from '../../contract/key-register.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { listCalendarDates } from '../../engine/data-folder/exercises/calendar.ts';
 import { renderCalendarFile } from '../../engine/data-folder/exercises/calendar-file.ts';
 import { listDueCeremonies } from '../../engine/data-folder/exercises/due-ceremonies.ts';
 import { readCalendar } from '../../engine/data-folder/exercises/read-calendar.ts';
 import { inspectNetwork } from '../../engine/keys/register/network.ts';
-import { renderEscrowDocument } from '../../engine/keys/register/key-documents.ts';
+import { renderKeyDocument } from '../../engine/keys/register/key-documents.ts';
 import { quorumSentences } from '../../engine/keys/register/quorum-view.ts';
 import { signVerification } from '../../engine/keys/register/record-verification.ts';
 import { requireVerification } from '../../engine/keys/register/register.ts';
@@ -24,7 +24,7 @@ import { wholeNumber } from '../option-values.ts';
 import { formatRegisterForDisplay } from '../../engine/keys/register/view-register.ts';
 import { systemClock } from '../../engine/base/platform/clock.ts';
 
-export function escrowStatusCommand(): CliCommand {
+export function keysStatusCommand(): CliCommand {
   return new CliCommand('status')
     .description('show keys, backup coverage, custodians and due verifications; exits with 1 if a key is not reliable')
     .option('--key <id>', 'show only this key')
@@ -50,7 +50,7 @@ export function escrowStatusCommand(): CliCommand {
     });
 }
 
-type Shown = Omit<EscrowView, 'ceremony'>;
+type Shown = Omit<KeysView, 'ceremony'>;
 
 function onlyKey(view: Shown, key: string): Shown {
   const keys = view.keys.filter((one) => one.key === key);
@@ -73,7 +73,7 @@ function onlyKey(view: Shown, key: string): Shown {
   };
 }
 
-const COLOUR: Readonly<Record<EscrowKeyView['state'] | 'none', Colour>> = {
+const COLOUR: Readonly<Record<RecoveryKeyView['state'] | 'none', Colour>> = {
   good: 'green',
   warning: 'amber',
   bad: 'red',
@@ -102,7 +102,7 @@ function printStatus(terminal: Terminal, shown: Shown): void {
     );
 }
 
-function printKey(terminal: Terminal, key: EscrowKeyView): void {
+function printKey(terminal: Terminal, key: RecoveryKeyView): void {
   terminal.line(`${terminal.paint('bold', key.title)} (${key.key}): ${terminal.paint(COLOUR[key.state], key.state)}`);
   for (const version of key.versions) {
     terminal.line(
@@ -141,7 +141,7 @@ function printKey(terminal: Terminal, key: EscrowKeyView): void {
     terminal.line(`  To resume, run: blackstart keys read-back --key ${key.key}`);
 }
 
-type EscrowDocumentKind = Parameters<typeof renderEscrowDocument>[1];
+type KeyDocumentKind = Parameters<typeof renderKeyDocument>[1];
 interface ExportOptions {
   key?: string;
   keyVersion?: number;
@@ -154,11 +154,11 @@ interface ExportOptions {
 
 async function writeDocument(
   session: Session,
-  what: EscrowDocumentKind,
+  what: KeyDocumentKind,
   { key, keyVersion, share, id, output, format }: ExportOptions,
 ): Promise<void> {
   const { escrow, exportPaper } = await session.signing();
-  const text = renderEscrowDocument(escrow.host, what, { key, version: keyVersion, x: share, id, format }, exportPaper);
+  const text = renderKeyDocument(escrow.host, what, { key, version: keyVersion, x: share, id, format }, exportPaper);
   writeOutput(session, text, output);
 }
 
@@ -172,7 +172,7 @@ function writeOutput(session: Session, text: string, output: string | undefined)
   session.terminal.line(`Wrote ${session.path(output)}.`);
 }
 
-export function escrowExportCommand(): CliCommand {
+export function keysExportCommand(): CliCommand {
   return new CliCommand('export')
     .description(
       'export the fingerprints of the shares to a signed file that custodians can use to verify their shares',
@@ -184,7 +184,7 @@ export function escrowExportCommand(): CliCommand {
     .handle((session, options: ExportOptions) => writeDocument(session, 'commitments', options));
 }
 
-export function escrowCardCommand(): CliCommand {
+export function keysCardCommand(): CliCommand {
   return new CliCommand('card')
     .description(
       'export printable custodian cards with share details, verification steps and due dates; no secrets included',
@@ -197,7 +197,7 @@ export function escrowCardCommand(): CliCommand {
     .handle((session, options: ExportOptions) => writeDocument(session, 'card', options));
 }
 
-export function escrowCalendarCommand(): CliCommand {
+export function keysIcsCommand(): CliCommand {
   return new CliCommand('ics')
     .description('export the calendar of key ceremonies and exercises, like "exercises schedule --ics"')
     .option('--key <id>', 'export only the ceremonies of this key')
@@ -222,7 +222,7 @@ function formatByName(file: string): RecordFormat {
   return RECORD_FORMATS.find((format) => name.endsWith(`.${format}`)) ?? 'json';
 }
 
-export function escrowRecordCommand(): CliCommand {
+export function keysRecordCommand(): CliCommand {
   return new CliCommand('record')
     .description('show or export a verification record')
     .argument('<id>', 'verification ID, or "last"')
@@ -249,7 +249,7 @@ export function escrowRecordCommand(): CliCommand {
     });
 }
 
-export function escrowSignCommand(): CliCommand {
+export function keysSignCommand(): CliCommand {
   return new CliCommand('sign')
     .description('sign a verification record as operator or witness')
     .argument('<id>', 'verification ID, or "last"')
@@ -283,7 +283,7 @@ export function escrowSignCommand(): CliCommand {
     );
 }
 
-export function escrowNetworkCommand(): CliCommand {
+export function keysNetworkCommand(): CliCommand {
   return new CliCommand('network')
     .description('check that this laptop is offline, without sending traffic; exits with 1 if it is online')
     .example('blackstart keys network')

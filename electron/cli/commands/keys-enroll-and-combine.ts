@@ -2,7 +2,7 @@
 import { EngineError } from '../../contract/errors.ts';
 import {
   cannotCheckEachOther,
-  EscrowFormat,
+  ShareFormat,
   FILE_ONLY_FORMATS,
   FORMATS_WITH_PASSPHRASE,
   ShareScheme,
@@ -17,7 +17,7 @@ import { CliCommand } from '../cli-command.ts';
 import { BY_OPTION, wholeNumber, parseChoice, parseValue } from '../option-values.ts';
 import { Period } from '../../contract/scalars.ts';
 import {
-  enrollEscrowKey,
+  enrollRecoveryKey,
   requireBackups,
   unsealsSystem,
   type EnrolmentRequest,
@@ -58,11 +58,11 @@ interface EnrollOptions {
   lastUnwrapped?: string;
 }
 
-export function escrowEnrollCommand(): CliCommand {
+export function keysEnrollCommand(): CliCommand {
   return new CliCommand('enroll')
     .description('enroll a key; stores only hashes of the key and its shares')
     .requiredOption('--key <id>', 'key ID, as used in runbooks')
-    .requiredOption('--scheme <scheme>', `key or share format: ${EscrowFormat.options.join(', ')}`)
+    .requiredOption('--scheme <scheme>', `key or share format: ${ShareFormat.options.join(', ')}`)
     .option('--threshold <t>', 'number of shares required to reconstruct the key', wholeNumber())
     .option('--shares <n>', 'total number of shares; default: the number of files', wholeNumber())
     .option('--from-dir <dir>', 'folder with one file per share; omit to type the shares')
@@ -113,7 +113,7 @@ async function enroll(session: Session, options: EnrollOptions): Promise<Finishe
       hint: 'Use --rotate for a new key, --reshare for new shares of the same key, or --correct to fix a typo.',
     });
   const { everyShare, everyQuorum, publicKey } = options;
-  const scheme = parseChoice(EscrowFormat, options.scheme, `Unknown scheme "${options.scheme}".`);
+  const scheme = parseChoice(ShareFormat, options.scheme, `Unknown scheme "${options.scheme}".`);
   if (options.threshold === undefined && (scheme === 'vault' || scheme === 'ssss' || scheme === 'gfsplit'))
     throw new EngineError('usage', `--threshold is required because ${scheme} shares do not include their threshold.`, {
       hint: 'Add --threshold N, where N is the number of shares required to reconstruct the key.',
@@ -147,7 +147,7 @@ async function enroll(session: Session, options: EnrollOptions): Promise<Finishe
   const { host } = session.writer().escrow;
   // The device key signs the result of the backup test.
   if (request.backups !== undefined || unsealsSystem(host, request.key)) await session.signing();
-  return enrollEscrowKey(host, { ...request, shares });
+  return enrollRecoveryKey(host, { ...request, shares });
 }
 
 type Asked = Omit<EnrolmentRequest, 'shares'>;
@@ -175,7 +175,7 @@ async function enrollTyped(session: Session, request: Asked): Promise<FinishedEn
       const shares = entries.map(({ label, text }) => ({ label, bytes: Buffer.from(text), typed: true }));
       try {
         const copy = passphrase === null ? undefined : Uint8Array.from(passphrase);
-        return await enrollEscrowKey(host, { ...request, backups, shares, passphrase: copy });
+        return await enrollRecoveryKey(host, { ...request, backups, shares, passphrase: copy });
       } catch (thrown) {
         if (!(thrown instanceof EngineError) || thrown.code !== 'refused' || entries.length === 0) throw thrown;
         terminal.progress(thrown.message);
@@ -192,7 +192,7 @@ async function enrollTyped(session: Session, request: Asked): Promise<FinishedEn
 /** Prompts for a backup while the shares are still in memory, so they do not have to be typed again. */
 async function offerBackup(
   session: Session,
-  scheme: EscrowFormat,
+  scheme: ShareFormat,
   threshold: number,
   given: number,
 ): Promise<string | undefined> {
@@ -218,7 +218,7 @@ async function offerBackup(
 
 async function readKeyFiles(
   session: Session,
-  format: EscrowFormat,
+  format: ShareFormat,
   { secretFile, fromDir }: EnrollOptions,
 ): Promise<ShareInput[]> {
   const scheme = ShareScheme.safeParse(format).data;
@@ -280,7 +280,7 @@ interface CombineOptions {
   by?: string;
 }
 
-export function escrowCombineCommand(): CliCommand {
+export function keysCombineCommand(): CliCommand {
   return new CliCommand('combine')
     .description('emergency only: reconstruct the key and write it to a file (audited)')
     .requiredOption('--scheme <scheme>', `secret sharing scheme: ${ShareScheme.options.join(', ')}`)

@@ -3,8 +3,8 @@ import { Option } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
 import { KeyFormat } from '../../contract/recovery-keys.ts';
 import { detectKeyFormat } from '../../engine/keys/key/recognise-format.ts';
-import { proveKey } from '../../engine/keys/quorum/ask-quorum.ts';
-import { loadSampleTrial, toSampleProof, type SampleTrial } from '../../engine/keys/register/trials.ts';
+import { testKey } from '../../engine/keys/quorum/ask-quorum.ts';
+import { loadSampleTrial, toSampleTest, type SampleTrial } from '../../engine/keys/register/trials.ts';
 import { toPlainUtf8, passphraseVariants, normalizeSecret } from '../../engine/base/files/typed-secret.ts';
 import { readKnownAnswers, passphraseFromVariable, readKeyInput } from '../keys-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
@@ -19,7 +19,7 @@ interface ProveOptions {
   format?: KeyFormat;
 }
 
-export function escrowProveCommand(): CliCommand {
+export function keysProveCommand(): CliCommand {
   return new CliCommand('prove')
     .description('verify that a key decrypts a backup or other sample (needs no data folder and records nothing)')
     .requiredOption('--secret-file <file>', 'key file; - reads standard input')
@@ -64,7 +64,7 @@ async function testUnsplitKey({ folderOptions }: Session, key: KeyFile, trials: 
   const ready = trials.map(loadSampleTrial);
   const locked = key.passphrase === undefined ? {} : { passphrase: key.passphrase };
   const attempt = async ({ format, bytes }: { format: KeyFormat; bytes: Uint8Array }) => {
-    const verdict = await proveKey(
+    const verdict = await testKey(
       { format, bytes, ...locked },
       { trials: ready },
       { nodePath: folderOptions.nodePath },
@@ -75,7 +75,7 @@ async function testUnsplitKey({ folderOptions }: Session, key: KeyFile, trials: 
       });
     return verdict.proofs.flatMap(({ id, proof }) => {
       const trial = trials[Number(id)];
-      return trial === undefined ? [] : [toSampleProof(trial, proof)];
+      return trial === undefined ? [] : [toSampleTest(trial, proof)];
     });
   };
   try {

@@ -39,7 +39,7 @@ interface ReadBackDocument {
   verification: Awaited<ReturnType<typeof prove>> | null;
 }
 
-export function escrowReadBackCommand(): CliCommand {
+export function keysReadBackCommand(): CliCommand {
   return new CliCommand('read-back')
     .description(
       'finish escrow setup: read back the printed share sheets and decrypt a backup with the reconstructed key',

@@ -18,7 +18,7 @@ interface ReadSecretOptions {
   by?: string;
 }
 
-export function escrowReadSecretCommand(): CliCommand {
+export function keysReadSecretCommand(): CliCommand {
   return new CliCommand('read-secret')
     .description('emergency only: write one secret from a Vault snapshot to a file, using the unseal keys (audited)')
     .requiredOption('--key <id>', 'ID of the enrolled unseal keys')

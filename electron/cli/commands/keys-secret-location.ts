@@ -28,7 +28,7 @@ const FLAGS = [
   ['at', 'place'],
 ] as const;
 
-export function escrowKeptCommand(): CliCommand {
+export function keysSecretLocationCommand(): CliCommand {
   return new CliCommand('secret-location')
     .description('record where a recovery secret is stored; omit the location to mark it as unknown')
     .requiredOption('--system <id>', 'system that needs the secret for recovery')

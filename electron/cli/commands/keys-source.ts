@@ -12,7 +12,7 @@ interface SourceOptions {
   by?: string;
 }
 
-export function escrowSourceCommand(): CliCommand {
+export function keysSourceCommand(): CliCommand {
   return new CliCommand('source')
     .description("name a command that prints the key's current value; the nightly run compares it with the fingerprint")
     .argument('[command...]', 'program and arguments, after --; they are recorded, so they must not contain a secret')

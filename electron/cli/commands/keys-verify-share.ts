@@ -29,7 +29,7 @@ interface ShareOptions {
   trust: string[];
 }
 
-export function escrowVerifyShareCommand(): CliCommand {
+export function keysVerifyShareCommand(): CliCommand {
   return new CliCommand('verify-share')
     .description('verify that a single share is unchanged (does not reconstruct the key)')
     .option('--key <id>', 'key ID; not required with --public-hashes')

@@ -5,15 +5,15 @@ import { ShareScheme } from '../../contract/recovery-keys.ts';
 import { capitalize } from '../../contract/wording.ts';
 import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
 import { requireDualControl } from '../../engine/keys/register/require-people.ts';
-import { newEscrowRecordId } from '../../engine/keys/register/enroll.ts';
+import { newVerificationId } from '../../engine/keys/register/enroll.ts';
 import { currentGeneration } from '../../engine/keys/register/register-state.ts';
 import { inspectNetwork } from '../../engine/keys/register/network.ts';
 import { signVerification } from '../../engine/keys/register/record-verification.ts';
 import {
-  toEscrowEvent,
+  toKeyEvent,
   requireKey,
   requireKeyVersion,
-  type EscrowRegisterHost,
+  type KeyRegisterHost,
 } from '../../engine/keys/register/register.ts';
 import type { SampleTrial } from '../../engine/keys/register/trials.ts';
 import { verifyKey, type VerificationOutcome } from '../../engine/keys/register/verify.ts';
@@ -45,7 +45,7 @@ interface VerifyOptions {
   deviation: string[];
 }
 
-export function escrowVerifyCommand(): CliCommand {
+export function keysVerifyCommand(): CliCommand {
   return new CliCommand('verify')
     .description('hold a key ceremony: reconstruct the key from its shares, and decrypt its backups or else its canary')
     .requiredOption('--key <id>', 'ID of the key, from "keys status"')
@@ -111,7 +111,7 @@ async function verify(session: Session, options: VerifyOptions): Promise<Verific
   const network = many ? inspectNetwork(host.clock.now()) : null;
   if (network !== null && !network.off)
     session.terminal.progress(`${network.words} This will be noted in the verification record.`);
-  const id = newEscrowRecordId(host.clock.now());
+  const id = newVerificationId(host.clock.now());
   const witnesses = people.witnesses.map(({ id: person, name }) => ({ id: person, name }));
   if (network !== null)
     recordCeremonyStart(host, keyVersion, { ...present, key: options.key, id, purpose, goal, network });
@@ -132,7 +132,7 @@ async function verify(session: Session, options: VerifyOptions): Promise<Verific
         id,
         deviations: [...options.deviation, ...(network?.off === false ? ['The laptop was not offline'] : [])],
       },
-      network === null ? [] : [toEscrowEvent('escrow.ceremony-ended', { id, how: 'finished', reason: 'recorded' })],
+      network === null ? [] : [toKeyEvent('escrow.ceremony-ended', { id, how: 'finished', reason: 'recorded' })],
     );
     for (const { id: person, passphrase: word, role } of [
       ...people.witnesses,
@@ -148,7 +148,7 @@ async function verify(session: Session, options: VerifyOptions): Promise<Verific
 }
 
 /** This command always reconstructs the key, because `keys verify-share` is for single shares. */
-function announceTest({ terminal }: Session, host: EscrowRegisterHost, key: string, version: number): CeremonyGoal {
+function announceTest({ terminal }: Session, host: KeyRegisterHost, key: string, version: number): CeremonyGoal {
   const [strongest] = planCeremony(host, key, version).tests;
   if (terminal.interactive && strongest !== undefined) terminal.progress(strongest.description);
   return strongest?.goal ?? 'L3';
@@ -203,7 +203,7 @@ interface Named {
 
 function namedPeople(
   { io }: Session,
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { operator, operatorEnv, witness }: VerifyOptions,
 ): { operator: Named | null; witnesses: Named[] } {
   const named = (who: string, variable: string | undefined, role: Named['role']): Named => {

@@ -7,10 +7,10 @@ import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { withSourceOptions, HOST_KEY_OPTION } from '../prove/open-backup.ts';
 import { checkKeepOptions, withKeepOptions } from '../prove/keep-options.ts';
 import {
-  type KeepProvingOptions,
+  type RepeatedTestOptions,
   runNightlyTests,
   searchSinceWhen,
-  withKeepProvingOptions,
+  withRepeatedTestOptions,
 } from '../prove/repeated-tests.ts';
 import { printRestoreTestList } from '../prove/print-restore-test.ts';
 import { parsePageFile, writePages } from '../prove/write-page.ts';
@@ -18,9 +18,9 @@ import type { Session } from '../session.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
 import { parseRecoveryTimeOption, TIME_OPTION } from '../option-values.ts';
-import { printSummary, type ProveOptions, provePaths } from '../prove/test-paths.ts';
+import { printSummary, type ProveOptions, testPaths } from '../prove/test-paths.ts';
 
-type Options = ProveOptions & KeepProvingOptions & CompareOptions & { list?: boolean };
+type Options = ProveOptions & RepeatedTestOptions & CompareOptions & { list?: boolean };
 
 export function proveCommand(): CliCommand {
   const command: CliCommand = withKeepOptions(withSourceOptions(new CliCommand('prove')))
@@ -39,7 +39,7 @@ export function proveCommand(): CliCommand {
     .option('--list', 'list the restore tests run on this laptop')
     .example('blackstart prove /mnt/nas/backups')
     .handle(async (session, paths: string[], options: Options) => {
-      if (options.list === true) return listProofs(session);
+      if (options.list === true) return listRecordedTests(session);
       if (options.accept !== undefined) return acceptChanges(session, options.accept, options.by ?? accountName());
       const backupPaths = typeof options.compare === 'string' ? [options.compare, ...paths] : paths;
       if ((backupPaths.length === 0 && options.all !== true) || paths.includes(''))
@@ -58,14 +58,14 @@ export function proveCommand(): CliCommand {
         if (options.compare === undefined) {
           checkKeepOptions(options);
           const time = parseRecoveryTimeOption(options.time);
-          return provePaths(session, paths, { ...command.optsWithGlobals<Options>(), time }, signal);
+          return testPaths(session, paths, { ...command.optsWithGlobals<Options>(), time }, signal);
         }
         const proofs = await compareInTerminal(session, backupPaths, named, signal);
         const pages = await writePages(session, proofs.slice(1), options.report);
         return printSummary(session, { proofs, runbooks: [], errors: [], unsaved: [] }, pages);
       });
     });
-  return withCompareOptions(withKeepProvingOptions(command));
+  return withCompareOptions(withRepeatedTestOptions(command));
 }
 
 function parseSize(text: string): string {
@@ -74,7 +74,7 @@ function parseSize(text: string): string {
   return size.data;
 }
 
-function listProofs(session: Session): ExitStatus {
+function listRecordedTests(session: Session): ExitStatus {
   const proofs = session.reader().proofs.list();
   session.terminal.document({ proofs });
   printRestoreTestList(session.terminal, proofs);

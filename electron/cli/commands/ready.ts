@@ -9,7 +9,7 @@ import { isReadyToRun, type ReadinessState } from '../../contract/vocabulary.ts'
 import { findWindowContext, findWindowProblem } from '../../engine/data-folder/installation/find-window.ts';
 import { findMissingPrograms } from '../../engine/checks/readiness/missing-programs.ts';
 import { parseAnswers, type Answers } from '../../engine/recovery/run/manager/answers.ts';
-import type { EscrowAccess } from '../../engine/audit-log/credentials/recovery-key-access.ts';
+import type { RecoveryKeyAccess } from '../../engine/audit-log/credentials/recovery-key-access.ts';
 import { storeSecret } from '../../engine/audit-log/credentials/obtain-secret.ts';
 import { createSecretStore } from '../../engine/base/secrets/secret-store.ts';
 import type { SecretStore } from '../../engine/base/secrets/secret.ts';
@@ -205,9 +205,9 @@ async function loadSecrets(
   }
 }
 
-/** @throws EngineError `refused` if the secret is not escrowed. Errors about the shares come from `EscrowAccess`. */
+/** @throws EngineError `refused` if the secret is not escrowed. Errors about the shares come from `RecoveryKeyAccess`. */
 async function loadSecretFromShares(
-  access: EscrowAccess,
+  access: RecoveryKeyAccess,
   { front }: Runbook,
   name: string,
   { files, passphrase }: { files: string[]; passphrase: Uint8Array | undefined },

@@ -2,7 +2,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { CliCommand } from '../cli-command.ts';
 import { writePage } from '../prove/write-page.ts';
 
-export function reportProofCommand(): CliCommand {
+export function reportRestoreTestCommand(): CliCommand {
   return new CliCommand('restore-test')
     .description('export a restore test as a signed HTML test report')
     .argument('[test]', 'ID from "prove --list", or an ID prefix', 'last')

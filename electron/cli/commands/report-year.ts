@@ -5,9 +5,9 @@ import { signPaper } from '../../engine/reports/signed-pages/paper.ts';
 import { readSummary } from '../../engine/features/annual-summary/read-summary.ts';
 import { resolvePeriod } from '../../engine/features/annual-summary/report-period.ts';
 import { NO_CLAIM } from '../../engine/features/annual-summary/requirements.ts';
-import { yearCsv } from '../../engine/features/annual-summary/summary-csv.ts';
-import { readYearSources } from '../../engine/features/annual-summary/summary-sources.ts';
-import { nameSystems, summariseYear, yearPaper } from '../../engine/features/annual-summary/summary-page.ts';
+import { summaryCsv } from '../../engine/features/annual-summary/summary-csv.ts';
+import { readSummarySources } from '../../engine/features/annual-summary/summary-sources.ts';
+import { nameSystems, summariseYear, summaryPaper } from '../../engine/features/annual-summary/summary-page.ts';
 import { CliCommand } from '../cli-command.ts';
 
 export function withPeriod(command: CliCommand): CliCommand {
@@ -29,14 +29,14 @@ export function reportYearCommand(): CliCommand {
           hint: 'Use -o FILE.html, -o FILE.csv or --json.',
         });
       const period = resolvePeriod({ year: named, from, to }, folderOptions.clock.now());
-      const year = readSummary(readYearSources(session.reader(), folderOptions.clock), period);
+      const year = readSummary(readSummarySources(session.reader(), folderOptions.clock), period);
       const isCsv = format === 'csv' || /\.csv$/iu.test(output ?? '');
       const path = output === undefined ? null : session.path(output);
       if (path !== null)
-        writeReport(path, isCsv ? yearCsv(year) : signPaper((await session.signing()).journal, yearPaper(year)));
+        writeReport(path, isCsv ? summaryCsv(year) : signPaper((await session.signing()).journal, summaryPaper(year)));
       terminal.document({ ...year, path });
       if (isCsv && path === null) {
-        if (!terminal.json) session.io.stdout.write(`${yearCsv(year).trimEnd()}\n`);
+        if (!terminal.json) session.io.stdout.write(`${summaryCsv(year).trimEnd()}\n`);
         return;
       }
       terminal.line(`${year.from} to ${year.to}. ${summariseYear(year)}`);

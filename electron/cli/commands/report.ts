@@ -22,7 +22,7 @@ import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
 import type { ReportFormat } from '../../engine/reports/run-report/render-report.ts';
 import { printPackVerification, reportPackCommand } from './report-pack.ts';
-import { reportProofCommand } from './report-restore-test.ts';
+import { reportRestoreTestCommand } from './report-restore-test.ts';
 import { reportYearCommand } from './report-year.ts';
 import { wholeNumber } from '../option-values.ts';
 import { notEndedRefusal } from '../../engine/reports/run-report/reports.ts';
@@ -78,7 +78,7 @@ export function reportCommand(): CliCommand {
     .addCommand(completeCommand())
     .addCommand(debriefCommand())
     .addCommand(reportPackCommand())
-    .addCommand(reportProofCommand())
+    .addCommand(reportRestoreTestCommand())
     .addCommand(reportYearCommand())
     .addCommand(signCommand())
     .addCommand(verifyCommand());

@@ -3,7 +3,7 @@ import { pluralize } from '../../contract/wording.ts';
 import { printDependent } from '../print-dependency.ts';
 import type { Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
-import { markOutage, viewServiceStatus } from '../../engine/features/status/service-status.ts';
+import { markServicesDown, viewServiceStatus } from '../../engine/features/status/service-status.ts';
 
 export function serviceStatusCommand(): CliCommand {
   return new CliCommand('service-status')
@@ -16,7 +16,7 @@ function showCommand(): CliCommand {
   return new CliCommand('show')
     .description('show the status of every service that runbooks depend on')
     .example('blackstart service-status show')
-    .handle(({ terminal, reader }) => printOutage(terminal, viewServiceStatus(reader())));
+    .handle(({ terminal, reader }) => printServiceStatus(terminal, viewServiceStatus(reader())));
 }
 
 function markCommand(): CliCommand {
@@ -26,11 +26,11 @@ function markCommand(): CliCommand {
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example('blackstart service-status mark dns identity-provider --by "Priya Raman"')
     .handle(({ terminal, writer }, down: string[], { by }: { by: string }) => {
-      printOutage(terminal, markOutage(writer(), down, by));
+      printServiceStatus(terminal, markServicesDown(writer(), down, by));
     });
 }
 
-function printOutage(terminal: Terminal, view: ServiceStatusView): void {
+function printServiceStatus(terminal: Terminal, view: ServiceStatusView): void {
   terminal.document(view);
   if (view.marked !== null) terminal.line(`Set by ${view.marked.by} at ${view.marked.at}:`);
   for (const { id, dead, runbooks } of view.lifelines) {

@@ -25,7 +25,7 @@ import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { type AddContext, contextOf } from '../add-system/context.ts';
-import { provePaths } from '../prove/test-paths.ts';
+import { testPaths } from '../prove/test-paths.ts';
 import { splitList } from '../../contract/system-answers.ts';
 import { findExisting } from '../../engine/features/add-system/scan-production.ts';
 import { placeSystem, systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
@@ -59,7 +59,7 @@ export function systemAddCommand(): CliCommand {
         // A name that is in use is refused before the restore tests, which can take hours.
         if (yes) placeSystem(session.writer(), name, session.path(options.into ?? '.'));
         const dependsOn = options.dependsOn.flatMap(splitList);
-        return provePaths(
+        return testPaths(
           session,
           backups,
           { ...options, name, dependsOn, judgesSystem: true, ...(yes && { save: true, acceptsDefaults: true }) },

@@ -1,8 +1,8 @@
 /** Implements `prove --compare` and `prove --accept`. */
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
-import type { BackupProof, RecognisedBackup } from '../../contract/restore-test.ts';
-import { compareTwoCopies } from '../../engine/features/test-and-restore/test-backup.ts';
+import type { RestoreTest, RecognisedBackup } from '../../contract/restore-test.ts';
+import { compareTwoRestorePoints } from '../../engine/features/test-and-restore/test-backup.ts';
 import type { CliCommand } from '../cli-command.ts';
 import type { Session } from '../session.ts';
 import { openBackup, refuseSeveral, type OpenedBackup, sourceOf, type SourceOptions } from './open-backup.ts';
@@ -38,7 +38,7 @@ export async function compareInTerminal(
   paths: readonly string[],
   options: CompareOptions & { by: string },
   signal: AbortSignal,
-): Promise<BackupProof[]> {
+): Promise<RestoreTest[]> {
   if (paths.length > 2)
     throw new EngineError('usage', '--compare accepts at most two restore points.', {
       hint: 'If you used a pattern, put it in quotes.',
@@ -57,7 +57,7 @@ export async function compareInTerminal(
       const request = { by: options.by, signal, onProgress };
       const first = { ...earlier, ...request, copy };
       const second = { ...later, ...request, copy: options.restorePoint };
-      return compareTwoCopies(session.writer(), first, second);
+      return compareTwoRestorePoints(session.writer(), first, second);
     });
     for (const proof of proofs) {
       printRestoreTest(session.terminal, proof);

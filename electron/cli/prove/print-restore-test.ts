@@ -1,6 +1,6 @@
 /** Prints a restore test: a progress line while it runs, then the result and the restored contents. */
 import {
-  type BackupProof,
+  type RestoreTest,
   type RestoreTestProgress,
   groupTables,
   type TableGroup,
@@ -48,7 +48,7 @@ const LOG_MS = 10_000;
 const SHORT_SAMPLE_MS = 10_000;
 export const CLEAR_LINE = '\r\u001b[K';
 
-const VERDICTS: Readonly<Record<BackupProof['outcome'], readonly [Colour, string]>> = {
+const VERDICTS: Readonly<Record<RestoreTest['outcome'], readonly [Colour, string]>> = {
   pass: ['green', '✓ Verified'],
   warn: ['amber', '! Verified with warning'],
   fail: ['red', '✕ Failed'],
@@ -98,7 +98,7 @@ function formatProgress(
   ].join(', ');
 }
 
-export function printRestoreTest(terminal: Terminal, proof: BackupProof): void {
+export function printRestoreTest(terminal: Terminal, proof: RestoreTest): void {
   const [colour, verdict] = VERDICTS[proof.outcome];
   terminal.line(`${terminal.paint(colour, verdict)}: ${proof.summary}`);
   if (proof.tree !== undefined && proof.tree.parts.length > 0) printTree(terminal, proof.tree);
@@ -203,7 +203,7 @@ function printComparison(terminal: Terminal, comparison: Comparison): void {
   if (needsAccepting(comparison)) terminal.line(`  ${howToAccept(comparison)}`);
 }
 
-export function printRestoreTestList(terminal: Terminal, proofs: readonly BackupProof[]): void {
+export function printRestoreTestList(terminal: Terminal, proofs: readonly RestoreTest[]): void {
   if (proofs.length === 0) terminal.line('No restore tests yet. To test a backup, run: blackstart prove PATH');
   for (const { id, ended_at: at, outcome, backup, copy } of proofs)
     terminal.line(

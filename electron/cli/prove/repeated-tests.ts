@@ -11,7 +11,7 @@ import { readQrCode } from '../../engine/audit-log/witnesses/read-paper.ts';
 import type { AuditorPick } from '../../engine/features/nightly/auditor-pick.ts';
 import { deliverResult } from '../../engine/features/nightly/deliver-result.ts';
 import { loadNetworkFile, NO_NETWORK_FILE } from '../../engine/features/nightly/network-file.ts';
-import { emptyNightlyResult, proveAll } from '../../engine/features/nightly/run-nightly.ts';
+import { emptyNightlyResult, testAll } from '../../engine/features/nightly/run-nightly.ts';
 import { withPublishedKit } from '../../engine/features/nightly-server/publish-kit.ts';
 import { reachBackups } from '../../engine/features/nightly/reach-backups.ts';
 import { killedRunResult, withTimeLimit } from '../../engine/features/nightly/time-limit.ts';
@@ -27,7 +27,7 @@ import { findSinceWhen } from '../../engine/features/test-and-restore/test-backu
 import { resolveChannels, type NightlyOptions } from '../../engine/features/nightly/schedule.ts';
 import { wholeNumber } from '../option-values.ts';
 
-export interface KeepProvingOptions extends NightlyOptions, SourceOptions, SampleOptions {
+export interface RepeatedTestOptions extends NightlyOptions, SourceOptions, SampleOptions {
   all?: boolean;
   dryRun?: boolean;
   reportKilled?: boolean;
@@ -42,7 +42,7 @@ export interface SampleOptions {
   recordRows?: boolean;
 }
 
-type Options = KeepProvingOptions & { by: string };
+type Options = RepeatedTestOptions & { by: string };
 
 const SNAPSHOT_WORK = { refresh: 'Refreshing', check: 'Checking', rehearse: 'Rehearsing' };
 
@@ -87,7 +87,7 @@ const COMPATIBLE_FLAGS = new Map<string, (other: string) => boolean>([
   ['--pick-qr', (other) => !['--restore-point', '--time', '--save'].includes(other)],
 ]);
 
-export function withKeepProvingOptions(command: CliCommand): CliCommand {
+export function withRepeatedTestOptions(command: CliCommand): CliCommand {
   command
     .optionsGroup('Nightly run (see also: blackstart timer set):')
     .option('--all', 'test the backups of all your own runbooks, and refresh and check their snapshots')
@@ -149,7 +149,7 @@ export async function runNightlyTests(session: Session, options: Options, signal
   let failure: ExitStatus = EXIT.bad;
   const prove = async (limited: AbortSignal): Promise<NightlyResult> => {
     const folder = await session.signing();
-    const night = await proveAll(folder, {
+    const night = await testAll(folder, {
       ...options,
       signal: limited,
       onBackup: ({ runbook, check }) => terminal.progress(`  Testing ${runbook.front.id}, ${check.id}…`),

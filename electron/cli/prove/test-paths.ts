@@ -1,7 +1,7 @@
 /** Tests the backups at some paths, then adds them as systems or offers to. */
 import { EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
-import { type BackupProof, type BackupSource, describeSkippedFiles } from '../../contract/restore-test.ts';
+import { type RestoreTest, type BackupSource, describeSkippedFiles } from '../../contract/restore-test.ts';
 import type { KeptRunbook } from '../../contract/proposed-check.ts';
 import { openBackup, type OpenedBackup, sourceOf, type SourceOptions } from './open-backup.ts';
 import type { KeepOptions } from './keep-options.ts';
@@ -14,7 +14,11 @@ import type { Session } from '../session.ts';
 import { offerTemplates } from '../templates.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { isVerified } from '../../contract/nightly.ts';
-import { otherSources, proveBackup, type ProveRequest } from '../../engine/features/test-and-restore/test-backup.ts';
+import {
+  otherSources,
+  testBackup,
+  type BackupTestRequest,
+} from '../../engine/features/test-and-restore/test-backup.ts';
 import { VerifiedSystem } from '../../engine/checks/restore-test/verified-system.ts';
 import { hasSystemDumpName, mayBeEmpty } from '../../engine/backups/contents/system-dumps.ts';
 import { findAlarm } from '../../contract/comparison.ts';
@@ -32,7 +36,7 @@ export interface ProveOptions extends SourceOptions, KeepOptions, SampleOptions 
 }
 
 interface Results {
-  proofs: BackupProof[];
+  proofs: RestoreTest[];
   runbooks: KeptRunbook[];
   /** Backups whose restore test could not start. */
   errors: { path: string; error: ErrorEnvelope }[];
@@ -42,7 +46,7 @@ interface Results {
 }
 
 /** Tests every backup found at the given paths. A backup that cannot be opened does not stop the remaining tests. */
-export async function provePaths(
+export async function testPaths(
   session: Session,
   paths: readonly string[],
   options: ProveOptions,
@@ -56,7 +60,7 @@ export async function provePaths(
   const deferred = new Map<BackupSource, number>();
   session.writer();
   try {
-    for (const source of inProvingOrder(sources, deferred)) {
+    for (const source of inTestOrder(sources, deferred)) {
       try {
         signal.throwIfAborted();
         const open = () =>
@@ -71,7 +75,7 @@ export async function provePaths(
           deferred.set(source, hasSystemDumpName(opened.backup.name) ? 0 : (opened.backup.copies[0]?.size ?? 0));
           continue;
         }
-        const first = await proveOne(
+        const first = await testOne(
           session,
           { ...opened, system: sources.length > 1 ? system : undefined },
           options,
@@ -107,7 +111,7 @@ export async function provePaths(
  * Iterates lazily, because both collections grow during iteration.
  * @param deferred maps each source to its size; the largest goes first because it is the most likely to contain rows
  */
-function* inProvingOrder(sources: readonly BackupSource[], deferred: ReadonlyMap<BackupSource, number>) {
+function* inTestOrder(sources: readonly BackupSource[], deferred: ReadonlyMap<BackupSource, number>) {
   yield* sources;
   yield* [...deferred].toSorted(([, a], [, b]) => b - a).map(([source]) => source);
 }
@@ -140,18 +144,18 @@ async function evaluateAndSave(
   );
 }
 
-async function proveOne(
+async function testOne(
   session: Session,
-  opened: OpenedBackup & Pick<ProveRequest, 'system'>,
+  opened: OpenedBackup & Pick<BackupTestRequest, 'system'>,
   options: ProveOptions,
   signal: AbortSignal,
-): Promise<BackupProof> {
+): Promise<RestoreTest> {
   const { terminal } = session;
   const { restorePoint: copy, time, fullSize, runbook, recordRows, by = accountName() } = options;
   terminal.line(`${terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);
   const words = readSampleSeed(session, options);
   const result = await withProgressLine(session, (onProgress) =>
-    proveBackup(session.writer(), {
+    testBackup(session.writer(), {
       ...opened,
       by,
       copy,

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
-import type { BackupProof } from '../../contract/restore-test.ts';
+import type { RestoreTest } from '../../contract/restore-test.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { createPrivateFolder, withDiskErrors } from '../../engine/base/files/durable-file.ts';
 import { signPaper } from '../../engine/reports/signed-pages/paper.ts';
@@ -20,7 +20,7 @@ export function parsePageFile(text: string): string {
  * Writes the test report and returns its path. Defaults to the data folder, because the working directory may be the
  * backup itself.
  */
-export function writePage(session: Session, folder: DataFolder, proof: BackupProof, file: string | undefined): string {
+export function writePage(session: Session, folder: DataFolder, proof: RestoreTest, file: string | undefined): string {
   const pages = join(session.dataDir, 'pages');
   const name = `${proof.backup.name.replace(/[^\w-]+/gu, '-').slice(0, 40)}-${proof.ended_at.slice(0, 10)}-${proof.id}.html`;
   const path = file === undefined ? join(pages, name) : session.path(file);
@@ -36,7 +36,7 @@ export function writePage(session: Session, folder: DataFolder, proof: BackupPro
  */
 export async function writePages(
   session: Session,
-  proofs: readonly BackupProof[],
+  proofs: readonly RestoreTest[],
   file: string | undefined,
 ): Promise<string[]> {
   const folder = file === undefined ? session.writer() : await session.signing();

@@ -19,11 +19,11 @@ export async function askIncidentStart(draft: StartDraft, { isScripted }: { isSc
     questions.say(
       'Without --incident-start, the time before the disaster was declared is not counted. You can set the incident start later with "incident correct".',
     );
-  else request.outage_at ??= await askOutageTime(questions);
+  else request.outage_at ??= await askIncidentStartTime(questions);
 }
 
 /** There is no default, because defaulting to "now" would make the recovery look faster than it was. */
-export async function askOutageTime(questions: Questions): Promise<string> {
+export async function askIncidentStartTime(questions: Questions): Promise<string> {
   questions.say(`Recovery time is measured from the incident start. An estimate is fine. ${TIME_EXAMPLES}`);
   for (;;) {
     const typed = (await questions.line('Incident start (UTC): ')).trim();

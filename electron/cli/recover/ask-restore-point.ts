@@ -1,6 +1,6 @@
 /** Prompts for one restore point for all backups of all systems. */
 import {
-  type CopySlot,
+  type RestorePointSlot,
   describeRestorePointStatus,
   isLateBackup,
   secondsLostWith,
@@ -174,4 +174,4 @@ async function askBackup(
   );
 }
 
-const isSettled = ({ params }: SystemOutlook, { name }: CopySlot): boolean => name in params;
+const isSettled = ({ params }: SystemOutlook, { name }: RestorePointSlot): boolean => name in params;

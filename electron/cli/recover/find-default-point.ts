@@ -5,17 +5,17 @@ import { joinLines } from '../../contract/escape-invisible.ts';
 import { LATEST } from '../../contract/incident-start.ts';
 import { RECOVERY_TIME } from '../../contract/point-in-time.ts';
 import {
-  type CopyToTest,
+  type RestorePointToTest,
   listRestorePoints,
   proposeRestorePoint,
   type RestoreTimeline,
   selectRestorePoint,
 } from '../../contract/restore-timeline.ts';
 import { pickBackups } from '../../contract/timeline/pick-backups.ts';
-import { findNextTest, keyOfCopy, listUntested } from '../../contract/timeline/test-points.ts';
+import { findNextTest, keyOfRestorePoint, listUntested } from '../../contract/timeline/test-points.ts';
 import { systemName } from '../../contract/wording.ts';
 import type { IncidentPlan } from '../../engine/features/start-incident/plan-incident.ts';
-import { proveOfferedRestorePoint } from '../../engine/features/test-and-restore/test-offered-restore-point.ts';
+import { testOfferedRestorePoint } from '../../engine/features/test-and-restore/test-offered-restore-point.ts';
 import { commonRestorePoint } from '../../engine/recovery/incident/view-conduct.ts';
 import { namesEarlierBase } from '../../engine/features/start-incident/named-base-backups.ts';
 import { interruptible } from '../interruptible.ts';
@@ -124,7 +124,7 @@ export async function testPoint(
     const { timeline } = await draft.plan();
     const next = findNextTest(timeline, pointOf(timeline), tried);
     if (next === undefined || signal?.aborted === true) return timeline;
-    tried.push(keyOfCopy(next));
+    tried.push(keyOfRestorePoint(next));
     await testCopy(draft, next, signal);
   }
 }
@@ -185,10 +185,10 @@ export function listOverrides(draft: StartDraft, { systems }: RestoreTimeline): 
 
 export async function testCopy(
   { questions, folder, request }: StartDraft,
-  copy: CopyToTest,
+  copy: RestorePointToTest,
   signal?: AbortSignal,
 ): Promise<void> {
   questions.say(joinLines(`Testing ${copy.copy}${copy.location === undefined ? '' : ` at ${copy.location}`}…`));
-  const tested = proveOfferedRestorePoint(folder, { ...copy, by: request.operator ?? '' }, signal);
+  const tested = testOfferedRestorePoint(folder, { ...copy, by: request.operator ?? '' }, signal);
   questions.say(await tested.then(({ summary }) => summary, describeError));
 }

@@ -18,7 +18,7 @@ import { readStartFields } from '../run-options.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import { askWhyUnsigned } from './ask-confirmations.ts';
-import { askOutageTime } from './ask-incident-start.ts';
+import { askIncidentStartTime } from './ask-incident-start.ts';
 import { askLiveOperator } from './ask-operator.ts';
 import { findPlannedTargets } from './earlier-start.ts';
 import { listNames, readTargets, type RecoverOptions } from './read-request.ts';
@@ -55,7 +55,7 @@ async function askBeforeProvisioning(draft: StartDraft, isAttended: boolean): Pr
   const { questions, folder, request } = draft;
   Object.assign(request, await askLiveOperator(questions, folder, request.operator));
   if (isAttended && findIncidentFor(folder, request) === undefined)
-    request.outage_at ??= await askOutageTime(questions);
+    request.outage_at ??= await askIncidentStartTime(questions);
   await askWhyUnsigned(draft);
 }
 

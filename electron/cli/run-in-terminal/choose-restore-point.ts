@@ -1,6 +1,6 @@
 /** Lists the restore points of a backup and prompts the user to select one. */
 import {
-  type CopySlot,
+  type RestorePointSlot,
   isLatestOfLocation,
   type OfferedRestorePoint,
   recommendRestorePoint,
@@ -22,7 +22,7 @@ const SHOWN = 6;
  */
 export async function chooseRestorePoint(
   questions: Questions,
-  slot: CopySlot,
+  slot: RestorePointSlot,
   outage: number,
   prove?: (copy: OfferedRestorePoint) => Promise<void>,
 ): Promise<OfferedRestorePoint | null> {
@@ -53,12 +53,12 @@ export async function chooseRestorePoint(
     const said = (
       await questions.line(`Number or name (Enter for ${slot.copies.indexOf(best) + 1}${proving}): `)
     ).trim();
-    const [, isProof, number] = /^(p)? *(\d+)$/iu.exec(said) ?? [];
+    const [, isRestoreTest, number] = /^(p)? *(\d+)$/iu.exec(said) ?? [];
     const copy =
       said === '' ? best : (slot.copies.find(({ name }) => name === said) ?? slot.copies[Number(number) - 1]);
     if (copy === undefined)
       questions.say(`  "${said}" does not match any of the ${slot.copies.length} restore points.`);
-    else if (isProof === undefined || prove === undefined) return copy;
+    else if (isRestoreTest === undefined || prove === undefined) return copy;
     else return prove(copy).then(() => null);
   }
 }

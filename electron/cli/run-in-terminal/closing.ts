@@ -3,11 +3,11 @@ import { type ClosingAnswers, NOTHING_SAID, type HealthCheckAnswer } from '../..
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { listKeepOffers } from '../../contract/keep-offers.ts';
 import { listRebuildItems, listRolesToFix } from '../../contract/summarise-incident.ts';
-import { describeFigures, describeOutage } from '../../contract/incident-page.ts';
+import { describeFigures, describeIncidentPage } from '../../contract/incident-page.ts';
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
 import { systemName, joinWithAnd } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
-import { closeOutage } from '../../engine/features/after-incident/close-incident.ts';
+import { concludeIncident } from '../../engine/features/after-incident/close-incident.ts';
 import { printOutcome } from '../run-text.ts';
 import type { Session } from '../session.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
@@ -82,14 +82,14 @@ async function ask(questions: Questions, folder: DataFolder, id: string, by: str
   if (person !== null)
     questions.say('Enter your passphrase to sign the report, or leave it empty to close the incident unsigned.');
   const passphrase = person === null ? null : await askPassphrase({ folder, questions }, person);
-  await closeOutage(folder, { id, by, answers, keep, passphrase: passphrase ?? undefined });
+  await concludeIncident(folder, { id, by, answers, keep, passphrase: passphrase ?? undefined });
   return true;
 }
 
 function printFirstPage({ terminal, command }: Session, folder: DataFolder, id: string): void {
   const summary = folder.reports.summaryOfIncident(id);
   if (summary.attempts.length === 0) return terminal.line('Incident closed.');
-  const { headline, outcome, warnings, sections, ...figures } = describeOutage(summary);
+  const { headline, outcome, warnings, sections, ...figures } = describeIncidentPage(summary);
   terminal.line(`\n${terminal.paint('bold', headline)}`);
   if (outcome !== null) printOutcome(terminal, { ...outcome, warnings });
   for (const line of describeFigures(figures)) terminal.line(line);

@@ -1,12 +1,12 @@
 /** Prompt for starting a stage. Shows the run's progress and the steps that will run, then waits for Enter. */
 import type { RunView, StepView } from '../../contract/run.ts';
-import { linesOfRun, needsPerson, openSteps } from '../../contract/run/stages.ts';
+import { stagesOfRun, needsPerson, openSteps } from '../../contract/run/stages.ts';
 import { formatStage } from '../run-text.ts';
 import { showCommandPreview, type PromptResult, type TerminalPrompt } from './terminal-prompt.ts';
 
 export async function askToStart(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { questions, terminal } = at;
-  const line = linesOfRun(view, Date.now()).find(({ steps }) => steps.includes(step));
+  const line = stagesOfRun(view, Date.now()).find(({ steps }) => steps.includes(step));
   const isWhole = view.pace === 'lines' && line !== undefined;
   questions.say('');
   questions.say(terminal.paint('bold', isWhole ? `Stage ${line.number}: ${line.title}` : stepHeading(view, step)));
@@ -37,12 +37,12 @@ export function showStagesBefore(
   step: StepView,
 ): void {
   if (step.starts_line !== true || isBrief === true) return;
-  const lines = linesOfRun(view, Date.now());
+  const lines = stagesOfRun(view, Date.now());
   questions.print(['', ...lines.map((line) => formatStage(terminal, line, lines))].join('\n'));
 }
 
 export function stepHeading(view: RunView, step: StepView): string {
   if (view.pace === undefined) return `Step ${step.number} of ${view.steps.length}: ${step.title}`;
-  const line = linesOfRun(view, Date.now()).find(({ steps }) => steps.includes(step));
+  const line = stagesOfRun(view, Date.now()).find(({ steps }) => steps.includes(step));
   return `${line === undefined ? 'Step' : `Stage ${line.number}, step`} ${step.number}: ${step.title}`;
 }

@@ -2,7 +2,7 @@
 import type { RunStepDocument } from '../../contract/run.ts';
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
 import { isWithinStep } from '../../contract/run/events.ts';
-import { hasLines } from '../../engine/recovery/run/state/stage-pace.ts';
+import { hasStages } from '../../engine/recovery/run/state/stage-pace.ts';
 import { isRebuild } from '../../contract/step.ts';
 import { systemName } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
@@ -116,7 +116,7 @@ export function watchRuns(
     if (isClientChecks(run, own.id)) tabulated.add(changed.id);
     // A rebuild has dozens of long ssh commands, which would bury its progress. So would those of several runs.
     const withCommands = isVerbose || !(namesSystems || isRebuild(run.plan));
-    if (isBrief || isVerbose || namesSystems || (isAsked && hasLines(run))) progress.showChange(changed, withCommands);
+    if (isBrief || isVerbose || namesSystems || (isAsked && hasStages(run))) progress.showChange(changed, withCommands);
     else if (news.event.type === 'step.looked' && changed.state === 'running' && changed.looked !== undefined)
       questions.say(`      ${toOneLine(`${changed.title}: ${changed.looked.words}`)}`);
     else

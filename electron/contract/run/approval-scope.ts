@@ -1,6 +1,6 @@
 /** Computes what an approval covers: the earlier decisions, and the steps that run before the next approval. */
 import type { RunView, StepView } from '../run.ts';
-import { cannotBeUndone, isLineStep } from './stages.ts';
+import { cannotBeUndone, isStageStep } from './stages.ts';
 
 /** Number of upcoming steps to show. Irreversible steps are always shown. */
 const NEXT = 3;
@@ -33,7 +33,7 @@ export function approvalScope(view: Pick<RunView, 'steps' | 'pace'>, step: StepV
       ({ state, not_needed, off_path }) =>
         (state === 'pending' || state === 'waiting') && not_needed !== true && off_path !== true,
     )
-    .filter((other) => view.pace === undefined || isLineStep(other));
+    .filter((other) => view.pace === undefined || isStageStep(other));
   const again = step.approvals_needed?.again_of;
   if (again !== undefined)
     return { chosen, next: after.filter(({ approvals_needed }) => approvals_needed?.again_of === again), more: 0 };

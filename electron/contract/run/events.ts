@@ -7,19 +7,19 @@ import { z } from 'zod';
 import { AssertionResult } from '../assertion.ts';
 import { Id, Name, Sha256 } from '../scalars.ts';
 import { ObservedFault } from '../suspect.ts';
-import { LinePace, StepStatus } from '../run.ts';
+import { StagePace, StepStatus } from '../run.ts';
 import { StepPath } from './step-path.ts';
 import { EXERCISE_EVENTS } from '../tabletop/events.ts';
 import { defineEvent } from './define-event.ts';
 import { RunIncident, TakeoverOrigin } from './summary.ts';
 import { Mode, WaitingFor } from '../vocabulary.ts';
-import { OutageTimeChange } from '../start-correction.ts';
+import { IncidentStartChange } from '../start-correction.ts';
 import { HostKey } from '../host-key.ts';
 import { AD_HOC_EVENTS } from './unplanned.ts';
 import { StatedDataTime } from './stated-loss.ts';
 import { RunOperator } from './operator.ts';
 import { Closing } from '../closing.ts';
-import { RestoredCopy } from '../restore-points.ts';
+import { RestoredPoint } from '../restore-points.ts';
 import { HealthSummary } from '../health-results.ts';
 import { ComparisonSummary } from '../production-comparison.ts';
 import { Transfer, SentData } from '../transfer-forecast.ts';
@@ -165,12 +165,12 @@ export const RunEventBody = z.discriminatedUnion('type', [
   }),
   /** The owning process left the run cleanly, with nothing executing. */
   defineEvent('run.parked', { why: z.enum(['waiting', 'failed', 'closed']), ...reason }),
-  defineEvent('run.paced', { pace: LinePace, by: z.string() }), // the operator switched between stages and single steps
+  defineEvent('run.paced', { pace: StagePace, by: z.string() }), // the operator switched between stages and single steps
   defineEvent('run.restored', { ...step }), // service restored: the RTO clock stops
   defineEvent('run.aborted', { ...reason, by: z.string().optional() }), // abort requested; teardown and `run.finished` follow
   defineEvent('run.teardown', { ...reason }), // regular steps are over and teardown starts
   defineEvent('run.finished', { state: z.enum(['succeeded', 'aborted']) }),
-  defineEvent('run.outage-corrected', OutageTimeChange.shape), // can also occur after the run has ended
+  defineEvent('run.outage-corrected', IncidentStartChange.shape), // can also occur after the run has ended
   defineEvent('run.concluded', Closing.omit({ at: true }).shape), // the incident was closed, usually after the run ended
   defineEvent('run.data-dated', StatedDataTime.extend({ reason: z.string() }).shape), // only after the run has ended
   defineEvent('run.noted', { step: StepPath.nullable(), text: z.string(), by: z.string() }),
@@ -199,7 +199,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
     newest_of: z.enum(['row', 'wal', 'copy']).optional(),
     ...step,
   }),
-  defineEvent('backup.restored', RestoredCopy.shape),
+  defineEvent('backup.restored', RestoredPoint.shape),
   /** A task has sent images or programs. They share the link with the restores. */
   defineEvent('run.sent', SentData.shape),
   defineEvent('run.compared', { ...step, comparison: ComparisonSummary }),

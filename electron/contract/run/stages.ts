@@ -16,9 +16,9 @@ interface Line<S> {
   target_s: number | null;
   steps: S[];
 }
-export type RunbookLine = Line<Step>;
+export type RunbookStage = Line<Step>;
 
-export const LINE_STATUS_LABELS = {
+export const STAGE_STATUS_LABELS = {
   pending: 'Not started',
   ready: 'Ready',
   running: 'Running',
@@ -34,25 +34,25 @@ export const LINE_STATUS_LABELS = {
   'not-restored': NOT_RESTORED,
   'not-needed': 'Not needed',
 } as const;
-export type LineStatus = keyof typeof LINE_STATUS_LABELS;
+export type StageStatus = keyof typeof STAGE_STATUS_LABELS;
 
 /** `steps` contains the steps on the branch that was taken, including those of called runbooks. */
-export interface RunLine extends Line<StepView> {
-  status: LineStatus;
+export interface RunStage extends Line<StepView> {
+  status: StageStatus;
   /** Null until the stage has started. Parallel steps count once. */
   elapsed_s: number | null;
   forecast_start: string | null;
 }
 
 /** Accepts a step block or a step view. */
-export function isLineStep({ kind, teardown }: { kind: string; teardown?: boolean | undefined }): boolean {
+export function isStageStep({ kind, teardown }: { kind: string; teardown?: boolean | undefined }): boolean {
   return kind !== 'notify' && teardown !== true;
 }
 
-export function linesOfRunbook({ phases, steps }: Pick<Runbook, 'phases' | 'steps'>): RunbookLine[] {
+export function stagesOfRunbook({ phases, steps }: Pick<Runbook, 'phases' | 'steps'>): RunbookStage[] {
   return groupByPhase(
     phases,
-    steps.filter(({ block }) => isLineStep(block)),
+    steps.filter(({ block }) => isStageStep(block)),
   ).map(({ phase: { id, title, budget }, ...line }) => ({
     ...line,
     id,
@@ -62,11 +62,11 @@ export function linesOfRunbook({ phases, steps }: Pick<Runbook, 'phases' | 'step
 }
 
 /** @param now epoch milliseconds up to which ongoing work is counted; not needed for a finished run */
-export function linesOfRun(
+export function stagesOfRun(
   { phases, steps, spans }: Pick<RunView, 'phases' | 'steps' | 'spans'>,
   now: number,
-): RunLine[] {
-  return groupByPhase(phases, steps.filter(isLineStep)).map(({ phase, number, steps: all }) => {
+): RunStage[] {
+  return groupByPhase(phases, steps.filter(isStageStep)).map(({ phase, number, steps: all }) => {
     const taken = all.filter(({ off_path }) => off_path !== true);
     const status = statusOf(taken);
     const ids = new Set(taken.map(({ id }) => id));
@@ -87,7 +87,7 @@ export function linesOfRun(
 /**
  * Returns the remaining steps of a stage. A call is represented by its child steps, unless the call itself needs input.
  */
-export function openSteps({ steps }: Pick<RunLine, 'steps'>): StepView[] {
+export function openSteps({ steps }: Pick<RunStage, 'steps'>): StepView[] {
   return steps.filter(
     (step) =>
       (step.state === 'pending' || step.state === 'waiting') &&
@@ -121,7 +121,7 @@ function groupByPhase<P extends { id: string }, S extends { phase: string }>(
     .map((line, index) => ({ ...line, number: index + 1 }));
 }
 
-function statusOf(steps: readonly StepView[]): LineStatus {
+function statusOf(steps: readonly StepView[]): StageStatus {
   if (steps.length === 0) return 'not-needed';
   const asking = steps.filter(({ waiting_for }) => waiting_for !== null && waiting_for !== 'third-party');
   if (asking.some(({ state }) => state === 'failed')) return 'failed';
@@ -139,7 +139,7 @@ function statusOf(steps: readonly StepView[]): LineStatus {
 }
 
 /** A stage is only done if all of its steps actually succeeded. */
-function endOf(steps: readonly StepView[]): LineStatus {
+function endOf(steps: readonly StepView[]): StageStatus {
   const work = steps.filter(({ id }) => !steps.some((other) => other.id.startsWith(`${id}/`)));
   const isDone = ({ state, simulated }: StepView): boolean => state === 'succeeded' && !simulated;
   const shortfall = steps.findLast((step) => step.shortfall !== undefined)?.shortfall;

@@ -1,6 +1,6 @@
 /** Drafts status updates during a run: what is down, since when, the data loss, and the time of the next update. */
 import { secondsLostWith } from '../restore-points.ts';
-import { roundedDuration, timeInOutage } from '../incident-times.ts';
+import { roundedDuration, timeInIncident } from '../incident-times.ts';
 import type { RunView } from '../run.ts';
 import { markExerciseMessage } from '../tabletop/mask-contacts.ts';
 import { systemName, toSentence } from '../wording.ts';
@@ -30,7 +30,7 @@ export function draftStatus(
   { expected_at, next_at }: { expected_at: string | null; next_at: string | null },
 ): string {
   const since = view.outage_at ?? view.begun_at ?? '';
-  const time = (instant: string): string => `${timeInOutage(instant, since)} UTC`;
+  const time = (instant: string): string => `${timeInIncident(instant, since)} UTC`;
   const name = systemName(view.system);
   const current = view.steps.find(({ id }) => id === view.current);
   const loss = findDataLoss(view);

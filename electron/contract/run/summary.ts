@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { Id, Sha256, Timestamp } from '../scalars.ts';
 import { Mode, RunStatus } from '../vocabulary.ts';
-import { OutageCorrection } from '../start-correction.ts';
+import { StartCorrection } from '../start-correction.ts';
 import { TabletopSummary } from '../tabletop/result.ts';
 import { RunCoverage } from '../recovery-time.ts';
 import { RunResult } from '../results.ts';
@@ -42,7 +42,7 @@ export const RunHead = z.object({
   mode: Mode,
   state: RunStatus,
   outage_at: z.string().nullable(),
-  outage_corrections: z.array(OutageCorrection).optional(), // oldest first
+  outage_corrections: z.array(StartCorrection).optional(), // oldest first
   declared_at: z.string().nullable(),
   finished_at: z.string().nullable(),
   /** Another version of Blackstart started this unfinished run, so it cannot be resumed. */

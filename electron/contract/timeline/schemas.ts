@@ -28,14 +28,14 @@ export const POINT_STATUS_LABELS: Readonly<Record<PointStatus, string>> = {
 };
 
 /** One copy of a backup, with the runbook and the check that test it. */
-export const CopyToTest = z.strictObject({
+export const RestorePointToTest = z.strictObject({
   id: z.string(),
   check: z.string().nullable(),
   /** The name of the restore point. */
   copy: z.string(),
   location: z.string().optional(),
 });
-export type CopyToTest = z.infer<typeof CopyToTest>;
+export type RestorePointToTest = z.infer<typeof RestorePointToTest>;
 
 /** One backup. If several locations have it, this is the best copy. */
 export const TimelinePoint = OfferedRestorePoint.pick({

@@ -2,12 +2,12 @@
 import { SAME_JOB_MS } from '../suspicion.ts';
 import { formatUtcDateTime, systemName } from '../wording.ts';
 import { pickBackups } from './pick-backups.ts';
-import type { CopyToTest, RestoreTimeline } from './schemas.ts';
+import type { RestorePointToTest, RestoreTimeline } from './schemas.ts';
 
 const NOTE_CHARACTERS = 200;
 
 /** Lists the backups of a restore point that have no result. Those of a series with failures come first. */
-export function listUntested({ systems }: RestoreTimeline, at: string | null): CopyToTest[] {
+export function listUntested({ systems }: RestoreTimeline, at: string | null): RestorePointToTest[] {
   if (at === null) return [];
   return systems
     .flatMap((system) => pickBackups(system, Date.parse(at)).backups)
@@ -20,7 +20,7 @@ export function listUntested({ systems }: RestoreTimeline, at: string | null): C
     .map(({ track, point }) => ({ id: track.runbook, check: track.check, copy: point.name, location: point.location }));
 }
 
-export const keyOfCopy = ({ id, check, copy, location }: CopyToTest): string =>
+export const keyOfRestorePoint = ({ id, check, copy, location }: RestorePointToTest): string =>
   JSON.stringify([id, check, copy, location]);
 
 /** @param tried The keys of earlier tests. An inconclusive one leaves its backup untested, but is not repeated. */
@@ -28,8 +28,8 @@ export function findNextTest(
   timeline: RestoreTimeline,
   at: string | null,
   tried: readonly string[],
-): CopyToTest | undefined {
-  return listUntested(timeline, at).find((copy) => !tried.includes(keyOfCopy(copy)));
+): RestorePointToTest | undefined {
+  return listUntested(timeline, at).find((copy) => !tried.includes(keyOfRestorePoint(copy)));
 }
 
 /**

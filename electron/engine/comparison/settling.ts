@@ -8,7 +8,7 @@ import {
   findExemption,
   findServiceFault,
   isUnfinished,
-  secondsToProve,
+  secondsToConfirm,
   type ServicePair,
   UPTIME_SECONDS,
 } from './services/judge-state.ts';
@@ -96,7 +96,7 @@ export class Settling {
     if (fault !== null && !this.#isOpen(row)) return waitUpTo(UPTIME_SECONDS.withoutEvidence);
     if (fault?.code === 'down' || awaitsHealthCheck(pair)) return waitUpTo(PATIENCE.total);
     if (fault !== null) return waitUpTo(fault.code === 'ports' ? PATIENCE.start : PATIENCE.recovery);
-    const seconds = secondsToProve(pair);
+    const seconds = secondsToConfirm(pair);
     return seconds > 0 ? [{ reason: `${row.item} has only just started`, seconds }] : [];
   }
 

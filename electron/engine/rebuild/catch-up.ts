@@ -1,5 +1,5 @@
 /** A laptop that was switched off has a snapshot from long before the restore point. A live rebuild first catches up. */
-import type { CopySlot } from '../../contract/restore-points.ts';
+import type { RestorePointSlot } from '../../contract/restore-points.ts';
 import type { ComparisonRow } from '../../contract/production-comparison.ts';
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { different } from '../comparison/rows.ts';
@@ -11,7 +11,7 @@ export interface CatchUpRequest {
   runbook: string;
   snapshot: Snapshot;
   opened: OpenedSnapshot;
-  slots: readonly CopySlot[];
+  slots: readonly RestorePointSlot[];
   by: string;
   isAttack: boolean;
   print(line: string): void;

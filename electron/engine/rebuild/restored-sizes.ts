@@ -3,7 +3,7 @@
  * missing. No side effects.
  */
 import { type BackupFacts, factsOf } from '../../contract/backup-facts.ts';
-import type { CopySlot } from '../../contract/restore-points.ts';
+import type { RestorePointSlot } from '../../contract/restore-points.ts';
 import { describeLaptopShortage, RESERVE } from '../../contract/disk-space.ts';
 import type { CheckResult } from '../../contract/readiness.ts';
 import { isRemoteLocation } from '../../contract/repository-address.ts';
@@ -27,7 +27,7 @@ export interface SizeFacts {
   /** The latest results of its checks. They stand in for a restore point that has not been tested. */
   checks: readonly Pick<CheckResult, 'id' | 'evidence'>[];
   /** The selected restore points of a live run. */
-  slots?: readonly CopySlot[];
+  slots?: readonly RestorePointSlot[];
   /** Null for a restore in place. */
   snapshot: Snapshot | null;
 }
@@ -164,7 +164,7 @@ function listStepSizes(facts: SizeFacts): StepSize[] {
   return [...new Map(steps).values()];
 }
 
-const slotOf = ({ slots }: SizeFacts, { copy }: StageRequest): CopySlot | undefined =>
+const slotOf = ({ slots }: SizeFacts, { copy }: StageRequest): RestorePointSlot | undefined =>
   slots?.find(({ name }) => copy === `{{${name}}}`);
 
 function latestFactsOf({ runbook, checks }: SizeFacts, backup: string): BackupFacts {

@@ -21,7 +21,7 @@ import type { TaskArgs, TaskGroups, TaskName } from '../runbooks/system-file/reb
 import type { Finding } from '../../contract/findings.ts';
 import type { RefusedLogin } from '../../contract/host-address.ts';
 import type { CatchUpRequest, CaughtUp } from './catch-up.ts';
-import type { CopySlot } from '../../contract/restore-points.ts';
+import type { RestorePointSlot } from '../../contract/restore-points.ts';
 import type { RunClients } from './run-clients.ts';
 import type { Examination } from './restored-secrets.ts';
 
@@ -76,7 +76,7 @@ export interface TaskContext<Args = unknown> {
   /** Returns when the backup that the run will restore was made, or null if it restores none. */
   findRestorePoint: () => Promise<number | null>;
   /** Returns the backups that a live run will restore. */
-  listRestorePoints?: () => Promise<CopySlot[]>;
+  listRestorePoints?: () => Promise<RestorePointSlot[]>;
   /** Estimates the sizes of the selected snapshot and restore points. */
   measure?: () => Promise<RecoverySizes>;
   /** Null unless the run is live. */

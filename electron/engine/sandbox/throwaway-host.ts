@@ -6,7 +6,7 @@ import { makeOwnedFolder } from '../base/tool/owned-folder.ts';
 import { startHeld } from '../base/tool/start-attached.ts';
 import { HOST_FOLDER, removeLeftoverHosts } from '../base/tool/subordinate-ids.ts';
 import { START_HOST } from './scripts/host-scripts.ts';
-import type { ScratchSpec } from '../../contract/front-matter.ts';
+import type { SandboxSpec } from '../../contract/front-matter.ts';
 import { howToChooseSandbox } from '../../contract/setup-commands.ts';
 
 /** Thrown if a rehearsal cannot run here. The message names the missing prerequisite. */
@@ -20,7 +20,7 @@ export class MissingPrerequisiteError extends Error {
  */
 export type HostMount = [how: 'ro' | 'rw' | 'link' | 'disk' | 'memory' | 'ids', source: string, target: string];
 
-export type HostSpec = Extract<ScratchSpec, { kind: 'host' }>;
+export type HostSpec = Extract<SandboxSpec, { kind: 'host' }>;
 
 export interface HostPlan {
   /** A list is what the systems of one host need. A `network` is no host, but is kept and removed like one. */

@@ -3,7 +3,7 @@ import { factsOf } from '../../contract/backup-facts.ts';
 import type { BackupEngine } from '../../contract/check.ts';
 import { isVerified } from '../../contract/nightly.ts';
 import type { RestoreTestNode } from '../../contract/restore-test-tree.ts';
-import type { BackupProof } from '../../contract/restore-test.ts';
+import type { RestoreTest } from '../../contract/restore-test.ts';
 import type { ManualStaging } from '../databases/core/manual-staging.ts';
 import { FILES } from '../backups/contents/content.ts';
 import { ENGINES, FORMATS } from '../detection/formats/registry.ts';
@@ -67,7 +67,7 @@ export function levelOfName(engine: BackupEngine, name: string): Level {
   return { engine, name, isFolder, layers: isFolder ? [] : layersOfName(name), cipher: undefined, evidence: {} };
 }
 
-function shapeOf({ backup, copy, outcome, evidence, tree }: BackupProof): TestedShape[] {
+function shapeOf({ backup, copy, outcome, evidence, tree }: RestoreTest): TestedShape[] {
   const { engine, pattern, source, layers, cipher } = backup;
   if (engine === null || !isVerified(outcome)) return [];
   const {

@@ -1,28 +1,28 @@
 /** IPC handlers for the summary of a period and the audit pack. */
-import type { PeriodRequest, YearReport } from '../../contract/annual-summary.ts';
+import type { PeriodRequest, AnnualSummary } from '../../contract/annual-summary.ts';
 import { writeReport } from '../reports/run-report/write-report.ts';
 import { signPaper } from '../reports/signed-pages/paper.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import { exportAuditPack } from '../features/audit-pack/export-audit-pack.ts';
 import { readSummary } from '../features/annual-summary/read-summary.ts';
 import { resolvePeriod } from '../features/annual-summary/report-period.ts';
-import { yearCsv } from '../features/annual-summary/summary-csv.ts';
-import { yearPaper } from '../features/annual-summary/summary-page.ts';
-import { withYearSources } from '../features/annual-summary/summary-sources.ts';
+import { summaryCsv } from '../features/annual-summary/summary-csv.ts';
+import { summaryPaper } from '../features/annual-summary/summary-page.ts';
+import { withSummarySources } from '../features/annual-summary/summary-sources.ts';
 import type { Handlers } from './serve-page.ts';
 
 export function auditHandlers(folder: DataFolder) {
   const { options, journal } = folder;
-  const summaryOf = (period: PeriodRequest): Promise<YearReport> =>
-    withYearSources(options, (sources) => readSummary(sources, resolvePeriod(period, options.clock.now())));
+  const summaryOf = (period: PeriodRequest): Promise<AnnualSummary> =>
+    withSummarySources(options, (sources) => readSummary(sources, resolvePeriod(period, options.clock.now())));
   return {
     'summary.html': async (period) => {
       const summary = await summaryOf(period);
-      return { from: summary.from, to: summary.to, html: signPaper(journal, yearPaper(summary)) };
+      return { from: summary.from, to: summary.to, html: signPaper(journal, summaryPaper(summary)) };
     },
     'summary.write': async ({ period, format, path }) => {
       const summary = await summaryOf(period);
-      writeReport(path, format === 'csv' ? yearCsv(summary) : signPaper(journal, yearPaper(summary)));
+      writeReport(path, format === 'csv' ? summaryCsv(summary) : signPaper(journal, summaryPaper(summary)));
       return { path };
     },
     'pack.export': async ({ period, path }) =>

@@ -3,7 +3,7 @@ import type { LongTasks } from './long-tasks.ts';
 import { capitalize } from '../../contract/wording.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
-import type { RecordMatch } from '../../contract/audit-log.ts';
+import type { AuditLogMatch } from '../../contract/audit-log.ts';
 import type { ReplicationProgress } from '../../contract/replication.ts';
 import { iso } from '../../contract/wording.ts';
 import { readPrintedCheckpoint } from '../audit-log/witnesses/read-paper.ts';
@@ -15,7 +15,7 @@ import type { Clock } from '../base/platform/clock.ts';
 import { exportReport } from '../features/after-incident/export-report.ts';
 import type { Handlers } from './serve-page.ts';
 
-export interface RecordHandlerDeps {
+export interface AuditLogHandlerDeps {
   real: DataFolder;
   clock: Clock;
   /** Returns null if no data folder contains the run, for example because it was imported from another laptop. */
@@ -26,7 +26,7 @@ export interface RecordHandlerDeps {
 }
 
 /** Allows one replication at a time. Only the main audit log is replicated, never the demo's. */
-function replicationHandlers({ real, tasks }: RecordHandlerDeps) {
+function replicationHandlers({ real, tasks }: AuditLogHandlerDeps) {
   const isRunning = (): boolean => tasks.find('replicate') !== undefined;
   return {
     'record.replications': () => ({ replications: real.record.replications(), running: isRunning() }),
@@ -45,7 +45,7 @@ function replicationHandlers({ real, tasks }: RecordHandlerDeps) {
   } satisfies Partial<Handlers>;
 }
 
-export function recordHandlers(host: RecordHandlerDeps) {
+export function auditLogHandlers(host: AuditLogHandlerDeps) {
   const { real, clock, folderOfRun } = host;
   const own = (run: string): DataFolder => {
     const folder = folderOfRun(run);
@@ -84,8 +84,8 @@ export function recordHandlers(host: RecordHandlerDeps) {
 }
 
 /** The demo has its own audit log, so a printed checkpoint may belong to either one. */
-async function matchAny({ folders }: RecordHandlerDeps, text: string): Promise<RecordMatch> {
-  const matches: RecordMatch[] = [];
+async function matchAny({ folders }: AuditLogHandlerDeps, text: string): Promise<AuditLogMatch> {
+  const matches: AuditLogMatch[] = [];
   for (const folder of folders()) {
     const match = await folder.record.match(text);
     if (match.answer === 'matches') return match;

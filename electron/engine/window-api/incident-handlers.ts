@@ -8,7 +8,7 @@ import type { Handlers } from './serve-page.ts';
 import { checkIncident } from '../features/start-incident/check-incident.ts';
 import type { IncidentConductor } from '../features/start-incident/conductor.ts';
 import { prepareIncident } from '../features/start-incident/prepare-incident.ts';
-import { closeOutage } from '../features/after-incident/close-incident.ts';
+import { concludeIncident } from '../features/after-incident/close-incident.ts';
 import { mergeHandovers } from '../../contract/cutover.ts';
 import { resolveRecord } from '../rebuild/resolve-record.ts';
 import { correctDns } from '../recovery/run/manager/correct-dns.ts';
@@ -54,7 +54,7 @@ export function incidentHandlers(
     'incident.start-system': (request) => conductor.startSystem(request),
     'incident.hand-over': (request) => conductor.handOver(request),
     'incident.remove': ({ id, ...what }) => said(incidents.remove(id, what)),
-    'incident.close': async (closing) => said(await closeOutage(folder, closing)),
+    'incident.close': async (closing) => said(await concludeIncident(folder, closing)),
     'incident.mark-up': ({ system, by }) => said(incidents.markUp(system, by)),
     'incident.runs': ({ id }) => ({ runs: incidents.runs(id).map((view) => withOwner(folder.runs, view)) }),
     'incident.summary': ({ id }) => folder.reports.summaryOfIncident(id),

@@ -1,6 +1,6 @@
 /** IPC handlers for the escrow register. At most one key ceremony is active at a time. */
 import type { FoundSecret } from '../audit-log/credentials/recovery-key-access.ts';
-import type { CeremonyView, EscrowView } from '../../contract/key-register.ts';
+import type { CeremonyView, KeysView } from '../../contract/key-register.ts';
 import { EngineError } from '../../contract/errors.ts';
 import type { METHODS } from '../../contract/methods.ts';
 import { Ceremony } from '../keys/register/ceremony.ts';
@@ -15,13 +15,13 @@ import {
 } from '../keys/register/custodians.ts';
 import { parseKnownAnswer } from '../keys/register/known-answer-file.ts';
 import { inspectNetwork } from '../keys/register/network.ts';
-import { custodianCardsPaper, renderEscrowDocument, verificationPaper } from '../keys/register/key-documents.ts';
-import { viewEscrowRegister, type EscrowRegisterHost } from '../keys/register/register.ts';
+import { custodianCardsPaper, renderKeyDocument, verificationPaper } from '../keys/register/key-documents.ts';
+import { viewKeyRegister, type KeyRegisterHost } from '../keys/register/register.ts';
 import { findBackupsOfSet } from '../keys/register/backup-locations.ts';
 import { defineBackupSet, removeBackupSet, withSystemSets } from '../keys/register/backup-sets.ts';
 import { viewBackupSet } from '../keys/register/coverage-matrix.ts';
 import type { Handlers } from './serve-page.ts';
-import { enrollEscrowKey } from '../features/keys/enroll-key.ts';
+import { enrollRecoveryKey } from '../features/keys/enroll-key.ts';
 import { writeReport } from '../reports/run-report/write-report.ts';
 import { exportPaper } from '../reports/signed-pages/paper.ts';
 import type { Paper } from '../base/document/paper.ts';
@@ -37,17 +37,17 @@ export interface KeyReceiver {
   receiveKey(to: KeyTarget, key: string, released: FoundSecret): Promise<void>;
 }
 
-type EscrowMethod = Extract<keyof typeof METHODS, `escrow.${string}`>;
+type KeysMethod = Extract<keyof typeof METHODS, `escrow.${string}`>;
 
-export class EscrowHandlers {
-  readonly handlers: Pick<Handlers, EscrowMethod>;
-  readonly #host: EscrowRegisterHost;
+export class KeysHandlers {
+  readonly handlers: Pick<Handlers, KeysMethod>;
+  readonly #host: KeyRegisterHost;
   readonly #receiver: KeyReceiver;
-  readonly #changed: (view: EscrowView) => void;
+  readonly #changed: (view: KeysView) => void;
   #ceremony: Ceremony | null = null;
 
   /** @param changed Called with the updated view after every change. */
-  constructor(host: EscrowRegisterHost, receiver: KeyReceiver, changed: (view: EscrowView) => void) {
+  constructor(host: KeyRegisterHost, receiver: KeyReceiver, changed: (view: KeysView) => void) {
     this.#host = host;
     this.#receiver = receiver;
     this.#changed = changed;
@@ -58,10 +58,10 @@ export class EscrowHandlers {
     };
   }
 
-  view(): EscrowView {
+  view(): KeysView {
     const register = withSystemSets(this.#host.registerState(), () => this.#host.backups.listSystemBackups());
     return {
-      ...formatRegisterForDisplay(viewEscrowRegister(register, this.#host.journal, this.#host.clock.now())),
+      ...formatRegisterForDisplay(viewKeyRegister(register, this.#host.journal, this.#host.clock.now())),
       ceremony: this.#ceremony?.view() ?? null,
     };
   }
@@ -71,7 +71,7 @@ export class EscrowHandlers {
     this.#ceremony = null;
   }
 
-  #publishView(): EscrowView {
+  #publishView(): KeysView {
     const view = this.view();
     this.#changed(view);
     return view;
@@ -81,7 +81,7 @@ export class EscrowHandlers {
     const host = this.#host;
     const after =
       <P>(act: (params: P) => void) =>
-      (params: P): EscrowView => {
+      (params: P): KeysView => {
         act(params);
         return this.#publishView();
       };
@@ -89,7 +89,7 @@ export class EscrowHandlers {
       'escrow.view': () => this.view(),
       'escrow.network': () => inspectNetwork(host.clock.now()),
       'escrow.enroll': async ({ no_diffusion, public_key: publicKey, ...request }) => {
-        const { notes } = await enrollEscrowKey(host, { ...request, publicKey, diffusion: no_diffusion !== true });
+        const { notes } = await enrollRecoveryKey(host, { ...request, publicKey, diffusion: no_diffusion !== true });
         return { ...this.#publishView(), notes };
       },
       'escrow.custody': after(
@@ -137,7 +137,7 @@ export class EscrowHandlers {
       'escrow.ceremony.new-bag': act((ceremony, { x, bag, seal }) => ceremony.recordNewBag(x, bag, seal)),
       'escrow.ceremony.leave-out': act((ceremony, { x, reason }) => ceremony.skipShare(x, reason)),
       'escrow.ceremony.deviation': act((ceremony, { text }) => ceremony.recordDeviation(text)),
-      'escrow.ceremony.prove': act((ceremony) => ceremony.proveKey()),
+      'escrow.ceremony.prove': act((ceremony) => ceremony.testKey()),
       'escrow.ceremony.finish': act((ceremony) => ceremony.finish()),
       'escrow.ceremony.sign': act((ceremony, { person, passphrase, role }) => ceremony.sign(person, passphrase, role)),
       'escrow.ceremony.deliver': act(async (ceremony, { to }) => this.#release(ceremony, to)),
@@ -186,7 +186,7 @@ export class EscrowHandlers {
       'escrow.card': (which) => ({ html: toHtml(custodianCardsPaper(host, which)) }),
       'escrow.report': ({ id }) => ({ html: toHtml(verificationPaper(host, id)) }),
       'escrow.write': ({ what, path, ...which }) => {
-        writeReport(path, renderEscrowDocument(host, what, which, toHtml));
+        writeReport(path, renderKeyDocument(host, what, which, toHtml));
         return { path };
       },
     } satisfies Partial<Handlers>;

@@ -21,13 +21,13 @@ import { writeReport } from '../reports/run-report/write-report.ts';
 import { renderCalendarFile } from '../data-folder/exercises/calendar-file.ts';
 import { createExerciseCalendar, listCalendarDates } from '../data-folder/exercises/calendar.ts';
 import { listDueExercises } from '../data-folder/exercises/due-exercises.ts';
-import { EscrowHandlers, type KeyTarget } from './keys-handlers.ts';
+import { KeysHandlers, type KeyTarget } from './keys-handlers.ts';
 import { readTimer } from '../data-folder/open/read-timer.ts';
 import { judgeHome, toHomeView, type HomeFacts } from '../features/status/home-view.ts';
 import { listEscrowedKeys } from '../features/status/read-escrowed-keys.ts';
 import { readLaptopFacts } from '../features/status/read-laptop-facts.ts';
 import { systemRow } from '../features/status/system-row.ts';
-import { readOutageStatus } from '../audit-log/service-status/service-status.ts';
+import { readServiceStatus } from '../audit-log/service-status/service-status.ts';
 import { createSecretCache } from '../checks/readiness/secret-cache.ts';
 import { lintPaths } from '../runbooks/format/lint.ts';
 import { type LibraryEntry, listInvalidSystems, listUnloaded } from '../runbooks/format/library.ts';
@@ -41,10 +41,10 @@ import { credentialHandlers } from './credential-handlers.ts';
 import { demoHandlers } from './demo-handlers.ts';
 import { incidentHandlers } from './incident-handlers.ts';
 import { kitHandlers } from './kit-handlers.ts';
-import { proveHandlers } from './restore-test-handlers.ts';
+import { restoreTestHandlers } from './restore-test-handlers.ts';
 import { timerHandlers } from './timer-handlers.ts';
 import { keepSecret, readinessHandlers } from './readiness-handlers.ts';
-import { recordHandlers } from './audit-log-handlers.ts';
+import { auditLogHandlers } from './audit-log-handlers.ts';
 import { recoveryPlanHandlers } from './recovery-plan-handlers.ts';
 import { completeHome } from '../features/recovery-plan/complete-home.ts';
 import { normalHandlers } from './normal-handlers.ts';
@@ -60,7 +60,7 @@ import { watchOthers } from './watch-others.ts';
 import { attempt } from '../base/platform/attempt.ts';
 import { watchSurvivors } from './watch-survivors.ts';
 import { areExamplesHidden, isExample, withoutHiddenExamples } from '../runbooks/format/examples.ts';
-import { markOutage, viewServiceStatus } from '../features/status/service-status.ts';
+import { markServicesDown, viewServiceStatus } from '../features/status/service-status.ts';
 import { summariseRunbook } from '../features/editing/runbooks.ts';
 import { readRestoreTestMarks } from '../recovery/point-selection/test-results.ts';
 import { viewSystem } from '../features/status/system-view.ts';
@@ -103,9 +103,9 @@ export class ConsoleEngine implements PageEngine {
   readonly #stopOthersWatch: () => void;
   readonly #stopClockWatch: () => void;
   readonly #secrets = createSecretCache();
-  readonly #escrow: EscrowHandlers;
+  readonly #escrow: KeysHandlers;
   readonly #sheets: SheetHandlers;
-  readonly #prove: ReturnType<typeof proveHandlers>;
+  readonly #prove: ReturnType<typeof restoreTestHandlers>;
   readonly #addSystem: AddSystemHandlers;
   readonly #pointTests: PointTests;
   readonly #sites: SiteHandlers;
@@ -127,7 +127,7 @@ export class ConsoleEngine implements PageEngine {
       publisher: this.#publisher,
     });
     this.#folders = new RealAndDemoFolders(this.#options, (folder) => this.#runPublisher.watch(folder));
-    this.#escrow = new EscrowHandlers(
+    this.#escrow = new KeysHandlers(
       this.#folders.real.escrow.host,
       {
         findSecretName: (run, step) =>
@@ -142,7 +142,7 @@ export class ConsoleEngine implements PageEngine {
     this.#stopSurvivorWatch = watchSurvivors(() => this.#folders.liveRuns());
     this.#stopOthersWatch = watchOthers(this.#folders, this.#publisher);
     this.#stopClockWatch = watchClock(options.clock, this.#publisher);
-    this.#prove = proveHandlers(this.#folders.real, this.#publisher, this.#tasks);
+    this.#prove = restoreTestHandlers(this.#folders.real, this.#publisher, this.#tasks);
     this.#addSystem = new AddSystemHandlers(this.#folders.real, this.#publisher, this.#prove.opener, this.#tasks);
     this.#conductor = new IncidentConductor(this.#folders.real, {
       pace: 'step',
@@ -239,7 +239,7 @@ export class ConsoleEngine implements PageEngine {
       ...this.#escrow.handlers,
       ...this.#sheets.handlers,
       ...readinessHandlers({ folders, secrets: this.#secrets, publisher: this.#publisher, tasks: this.#tasks }),
-      ...recordHandlers({
+      ...auditLogHandlers({
         real,
         clock,
         folders: () => folders.all(),
@@ -327,7 +327,7 @@ export class ConsoleEngine implements PageEngine {
         }),
       'outage.view': () => viewServiceStatus(real),
       'outage.mark': ({ dead, by }) => {
-        const view = markOutage(real, dead, by);
+        const view = markServicesDown(real, dead, by);
         for (const runbook of real.library.runbooks()) this.#publishReadiness(runbook);
         this.#publisher.emit({ event: 'home.changed' });
         return view;
@@ -408,7 +408,7 @@ export class ConsoleEngine implements PageEngine {
       marks: readRestoreTestMarks(journal),
       suspicions: folders.real.suspicions(),
       now: this.#options.clock.now(),
-      dead: readOutageStatus(journal).dead,
+      dead: readServiceStatus(journal).dead,
       incidents: this.#conductor.listCurrent(),
       readiness: new Map(runbooks.map((runbook) => [runbook.front.id, readinessOf(runbook)])),
     };

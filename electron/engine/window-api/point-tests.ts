@@ -1,6 +1,6 @@
 /** Runs the restore tests of the start form, and stops them when the form or the engine no longer needs them. */
-import { keyOfCopy } from '../../contract/timeline/test-points.ts';
-import { proveOfferedRestorePoint } from '../features/test-and-restore/test-offered-restore-point.ts';
+import { keyOfRestorePoint } from '../../contract/timeline/test-points.ts';
+import { testOfferedRestorePoint } from '../features/test-and-restore/test-offered-restore-point.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import type { Handlers } from './serve-page.ts';
 
@@ -26,14 +26,14 @@ export function createPointTests(folders: RealAndDemoFolders): PointTests {
     handlers: {
       'run.prove-copy': async (request) => {
         const stop = new AbortController();
-        const ended = proveOfferedRestorePoint(folders.ofRunbook(request.id), request, stop.signal);
-        const test = { key: keyOfCopy(request), stop, ended };
+        const ended = testOfferedRestorePoint(folders.ofRunbook(request.id), request, stop.signal);
+        const test = { key: keyOfRestorePoint(request), stop, ended };
         running.add(test);
         const { summary } = await ended.finally(() => running.delete(test));
         return { summary };
       },
       'run.prove-copy.stop': async (copy) => {
-        await stopAll([...running].filter(({ key }) => key === keyOfCopy(copy)));
+        await stopAll([...running].filter(({ key }) => key === keyOfRestorePoint(copy)));
         return {};
       },
     },

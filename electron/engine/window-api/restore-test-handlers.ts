@@ -18,9 +18,9 @@ import { savePlan } from '../features/system-plan/save-plan.ts';
 import { planTemplate } from '../features/system-plan/templates/plan-template.ts';
 import { readTemplate, templateFor, takesBackup } from '../features/system-plan/templates/templates.ts';
 import { BackupOpener } from './backup-opener.ts';
-import { ProveWorker } from './restore-test-queue.ts';
+import { RestoreTestWorker } from './restore-test-queue.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
-import { findSinceWhen, proveBackup, requireTable } from '../features/test-and-restore/test-backup.ts';
+import { findSinceWhen, testBackup, requireTable } from '../features/test-and-restore/test-backup.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import { accountName } from '../base/platform/account-name.ts';
 import { proposeNightly } from '../features/add-system/nightly-offer.ts';
@@ -30,11 +30,11 @@ function isRunbook(path: string): boolean {
   return [path, join(path, 'runbooks')].flatMap(namesInFolder).some((name) => name.endsWith(RUNBOOK_SUFFIX));
 }
 
-export function proveHandlers(folder: DataFolder, publisher: EventPublisher, tasks: LongTasks) {
+export function restoreTestHandlers(folder: DataFolder, publisher: EventPublisher, tasks: LongTasks) {
   const { clock } = folder.options;
   const { proofs, library } = folder;
   const opener = new BackupOpener(proofs, folder.credentials);
-  const worker = new ProveWorker(opener, tasks, publisher);
+  const worker = new RestoreTestWorker(opener, tasks, publisher);
   const searches = new Map<string, RestoreTestView['search']>();
   const pickedRows = new Map<string, RestoreTestView['picked_rows']>();
   const handlers = {
@@ -46,7 +46,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher, tas
     'prove.start': ({ source, name, by, copy, words: typed, full_size: fullSize }) => {
       const words = typed && normalizeWords(typed);
       worker.start({ task: 'restore', name, source, proof: null }, async (task) => {
-        const { proof, rows } = await proveBackup(folder, { ...task, by, copy, words, fullSize });
+        const { proof, rows } = await testBackup(folder, { ...task, by, copy, words, fullSize });
         pickedRows.set(proof.id, rows);
         return proof.id;
       });

@@ -1,13 +1,13 @@
 /** Runs one restore at a time for the window, and keeps its result until a screen has shown it. */
 import { EngineError, toEnvelope } from '../../contract/errors.ts';
-import type { ProveActivity } from '../../contract/restore-test-methods.ts';
+import type { RestoreTestActivity } from '../../contract/restore-test-methods.ts';
 import { LEVEL_TASKS, type RestoreTestProgress, type RecognisedBackup } from '../../contract/restore-test.ts';
 import { capitalize } from '../../contract/wording.ts';
 import type { BackupOpener } from './backup-opener.ts';
 import type { LongTasks, Task } from './long-tasks.ts';
 import type { EventPublisher } from './serve-page.ts';
 
-export interface ProveTask {
+export interface RestoreTestTask {
   backup: RecognisedBackup;
   passphrase: Uint8Array | undefined;
   signal: AbortSignal;
@@ -16,18 +16,18 @@ export interface ProveTask {
   onStage(stage: string): void;
 }
 
-type About = Pick<ProveActivity, 'task' | 'name' | 'source' | 'proof'>;
+type About = Pick<RestoreTestActivity, 'task' | 'name' | 'source' | 'proof'>;
 
 function describeProgress({ doing, tables }: RestoreTestProgress): string {
   const done = tables.filter(({ is_done }) => is_done).length;
   return capitalize(doing) + (tables.length === 0 ? '' : `, ${done} of ${tables.length} tables`);
 }
 
-export class ProveWorker {
+export class RestoreTestWorker {
   readonly #opener: BackupOpener;
   readonly #tasks: LongTasks;
   readonly #publisher: EventPublisher;
-  #activity: ProveActivity | null = null;
+  #activity: RestoreTestActivity | null = null;
 
   constructor(opener: BackupOpener, tasks: LongTasks, publisher: EventPublisher) {
     this.#opener = opener;
@@ -35,17 +35,17 @@ export class ProveWorker {
     this.#publisher = publisher;
   }
 
-  get activity(): ProveActivity | null {
+  get activity(): RestoreTestActivity | null {
     return this.#activity;
   }
 
   /** @param work Resolves to the id of the restore test to show. */
-  start(about: About, work: (task: ProveTask) => Promise<string>): void {
+  start(about: About, work: (task: RestoreTestTask) => Promise<string>): void {
     if (this.#activity?.state === 'running')
       throw new EngineError('refused', `${this.#activity.name} is still being restored.`, {
         hint: 'Wait for the restore to finish, or cancel it.',
       });
-    const running: ProveActivity = { ...about, state: 'running', was_stopped: false, error: null };
+    const running: RestoreTestActivity = { ...about, state: 'running', was_stopped: false, error: null };
     this.#activity = running;
     const isSearch = about.task === 'search';
     const title = `${isSearch ? 'Searching older restore points of' : 'Testing'} ${about.name}`;
@@ -65,8 +65,8 @@ export class ProveWorker {
   async #restore(
     about: About,
     task: Task,
-    work: (task: ProveTask) => Promise<string>,
-  ): Promise<Partial<ProveActivity>> {
+    work: (task: RestoreTestTask) => Promise<string>,
+  ): Promise<Partial<RestoreTestActivity>> {
     const { signal } = task;
     const isSearch = about.task === 'search';
     const onStage = (stage: string): void => task.report({ stage });
@@ -78,7 +78,7 @@ export class ProveWorker {
       });
     onStage(LEVEL_TASKS.seen);
     try {
-      const restore = (opened: Pick<ProveTask, 'backup' | 'passphrase'>) =>
+      const restore = (opened: Pick<RestoreTestTask, 'backup' | 'passphrase'>) =>
         work({ ...opened, signal, onProgress, onStage });
       return { proof: await this.#opener.withBackup(about.source, signal, restore) };
     } catch (thrown) {

@@ -3,22 +3,22 @@
  */
 import { describeError, EngineError } from '../../contract/errors.ts';
 import type { SheetTarget } from '../../contract/share-sheets.ts';
-import type { EscrowSetupView, SHEET_METHODS } from '../../contract/sheet-methods.ts';
+import type { SharesSetupView, SHEET_METHODS } from '../../contract/sheet-methods.ts';
 import { HOUR_MS, iso } from '../../contract/wording.ts';
 import { defineBackupSet } from '../keys/register/backup-sets.ts';
 import { SheetReadBack, verifySheet } from '../keys/register/read-back.ts';
 import { listPrinters } from '../keys/sheet/print-sheets.ts';
 import { requireSplitProgram } from '../keys/sheet/split-key.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
-import { chooseEscrowKey, type ChosenKey } from '../features/keys/choose-recovery-key.ts';
-import { draftEscrow, type EscrowDraft, sampleSheetHtml } from '../features/keys/shares-draft.ts';
+import { chooseRecoveryKey, type ChosenKey } from '../features/keys/choose-recovery-key.ts';
+import { draftShares, type SharesDraft, sampleSheetHtml } from '../features/keys/shares-draft.ts';
 import type { Handlers } from './serve-page.ts';
 
 export class SheetHandlers {
   readonly handlers: Pick<Handlers, keyof typeof SHEET_METHODS>;
   readonly #folder: DataFolder;
   #chosen: ChosenKey | null = null;
-  #draft: EscrowDraft | null = null;
+  #draft: SharesDraft | null = null;
   #printed: { at: string; to: SheetTarget } | null = null;
   #isEnrolled = false;
   #readBack: SheetReadBack | null = null;
@@ -36,12 +36,12 @@ export class SheetHandlers {
       'sheets.sample': () => ({ html: sampleSheetHtml(host.clock.now()) }),
       'sheets.choose-key': async ({ is_unused: isUnused, ...choice }) => {
         this.forget();
-        this.#chosen = await chooseEscrowKey(folder, { ...choice, isUnused, isInWindow: true }).finally(changed);
+        this.#chosen = await chooseRecoveryKey(folder, { ...choice, isUnused, isInWindow: true }).finally(changed);
         return this.#touched();
       },
       'sheets.split': async (plan) => {
         if (this.#chosen === null || this.#isEnrolled) throw notInMemory();
-        this.#draft = await draftEscrow(host, this.#chosen, plan);
+        this.#draft = await draftShares(host, this.#chosen, plan);
         this.#printed = null;
         return this.#touched();
       },
@@ -100,7 +100,7 @@ export class SheetHandlers {
     return { making: this.#touched(), new_key: newKey };
   }
 
-  #requireDraft(): EscrowDraft {
+  #requireDraft(): SharesDraft {
     if (this.#draft === null) throw notInMemory();
     return this.#draft;
   }
@@ -114,12 +114,12 @@ export class SheetHandlers {
     return this.#readBack;
   }
 
-  #wasPrinted(to: SheetTarget): EscrowSetupView {
+  #wasPrinted(to: SheetTarget): SharesSetupView {
     this.#printed = { at: iso(this.#folder.options.clock.now()), to };
     return this.#touched();
   }
 
-  #touched(): EscrowSetupView {
+  #touched(): SharesSetupView {
     this.#idle.abort();
     const idle = new AbortController();
     this.#idle = idle;
@@ -129,7 +129,7 @@ export class SheetHandlers {
     return this.#view();
   }
 
-  #view(): EscrowSetupView {
+  #view(): SharesSetupView {
     const chosen = this.#chosen;
     const draft = this.#draft;
     const readBack = this.#readBack;

@@ -4,9 +4,9 @@
 import type { HomeView } from '../../../electron/contract/home.ts';
 import { isKitCurrent } from '../../../electron/contract/kit.ts';
 import { Glyph, type GlyphShape } from '../components/Glyph.tsx';
-import { useEscrow } from '../screens/keys/use-key-register.ts';
+import { useKeyRegister } from '../screens/keys/use-key-register.ts';
 import { NAVIGATION } from './texts.ts';
-import { isOutage } from '../../../electron/contract/incident-view.ts';
+import { isDeclaredIncident } from '../../../electron/contract/incident-view.ts';
 
 export interface BadgeProps {
   home: HomeView;
@@ -42,7 +42,7 @@ export function SystemsBadge({ home }: BadgeProps) {
 }
 
 export function RecoverBadge({ home: { incidents = [], dead } }: BadgeProps) {
-  const outages = incidents.filter(isOutage);
+  const outages = incidents.filter(isDeclaredIncident);
   return outages.length > 0 ? (
     <Badge count={outages.length} shape="needs" words={NAVIGATION.openOutages(outages.length)} />
   ) : (
@@ -63,8 +63,8 @@ export function ActionItemsBadge({ home: { findings } }: BadgeProps) {
 }
 
 /** Counts the escrowed keys that need attention, and shows the icon of the most severe state. */
-export function EscrowBadge({ settled }: BadgeProps) {
-  const open = (useEscrow(settled).view?.keys ?? []).filter(({ state }) => state !== 'good');
+export function KeysBadge({ settled }: BadgeProps) {
+  const open = (useKeyRegister(settled).view?.keys ?? []).filter(({ state }) => state !== 'good');
   const words = NAVIGATION.keys(open.length);
   return (
     <Badge count={open.length} shape={open.some(({ state }) => state === 'bad') ? 'failed' : 'needs'} words={words} />

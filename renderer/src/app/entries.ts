@@ -9,7 +9,7 @@ import type { Route } from './route.ts';
 import {
   ActionItemsBadge,
   ExercisesBadge,
-  EscrowBadge,
+  KeysBadge,
   KitBadge,
   LaptopBadge,
   RecoverBadge,
@@ -58,7 +58,7 @@ export function listEntries(home: HomeView | null): Entry[] {
     { ...entry('systems', Server, SystemsBadge, { screen: 'home' }), shortcut: 'h' },
     entry('recover', RotateCcw, RecoverBadge, partsOfRecover(home)),
     entry('exercises', Presentation, ExercisesBadge, { screen: 'drills' }),
-    entry('keys', KeyRound, EscrowBadge, { screen: 'escrow', id: null }),
+    entry('keys', KeyRound, KeysBadge, { screen: 'escrow', id: null }),
     entry('kit', Usb, KitBadge, { screen: 'kit' }),
     entry('reports', ScrollText, ActionItemsBadge, [
       { title: PART_TITLES.reports, route: { screen: 'reports' } },

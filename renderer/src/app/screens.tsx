@@ -37,7 +37,7 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     entry: 'systems',
   },
   prove: {
-    component: lazyScreen(async () => (await import('../screens/restore-test/TestBackupScreen.tsx')).ProveScreen),
+    component: lazyScreen(async () => (await import('../screens/restore-test/TestBackupScreen.tsx')).TestBackupScreen),
     entry: 'systems',
   },
   proof: {
@@ -73,11 +73,13 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     entry: 'exercises',
   },
   escrow: {
-    component: lazyScreen(async () => (await import('../screens/keys/KeysScreen.tsx')).EscrowScreen),
+    component: lazyScreen(async () => (await import('../screens/keys/KeysScreen.tsx')).KeysScreen),
     entry: 'keys',
   },
   'make-escrow': {
-    component: lazyScreen(async () => (await import('../screens/keys/create/CreateSharesScreen.tsx')).MakeEscrowScreen),
+    component: lazyScreen(
+      async () => (await import('../screens/keys/create/CreateSharesScreen.tsx')).CreateSharesScreen,
+    ),
     entry: 'keys',
   },
   ceremony: {

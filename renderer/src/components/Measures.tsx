@@ -1,12 +1,12 @@
 /** Small decorative charts. Each is shown next to text that conveys the same information. */
 import type { CSSProperties, ReactNode } from 'react';
 import type { GlyphTone } from './Glyph.tsx';
-import { ProofLevel } from '../../../electron/contract/vocabulary.ts';
+import { VerificationLevel } from '../../../electron/contract/vocabulary.ts';
 
-const LEVELS = ProofLevel.options;
+const LEVELS = VerificationLevel.options;
 
 /** A file counts as a verified backup only at level "restored" or higher. */
-export function countsAsBackup(level: ProofLevel): boolean {
+export function countsAsBackup(level: VerificationLevel): boolean {
   return LEVELS.indexOf(level) >= LEVELS.indexOf('restored');
 }
 

@@ -12,7 +12,7 @@ import { type Rotation, withSharedReads } from '../../../electron/engine/backups
 import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import type { DataFolder } from '../../../electron/engine/data-folder/open/open-data-folder.ts';
-import { proveAll } from '../../../electron/engine/features/nightly/run-nightly.ts';
+import { testAll } from '../../../electron/engine/features/nightly/run-nightly.ts';
 import { commandFolder } from '../../support/command-folder.ts';
 import { flipped } from '../../support/damage.ts';
 import { nightlyRunbook } from '../../support/nightly-runbook.ts';
@@ -248,7 +248,7 @@ it('rotates in the nightly run from the size limit on, and keeps a fault of file
   const folder = openFolder(cli);
   const night = async (rotatedFromBytes?: number) => {
     const request = { by: 'Kim', olderEvery: 0, signal: new AbortController().signal };
-    await proveAll(folder, rotatedFromBytes === undefined ? request : { ...request, rotatedFromBytes });
+    await testAll(folder, rotatedFromBytes === undefined ? request : { ...request, rotatedFromBytes });
     const [check] = folder.library
       .runbooks()
       .filter(({ front }) => front.system === 'wiki')

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { type Header, pack } from 'tar-stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { BackupToProve } from '../../../electron/contract/check.ts';
+import { BackupToTest } from '../../../electron/contract/check.ts';
 import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
 import type { BackupContext } from '../../../electron/engine/backups/core/context.ts';
 import type { RestoredFiles } from '../../../electron/engine/backups/core/restored-files.ts';
@@ -36,7 +36,7 @@ function prove(
   more: Partial<BackupContext> = { streamsFiles: true },
   look: (files: RestoredFiles) => Promise<void> = async () => {},
 ): Promise<BackupResult> {
-  const { engine = 'tar', ...probe } = BackupToProve.parse({ kind: 'backup', level: 'restored', ...given });
+  const { engine = 'tar', ...probe } = BackupToTest.parse({ kind: 'backup', level: 'restored', ...given });
   return verifyBackup({ ...probe, engine }, bench.context({ passwordSecret: 'key', ...more }), {
     name: 'site',
     against: 'nothing',

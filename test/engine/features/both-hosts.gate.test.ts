@@ -11,7 +11,7 @@ import { openDataFolder, type DataFolder } from '../../../electron/engine/data-f
 import { runReadinessChecks } from '../../../electron/engine/data-folder/open/run-readiness-checks.ts';
 import {
   findSinceWhen,
-  proveBackup,
+  testBackup,
   requireTable,
 } from '../../../electron/engine/features/test-and-restore/test-backup.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../../support/command-folder.ts';
@@ -85,7 +85,7 @@ it('the search for an emptied table finds the first backup without its rows', as
   }
   const search = await withFolder(async (folder) => {
     const request = { backup: await folder.proofs.recognise({ at: join(cli.folder, 'nas') }), by: 'Kim' };
-    const { proof } = await proveBackup(folder, request);
+    const { proof } = await testBackup(folder, request);
     expect((await findSinceWhen(folder, request)).answer).toBe('not-broken');
     return findSinceWhen(folder, request, requireTable(proof, 'pages'));
   });

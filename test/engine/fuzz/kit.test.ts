@@ -11,7 +11,7 @@ import { formatCopyIndex, parseCopyIndex } from '../../../electron/engine/backup
 import { parseKitAccess } from '../../../electron/engine/backups/sources/s3/s3-credentials.ts';
 import { parseRegisterCopy, planRegisterCopy } from '../../../electron/engine/keys/register/copy-register.ts';
 import { reduceRegisterEvents } from '../../../electron/engine/keys/register/reduce-register.ts';
-import { escrowView } from '../../../electron/engine/keys/register/view-register.ts';
+import { keysView } from '../../../electron/engine/keys/register/view-register.ts';
 import type { JournalEvent } from '../../../electron/engine/audit-log/journal/journal.ts';
 import {
   findSecretFile,
@@ -95,7 +95,7 @@ describe('a corrupt kit file', () => {
       const { events } = planRegisterCopy([], parseRegisterCopy(bytes.toString()));
       const common = { v: 1, seq: 1, prev: '', id: '', wall: AT, boot: '', up: 0 } as const;
       const register = reduceRegisterEvents(events.map((event): JournalEvent => ({ ...event, ...common })));
-      return escrowView(register, Date.parse(AT), []).keys.flatMap(({ versions }) => versions);
+      return keysView(register, Date.parse(AT), []).keys.flatMap(({ versions }) => versions);
     };
     expect(show(sample)).toMatchObject([{ shares: [{ state: 'never' }] }]);
     return fuzz(damaged(sample, JSON_MARKS), { rounds: 300, refusals: [EngineError] }, (bytes) => {

@@ -11,7 +11,7 @@ import { InconclusiveError } from '../../../electron/engine/backups/core/outcome
 import type { BackupSpec } from '../../../electron/engine/backups/core/spec.ts';
 import { ByteSource } from '../../../electron/engine/backups/layers/byte-source.ts';
 import { prepareFileSums } from '../../../electron/engine/restore/read/file-sums.ts';
-import { readCopy } from '../../../electron/engine/restore/read/read-backup.ts';
+import { readBackup } from '../../../electron/engine/restore/read/read-backup.ts';
 import { VerifiedStream } from '../../../electron/engine/restore/read/verified-stream.ts';
 import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
 import { flipped } from '../../support/damage.ts';
@@ -51,7 +51,7 @@ async function read(stored: ReturnType<typeof store>, more: Partial<BackupSpec> 
   const spec = { kind: 'backup', engine: 'tar', level: 'restored', at: stored.name, stored, ...more } as const;
   let scratch: unknown = 'not used';
   const use = async () => void (scratch = listFiles(context.scratchDir));
-  const node = await readCopy({ spec, context, isPart: true, use });
+  const node = await readBackup({ spec, context, isPart: true, use });
   return { ...node, scratch };
 }
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../../electron/engine/data-folder/open/open-data-folder.ts';
-import { recordHandlers } from '../../../electron/engine/window-api/audit-log-handlers.ts';
+import { auditLogHandlers } from '../../../electron/engine/window-api/audit-log-handlers.ts';
 import { callHandler } from '../../../electron/engine/window-api/serve-page.ts';
 
 function openAnswers() {
@@ -27,7 +27,7 @@ function openAnswers() {
   return {
     root,
     real,
-    answers: recordHandlers({
+    answers: auditLogHandlers({
       real,
       clock,
       folderOfRun: () => null,

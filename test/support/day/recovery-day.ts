@@ -11,14 +11,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { EngineError } from '../../../electron/contract/errors.ts';
-import type { EscrowKeyView } from '../../../electron/contract/key-register.ts';
-import { viewEscrowKey } from '../../../electron/engine/keys/register/register.ts';
+import type { RecoveryKeyView } from '../../../electron/contract/key-register.ts';
+import { viewRecoveryKey } from '../../../electron/engine/keys/register/register.ts';
 import type { Report } from '../../../electron/contract/report.ts';
-import type { RecordVerification } from '../../../electron/contract/audit-log.ts';
+import type { AuditLogVerification } from '../../../electron/contract/audit-log.ts';
 import type { RunView, StepView } from '../../../electron/contract/run.ts';
 import { readDataFolder, type DataFolderReader } from '../../../electron/engine/data-folder/open/read-data-folder.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
-import { verifyRecord } from '../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import type { EngineClient } from '../../../renderer/src/engine-client.ts';
 import { wikiRunbook, wikiStep } from '../command-folder.ts';
 import { mountSmallDisk, type SmallDisk } from '../small-disk.ts';
@@ -59,10 +59,10 @@ export interface DayResult {
   runs: { report: Report; notes: string[] }[];
   /** Alarms that were sent to windows. */
   alarms: string[];
-  record: RecordVerification;
+  record: AuditLogVerification;
   /** System files after the incident was closed, in the order of `SYSTEMS`. */
   systemFiles: string[];
-  escrow: EscrowKeyView | null;
+  escrow: RecoveryKeyView | null;
   /** True if a command ran even though it was rejected because the disk was full. */
   hasUnrecordedEffect: boolean;
 }
@@ -98,9 +98,9 @@ export async function simulateDay(plan: DayPlan): Promise<DayResult> {
       usage: day.usage,
       runs,
       alarms: day.alarms,
-      record: await verifyRecord(dataDir),
+      record: await verifyAuditLog(dataDir),
       systemFiles: SYSTEMS.map((system) => readFileSync(systemFile(system), 'utf8')),
-      escrow: withReader(dataDir, ({ journal }) => viewEscrowKey(journal, 'shop', Date.now())),
+      escrow: withReader(dataDir, ({ journal }) => viewRecoveryKey(journal, 'shop', Date.now())),
       hasUnrecordedEffect: existsSync(join(folder, 'unrecorded')),
     };
   } finally {

@@ -6,7 +6,7 @@ import { troubleOf } from './laptop.ts';
 import { RECOVERY_ANSWERS } from './operator.ts';
 
 const Line = z.object({ type: z.string() });
-const RunLine = z.object({ run: RunDocument });
+const RunStage = z.object({ run: RunDocument });
 
 /** Recovers every system with one command. No step may be overridden, and the result must match production. */
 export async function recoverAll(
@@ -27,7 +27,7 @@ export async function recoverAll(
     .trim()
     .split('\n')
     .map((line): unknown => JSON.parse(line));
-  const runs = lines.filter((line) => Line.parse(line).type === 'run.summary').map((line) => RunLine.parse(line).run);
+  const runs = lines.filter((line) => Line.parse(line).type === 'run.summary').map((line) => RunStage.parse(line).run);
   const { incident } = z.object({ incident: z.object({ id: z.string() }) }).parse(lines.at(-1));
   for (const run of runs) {
     expect(run.state, troubleOf(run)).toBe('succeeded');

@@ -9,12 +9,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { verifyBundle } from '../../../electron/engine/audit-log/verify/verify-bundle.ts';
-import { verifyRecord } from '../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 
 const [, , kind = '', folder = '', name = '', from = '0', to = '0', step = '1'] = process.argv;
 const path = join(folder, name);
 const verify = async (): Promise<{ ok: boolean; head: { size: number; hash: string } }> =>
-  kind === 'bundle' ? verifyBundle(path) : verifyRecord(folder);
+  kind === 'bundle' ? verifyBundle(path) : verifyAuditLog(folder);
 
 const bytes = readFileSync(path);
 const turn = (bit: number): void => {

@@ -11,9 +11,9 @@ import { createPrivateFolder, syncFolder, writeFileDurably } from '../../../elec
 import { parseVerifier } from '../../../electron/engine/base/signed-note/note.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { writeReport } from '../../../electron/engine/reports/run-report/write-report.ts';
-import { chooseEscrowKey } from '../../../electron/engine/features/keys/choose-recovery-key.ts';
+import { chooseRecoveryKey } from '../../../electron/engine/features/keys/choose-recovery-key.ts';
 import { editSystem } from '../../../electron/engine/features/editing/edit-system.ts';
-import { draftEscrow } from '../../../electron/engine/features/keys/shares-draft.ts';
+import { draftShares } from '../../../electron/engine/features/keys/shares-draft.ts';
 import { SheetReadBack } from '../../../electron/engine/keys/register/read-back.ts';
 import { savePlan } from '../../../electron/engine/features/system-plan/save-plan.ts';
 import { planTemplate } from '../../../electron/engine/features/system-plan/templates/plan-template.ts';
@@ -185,8 +185,8 @@ async function leadOutage([system = '', runbook = '']: string[]): Promise<void> 
 async function makeEscrow([key = '', at = '']: string[]): Promise<void> {
   const { host } = folder.escrow;
   const from = { given: Buffer.from(key) };
-  const chosen = await chooseEscrowKey(folder, { key: 'shop', as: 'new', from, backups: { at }, isUnused: true });
-  const draft = await draftEscrow(host, chosen, { threshold: 2, people: CUSTODIANS, organisation: null, by });
+  const chosen = await chooseRecoveryKey(folder, { key: 'shop', as: 'new', from, backups: { at }, isUnused: true });
+  const draft = await draftShares(host, chosen, { threshold: 2, people: CUSTODIANS, organisation: null, by });
   say('begin');
   const pages = draft.writePages(join(disk, 'sheets'));
   say('printed');

@@ -3,7 +3,7 @@ import { NOTHING_SAID } from '../../../electron/contract/closing.ts';
 import { listKeepOffers } from '../../../electron/contract/keep-offers.ts';
 import type { SystemEdit } from '../../../electron/contract/system-settings.ts';
 import type { DataFolder } from '../../../electron/engine/data-folder/open/open-data-folder.ts';
-import { closeOutage } from '../../../electron/engine/features/after-incident/close-incident.ts';
+import { concludeIncident } from '../../../electron/engine/features/after-incident/close-incident.ts';
 
 export const BY = 'Kim Lee';
 export const OPERATOR = { operator: 'kim-lee', passphrase: 'four quiet words here' };
@@ -22,5 +22,5 @@ export async function closeLastOutage(folder: DataFolder): Promise<void> {
   const { id } = folder.incidents.show('last');
   const open = OPEN_WORK.map((title) => ({ title, owner: '', due: null }));
   const keep = listKeepOffers(folder.incidents.runs(id)).map((offer) => offer.id);
-  await closeOutage(folder, { id, by: BY, answers: { ...NOTHING_SAID, works: { shop: 'yes' }, open }, keep });
+  await concludeIncident(folder, { id, by: BY, answers: { ...NOTHING_SAID, works: { shop: 'yes' }, open }, keep });
 }

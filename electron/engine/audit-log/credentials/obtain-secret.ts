@@ -1,7 +1,7 @@
 /** Loads a secret into the store from the first source that has it, or from user input. */
 import { escrowSourcesOf } from '../../../contract/front-matter.ts';
 import type { SecretSource, SecretSpec } from '../../../contract/front-matter.ts';
-import type { EscrowAccess, EscrowKeyRequest } from './recovery-key-access.ts';
+import type { RecoveryKeyAccess, RecoveryKeyRequest } from './recovery-key-access.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
 import { requireFingerprint } from '../../base/secrets/fingerprint.ts';
 import { readSecretSource, type SecretSourceResult, type SecretSourceContext } from './read-source.ts';
@@ -21,7 +21,7 @@ export interface ObtainContext extends SecretSourceContext {
   /** Services that are down. Sources that depend on one of them are skipped. */
   dead: readonly string[];
   /** Access to escrowed keys. Without it, escrow sources report the secret as absent. */
-  escrow?: { access: Pick<EscrowAccess, 'obtain'>; wish: Omit<EscrowKeyRequest, 'secret'> };
+  escrow?: { access: Pick<RecoveryKeyAccess, 'obtain'>; wish: Omit<RecoveryKeyRequest, 'secret'> };
 }
 
 /**

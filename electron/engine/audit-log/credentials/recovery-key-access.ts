@@ -2,7 +2,7 @@
 import type { VaultSecretName } from '../../../contract/vault.ts';
 import type { SecretSourceResult } from './read-source.ts';
 
-export interface EscrowKeyRequest {
+export interface RecoveryKeyRequest {
   /** Name under which the key is stored as a secret. */
   secret: string;
   /** Purpose for the audit log, such as a step of a run or a runbook's checks. */
@@ -24,19 +24,19 @@ export interface EscrowKeyRequest {
 
 export type FoundSecret = Extract<SecretSourceResult, { kind: 'found' }>;
 
-export interface EscrowAccess {
+export interface RecoveryKeyAccess {
   /**
    * Reconstructs the key from a quorum of share files, verifies it against its fingerprint and records the
    * verification.
    * @throws EngineError `bad` if the shares do not reconstruct the key, or `refused` or `not-found` if a file is
    * unreadable. In `check` mode, these are returned as the reason for an absent secret instead.
    */
-  obtain(key: string, wish: EscrowKeyRequest): Promise<SecretSourceResult>;
+  obtain(key: string, wish: RecoveryKeyRequest): Promise<SecretSourceResult>;
   /**
    * Returns the secret that a request stands for, given the key from a ceremony. Zeroes that key.
    * @throws EngineError if a Vault secret cannot be read
    */
-  resolve(key: string, released: FoundSecret, wish: Pick<EscrowKeyRequest, 'run' | 'vault'>): Promise<FoundSecret>;
+  resolve(key: string, released: FoundSecret, wish: Pick<RecoveryKeyRequest, 'run' | 'vault'>): Promise<FoundSecret>;
   /** True if a run gets this key without its shares, because the custodians have just given them to another step. */
   isHeld(key: string): boolean;
   close(): void;

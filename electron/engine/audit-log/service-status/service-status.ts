@@ -16,18 +16,18 @@ export const SERVICE_STATUS_EVENT_TYPE = 'outage.marked';
 
 const Marked = z.object({ dead: z.array(z.string()), by: z.string() });
 
-export interface OutageStatus {
+export interface ServiceStatus {
   dead: readonly string[];
   marked: { by: string; at: string } | null;
 }
 
-export const ALL_SERVICES_UP: OutageStatus = { dead: [], marked: null };
+export const ALL_SERVICES_UP: ServiceStatus = { dead: [], marked: null };
 
 /** Ignores events of other types and events that belong to a run. */
 export function reduceServiceStatus(
   events: Iterable<JournalEvent>,
-  from: OutageStatus = ALL_SERVICES_UP,
-): OutageStatus {
+  from: ServiceStatus = ALL_SERVICES_UP,
+): ServiceStatus {
   let marks = from;
   for (const event of events) {
     if (event.type !== SERVICE_STATUS_EVENT_TYPE || event.run !== null) continue;
@@ -37,7 +37,7 @@ export function reduceServiceStatus(
   return marks;
 }
 
-export function readOutageStatus(journal: Pick<JournalReader, 'events'>): OutageStatus {
+export function readServiceStatus(journal: Pick<JournalReader, 'events'>): ServiceStatus {
   return reduceServiceStatus(journal.events({ types: [SERVICE_STATUS_EVENT_TYPE] }));
 }
 
@@ -46,7 +46,7 @@ export function readOutageStatus(journal: Pick<JournalReader, 'events'>): Outage
  * @param by name of the user who reports the status
  * @throws EngineError `usage` if the name is missing, or `not-found` if no runbook depends on one of the services
  */
-export function saveOutageStatus(
+export function saveServiceStatus(
   journal: Journal,
   runbooks: readonly Runbook[],
   down: readonly string[],
@@ -107,7 +107,7 @@ export function findDownAtStart(
 
 export function createServiceStatusView(
   runbooks: readonly Runbook[],
-  { dead, marked }: OutageStatus,
+  { dead, marked }: ServiceStatus,
 ): ServiceStatusView {
   const names = [...new Set([...runbooks.flatMap(listDependencies), ...dead])];
   const lifelines = names.map((id): ServiceDependency => ({

@@ -110,7 +110,7 @@ export function hashToWords(hash: string): string {
 }
 
 /** The computed state of the audit log, against which checkpoints are verified. */
-export interface RecordContents {
+export interface AuditLogContents {
   size: number;
   roots: ReadonlyMap<number, string>;
   runKeys: readonly RunKeySpan[];
@@ -119,7 +119,7 @@ export interface RecordContents {
 }
 
 /** Returns true if the statement is from this device and matches the audit log. */
-export function checkStatement(statement: CheckpointStatement, found: RecordContents, problems: Problems): boolean {
+export function checkStatement(statement: CheckpointStatement, found: AuditLogContents, problems: Problems): boolean {
   const count = problems.list.length;
   if (statement.signed !== null) judgeSigners(statement, statement.signed, found, problems);
   if (statement.size > found.size) {
@@ -145,7 +145,7 @@ function agrees({ root }: CheckpointStatement, hash: string): boolean {
 function judgeSigners(
   statement: CheckpointStatement,
   signed: SignedText,
-  found: RecordContents,
+  found: AuditLogContents,
   problems: Problems,
 ): void {
   const { source, label, origin, size } = statement;

@@ -3,7 +3,7 @@ import { wordlist } from '@scure/bip39/wordlists/english.js';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { RecordMatch } from '../../../contract/audit-log.ts';
+import type { AuditLogMatch } from '../../../contract/audit-log.ts';
 import { readCheckpoint, hashToWords } from './checkpoint-files.ts';
 import { copyDatabase, readRows } from './database-copy.ts';
 import { Problems } from './problems.ts';
@@ -15,7 +15,7 @@ const WORDS = 12;
 const UNIQUE_PREFIX_LENGTH = 4;
 
 interface PrintedCheckpoint {
-  kind: RecordMatch['kind'];
+  kind: AuditLogMatch['kind'];
   size: number | null;
   hash: string | null;
   words: string;
@@ -28,11 +28,11 @@ interface PrintedCheckpoint {
  * @param witnesses verifier keys of witnesses in addition to those in `trust/`
  * @throws EngineError `refused` if the text is in neither format, or `not-found` if there is no audit log
  */
-export async function matchRecord(
+export async function matchAuditLog(
   dataDir: string,
   text: string,
   witnesses: readonly string[] = [],
-): Promise<RecordMatch> {
+): Promise<AuditLogMatch> {
   const path = join(dataDir, 'journal.sqlite');
   const paper = parsePrintedCheckpoint(text);
   if (!existsSync(path))
@@ -153,8 +153,8 @@ function judge(
   { size, hash, words, origin }: PrintedCheckpoint,
   found: Found,
   device: PublicKey | null,
-  signatures: RecordMatch['signatures'],
-): Pick<RecordMatch, 'answer' | 'message'> {
+  signatures: AuditLogMatch['signatures'],
+): Pick<AuditLogMatch, 'answer' | 'message'> {
   if (origin !== null && device !== null && origin !== device.name)
     return {
       answer: 'other-record',
@@ -198,7 +198,7 @@ function judgeSigners(
   signed: SignedText,
   device: PublicKey | null,
   witnesses: readonly PublicKey[],
-): RecordMatch['signatures'] {
+): AuditLogMatch['signatures'] {
   return signed.signatures.map(({ name, id, bytes }) => {
     const kind = name === device?.name ? 'device' : name.startsWith('run/') ? 'run' : 'witness';
     const key = [...(device === null ? [] : [device]), ...witnesses].find((one) => one.name === name && one.id === id);

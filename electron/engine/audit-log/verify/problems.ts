@@ -1,5 +1,5 @@
 /** Collects verification problems up to a limit, so a malicious audit log cannot exhaust memory. */
-import type { RecordVerification } from '../../../contract/audit-log.ts';
+import type { AuditLogVerification } from '../../../contract/audit-log.ts';
 
 export type ProblemKind =
   | 'database.missing'
@@ -58,7 +58,7 @@ export type ProblemKind =
 const LIMIT = 500;
 
 export class Problems {
-  readonly list: RecordVerification['problems'] = [];
+  readonly list: AuditLogVerification['problems'] = [];
 
   add(kind: ProblemKind, seq: number | null, message: string): void {
     if (this.list.length < LIMIT) this.list.push({ seq, kind, message });

@@ -1,6 +1,6 @@
 /**
  * Independent verifier for a data folder. It shares no code with the journal writer and has its own JSON, hash and note
- * handling. A process that has the journal open must use `verifyRecordInChild`, because closing the file after copying
+ * handling. A process that has the journal open must use `verifyAuditLogInChild`, because closing the file after copying
  * it releases SQLite's locks.
  */
 import { EngineError } from '../../../contract/errors.ts';
@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { RecordVerification } from '../../../contract/audit-log.ts';
+import type { AuditLogVerification } from '../../../contract/audit-log.ts';
 import { APPROVAL_NOTE_BYTES } from './approvals.ts';
 import { checkStatement, readAnchors, readCheckpoints } from './checkpoint-files.ts';
 import { copyDatabase, readRows } from './database-copy.ts';
@@ -16,7 +16,7 @@ import { EntryReader, type NamedBlob } from './entry-reader.ts';
 import { Problems } from './problems.ts';
 import { readPublicKey, type PublicKey } from './signed-text.ts';
 
-export interface VerifyRecordOptions {
+export interface VerifyAuditLogOptions {
   /** Paths of externally stored checkpoints, each a signed note or a line with the size and words. */
   anchors?: readonly string[];
 }
@@ -25,10 +25,10 @@ export interface VerifyRecordOptions {
  * @throws EngineError `not-found` if the audit log or an anchor does not exist. All other failures are returned as
  * problems.
  */
-export async function verifyRecord(
+export async function verifyAuditLog(
   dataDir: string,
-  { anchors = [] }: VerifyRecordOptions = {},
-): Promise<RecordVerification> {
+  { anchors = [] }: VerifyAuditLogOptions = {},
+): Promise<AuditLogVerification> {
   requireRecord(dataDir, anchors);
   const problems = new Problems();
   // Read the checkpoints before copying the database. A concurrent writer may add one, and the copy must not be older

@@ -3,12 +3,12 @@ import { EngineError, ErrorEnvelope, fromEnvelope } from '../../../contract/erro
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { RecordMatch, RecordVerification } from '../../../contract/audit-log.ts';
-import type { VerifyRecordOptions } from './verify-audit-log.ts';
+import { AuditLogMatch, AuditLogVerification } from '../../../contract/audit-log.ts';
+import type { VerifyAuditLogOptions } from './verify-audit-log.ts';
 
 const VerifierReply = z.union([
-  z.object({ verification: RecordVerification }),
-  z.object({ match: RecordMatch }),
+  z.object({ verification: AuditLogVerification }),
+  z.object({ match: AuditLogMatch }),
   z.object({ error: ErrorEnvelope }),
 ]);
 export type VerifierReply = z.infer<typeof VerifierReply>;
@@ -23,28 +23,28 @@ const PASSED_ON = ['TMPDIR', 'TEMP', 'TMP', 'SystemRoot'];
 const PROGRAM = fileURLToPath(new URL('./verify-child.ts', import.meta.url));
 
 /**
- * Runs `verifyRecord` in a child process. Throws the same errors, or EngineError `internal` if the child cannot run.
+ * Runs `verifyAuditLog` in a child process. Throws the same errors, or EngineError `internal` if the child cannot run.
  *
  * @param node the Node binary. The packaged app must use its own `runtime/node`, because Electron's executable cannot
  * run the script.
  */
-export async function verifyRecordInChild(
+export async function verifyAuditLogInChild(
   dataDir: string,
-  { anchors = [] }: VerifyRecordOptions = {},
+  { anchors = [] }: VerifyAuditLogOptions = {},
   node = process.execPath,
-): Promise<RecordVerification> {
+): Promise<AuditLogVerification> {
   const answer = await ask(node, ['verify', dataDir, ...anchors]);
   if ('verification' in answer) return answer.verification;
   throw unexpected(answer);
 }
 
-/** Runs `matchRecord` in a child process, like `verifyRecordInChild`. */
-export async function matchRecordInChild(
+/** Runs `matchAuditLog` in a child process, like `verifyAuditLogInChild`. */
+export async function matchAuditLogInChild(
   dataDir: string,
   text: string,
   witnesses: readonly string[] = [],
   node = process.execPath,
-): Promise<RecordMatch> {
+): Promise<AuditLogMatch> {
   if (Buffer.byteLength(text) > MAX_PAPER_BYTES || text.includes('\0'))
     throw new EngineError('refused', 'The input is not a checkpoint file or a list of checkpoint words.', {
       hint: 'Use the output of "blackstart audit-log checkpoint", or its twelve words.',

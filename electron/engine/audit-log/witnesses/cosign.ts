@@ -7,7 +7,7 @@
  */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
-import type { CosignedCheckpoint, RecordMatch } from '../../../contract/audit-log.ts';
+import type { CosignedCheckpoint, AuditLogMatch } from '../../../contract/audit-log.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { Journal, JournalReader } from '../journal/journal.ts';
 import { cosignerVkey, cosignNote, openNote, parseVerifier, type Verifier } from '../../base/signed-note/note.ts';
@@ -127,7 +127,7 @@ function cosignerKey({ device }: Journal): string {
  * Stores a cosigned checkpoint of this audit log. It must match the log and have a valid signature by a known witness.
  * @throws EngineError `refused` otherwise
  */
-export function recordWitnessedCheckpoint(journal: Journal, note: string, match: RecordMatch): RecordMatch {
+export function recordWitnessedCheckpoint(journal: Journal, note: string, match: AuditLogMatch): AuditLogMatch {
   const { hash } = parsePrintedCheckpoint(note);
   const witnesses = match.signatures.filter(({ kind, holds }) => kind === 'witness' && holds === true);
   if (match.answer !== 'matches' || match.size === null || hash === null)

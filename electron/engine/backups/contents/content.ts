@@ -7,7 +7,7 @@ import { escapePattern } from '../names/series.ts';
 import { countTables, type RestoredQuery, toDisplayName } from './count-tables.ts';
 import type { SqlDialect } from './sql-dialects.ts';
 
-export interface RestoredCopy {
+export interface CountableContent {
   query: RestoredQuery;
   files: RestoredFiles | undefined;
   madeMs: number;
@@ -34,7 +34,10 @@ export interface Content {
    * @returns `amount` in the form "3 tables with 1,204 rows"
    * @throws QueryFailed
    */
-  count(copy: RestoredCopy, onCounted: (table: CountedTable) => void): Promise<{ amount: string; isEmpty: boolean }>;
+  count(
+    copy: CountableContent,
+    onCounted: (table: CountedTable) => void,
+  ): Promise<{ amount: string; isEmpty: boolean }>;
 }
 
 /** Frameworks populate these tables even in an unused database. */
@@ -54,7 +57,7 @@ export function summarizeTables(
 /** Creates a content type that uses `list` to count each table or collection. */
 export function databaseContent(
   units: Units,
-  list: (copy: RestoredCopy, onCounted: (table: CountedTable) => void) => Promise<void>,
+  list: (copy: CountableContent, onCounted: (table: CountedTable) => void) => Promise<void>,
 ): Content {
   return {
     units,

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { runBlocking } from '../../base/tool/run-blocking.ts';
-import type { ScratchFolder } from './temp-folder.ts';
+import type { TempServerFolder } from './temp-folder.ts';
 
 /** Programs, libraries, locales and dictionaries. The rest of /etc stays hidden. */
 const SYSTEM = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/nix/store'];
@@ -48,7 +48,7 @@ export function findSandbox(env: Readonly<Record<string, string>>): Sandbox | nu
 
 interface SandboxedServer {
   program: string;
-  folder: ScratchFolder;
+  folder: TempServerFolder;
   hasNetwork: boolean;
 }
 

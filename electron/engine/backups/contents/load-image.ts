@@ -12,7 +12,7 @@ import { describeImage, type ServerFamily, type ServerImage } from '../servers/d
 import type { ProductionImage } from '../servers/production-image.ts';
 import { runSetupProgram } from '../servers/run-setup-program.ts';
 import { toDisplayName } from './count-tables.ts';
-import { startScratchServer } from './temp-server.ts';
+import { startTempServer } from './temp-server.ts';
 
 const REMOVE = scriptFile(new URL('./remove-image.sh', import.meta.url));
 /** A tag names the process that owns it, like a temporary folder. */
@@ -39,7 +39,7 @@ export async function loadImage(
   context.progress(`loading production's image ${name}`);
   await removeLeftoverImages(context, local);
   const stream = await production.archive(tag, signal);
-  const remover = await startScratchServer({
+  const remover = await startTempServer({
     clock,
     name: basename(engine),
     argv: removalCommand(engine, tag),

@@ -9,9 +9,9 @@ import { ENGINE_MS, findContainerSetup } from '../servers/container-engine.ts';
 import type { AddedImage } from '../servers/added-images.ts';
 import { withoutNetwork } from './isolation.ts';
 import { runAsAccount, type SystemAccount } from './account.ts';
-import type { ScratchFolder } from './temp-folder.ts';
+import type { TempServerFolder } from './temp-folder.ts';
 import { runProgram } from '../core/run-program.ts';
-import { readServerLog, startScratchServer, type ScratchHost } from './temp-server.ts';
+import { readServerLog, startTempServer, type TempServerHost } from './temp-server.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { serverEnded } from '../core/laptop-faults.ts';
 
@@ -61,9 +61,9 @@ export const ON_LAPTOP: ServerRuntime = {
  * there before it starts. It cannot write to `folder.base`, which has the logs and the settings.
  */
 export async function startContainer(
-  { signal, ...host }: ScratchHost,
+  { signal, ...host }: TempServerHost,
   { engine, id, image, variables }: AddedImage,
-  { folder, account: server }: { folder: ScratchFolder; account: SystemAccount | null },
+  { folder, account: server }: { folder: TempServerFolder; account: SystemAccount | null },
 ): Promise<ServerRuntime> {
   const name = `${basename(folder.base)}-${randomBytes(2).toString('hex')}`;
   const log = join(folder.base, `${name}.log`);
@@ -84,7 +84,7 @@ export async function startContainer(
   const remove = (): Promise<unknown> =>
     runProgram(host, { argv: [engine, 'rm', '--force', '--volumes', name], env, cwd: '/', timeoutMs: ENGINE_MS });
   // Startup is not cancellable, because killing the engine midway leaves a partially created container behind.
-  const holder = await startScratchServer({
+  const holder = await startTempServer({
     clock: host.clock,
     name: `${image} (${basename(engine)})`,
     argv: [engine, 'run', ...options, id, '-c', HOLD, 'sh', log],
@@ -126,7 +126,7 @@ export async function startContainer(
  * Writes a passwd file and returns its path. initdb rejects a UID without a name, and images do not know this laptop's
  * users.
  */
-function writeAccounts({ base }: ScratchFolder, { uid, gid }: Pick<SystemAccount, 'uid' | 'gid'>): string {
+function writeAccounts({ base }: TempServerFolder, { uid, gid }: Pick<SystemAccount, 'uid' | 'gid'>): string {
   const path = join(base, 'passwd');
   writeFileSync(path, `root:x:0:0::/:/bin/sh\nscratch:x:${uid}:${gid}::/:/bin/sh\n`);
   chmodSync(path, 0o644);

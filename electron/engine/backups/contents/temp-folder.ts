@@ -18,7 +18,7 @@ const SOCKET_BYTES = 103; // The limit is 103 on macOS and 107 on Linux.
 /** Longest possible name of a process-owned folder. */
 const MAX_NAME_LENGTH = `${PREFIX}-4194304-${'9'.repeat(10)}-XXXXXX`;
 
-export interface ScratchFolder {
+export interface TempServerFolder {
   base: string;
   socketDir: string;
   dataDir: string;
@@ -27,11 +27,11 @@ export interface ScratchFolder {
 }
 
 /** @param dataParent parent folder for the data; ignored if the server's account cannot access it */
-export function makeScratchFolder(
+export function makeTempServerFolder(
   account: SystemAccount | null,
   dataParent?: string,
   prefix: (typeof PREFIXES)[number] = PREFIX,
-): ScratchFolder {
+): TempServerFolder {
   const base = makeOwnedFolder(shortTemp(), prefix);
   const parent =
     dataParent !== undefined && reachable(dataParent, account) ? makeOwnedFolder(dataParent, prefix) : join(base, 'd');
@@ -53,7 +53,7 @@ export function makeScratchFolder(
  * @param dataParent additional folder to search for their data
  * @returns the number of folders removed
  */
-export function removeLeftoverScratchFolders(dataParent?: string): number {
+export function removeLeftoverServerFolders(dataParent?: string): number {
   const parents = [shortTemp(), ...(dataParent === undefined ? [] : [dataParent])];
   return parents
     .flatMap((parent) => PREFIXES.map((prefix) => removeLeftoverFolders(parent, prefix)))
@@ -65,7 +65,7 @@ export function removeLeftoverScratchFolders(dataParent?: string): number {
  * change.
  * @returns the path of that link, which has the socket's file name
  */
-export function pinSocket({ base }: ScratchFolder, socket: string): string {
+export function pinSocket({ base }: TempServerFolder, socket: string): string {
   const pinned = join(base, 'c', basename(socket));
   mkdirSync(dirname(pinned), { mode: 0o700 });
   // Clients inside a container run as the server's account.

@@ -10,7 +10,7 @@ import { InconclusiveError } from '../core/outcome.ts';
 const POLL_MS = 20;
 const STOP_MS = 10_000;
 
-export interface ScratchServerOptions {
+export interface TempServerOptions {
   clock: Clock;
   /** Display name, such as "PostgreSQL". */
   name: string;
@@ -33,7 +33,7 @@ export interface ScratchServerOptions {
   signal?: AbortSignal;
 }
 
-export interface ScratchServer {
+export interface TempServer {
   /** Stops the server immediately, since its data is discarded anyway. */
   stop(): Promise<void>;
   /** Shuts down cleanly so that the server can be restarted. Throws InconclusiveError on timeout. */
@@ -44,7 +44,7 @@ export interface ScratchServer {
  * Resolves once the server accepts connections. Throws EngineError `bad` with the last logged error if it fails to
  * start, and InconclusiveError on timeout.
  */
-export async function startScratchServer(start: ScratchServerOptions): Promise<ScratchServer> {
+export async function startTempServer(start: TempServerOptions): Promise<TempServer> {
   const log = openSync(start.log, 'a', 0o600);
   const child = spawn(start.argv[0] ?? '', start.argv.slice(1), {
     stdio: [start.holdsInput === true ? 'pipe' : 'ignore', log, log],
@@ -59,7 +59,7 @@ export async function startScratchServer(start: ScratchServerOptions): Promise<S
   });
   const hasEnded = (): boolean => child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
   const ending = { clock: start.clock, pid: child.pid, hasEnded, ended };
-  const server: ScratchServer = {
+  const server: TempServer = {
     async stop() {
       await endServer(ending, start.stopWith, STOP_MS);
     },
@@ -81,14 +81,14 @@ export async function startScratchServer(start: ScratchServerOptions): Promise<S
 }
 
 /** A slow laptop says nothing about the backup. */
-function timedOut({ name, log }: ScratchServerOptions, action: 'start' | 'stop'): InconclusiveError {
+function timedOut({ name, log }: TempServerOptions, action: 'start' | 'stop'): InconclusiveError {
   return new InconclusiveError(
     'timeout',
     `Timed out waiting for the temporary ${name} server to ${action}: ${lastServerError(log)}. Try again when the laptop is less busy.`,
   );
 }
 
-async function waitUntilReady(start: ScratchServerOptions, hasEnded: () => boolean): Promise<void> {
+async function waitUntilReady(start: TempServerOptions, hasEnded: () => boolean): Promise<void> {
   let deadline = start.clock.uptime() + start.withinMs;
   let done = 0;
   while (!start.isReady()) {
@@ -154,6 +154,6 @@ export function readServerLog(path: string): string {
   return tryReadText(path) ?? '';
 }
 
-export interface ScratchHost extends ProgramHost {
+export interface TempServerHost extends ProgramHost {
   clock: Clock;
 }

@@ -18,7 +18,7 @@ export interface FoundFault {
 export const faultCorrupt = (detail: string): FoundFault => ({ fault: 'damaged', detail });
 export const faultTruncated = (detail: string): FoundFault => ({ fault: 'cut-off', detail });
 export const faultEmpty = (detail: string): FoundFault => ({ fault: 'empty', detail });
-export const faultUnproven = (detail: string): FoundFault => ({ fault: 'unproven', detail });
+export const faultNotVerified = (detail: string): FoundFault => ({ fault: 'unproven', detail });
 
 export const NOT_SHOWN = '… (redacted: may contain data)';
 

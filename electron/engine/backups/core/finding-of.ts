@@ -8,7 +8,7 @@ import { errorMessage } from '../../../contract/error-message.ts';
 import { errorCode } from '../../base/platform/attempt.ts';
 import { InconclusiveError, unknown, type CheckVerdict } from './outcome.ts';
 import { pathBelow } from '../../base/platform/paths.ts';
-import { ScratchDiskFull } from './laptop-faults.ts';
+import { TempDiskFull } from './laptop-faults.ts';
 import type { BackupContext } from './context.ts';
 
 export function verdictFromError(thrown: unknown, signal: AbortSignal): CheckVerdict {
@@ -32,7 +32,7 @@ export function verdictFromError(thrown: unknown, signal: AbortSignal): CheckVer
  * folder.
  */
 export function verdictFromReadError(thrown: unknown, { signal, dataDir, scratchDir }: BackupContext): CheckVerdict {
-  const isFull = thrown instanceof ScratchDiskFull || ['ENOSPC', 'EDQUOT'].includes(errorCode(thrown));
+  const isFull = thrown instanceof TempDiskFull || ['ENOSPC', 'EDQUOT'].includes(errorCode(thrown));
   if (!isFull || signal.aborted || pathBelow(dataDir, scratchDir) !== null) return verdictFromError(thrown, signal);
   return unknown(
     'no-space',

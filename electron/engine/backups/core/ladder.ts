@@ -3,14 +3,14 @@
  * dump has no checksum, but it can still be restored. A level that failed (`ok: false`) ends the test.
  */
 import type { BackupFault } from '../../../contract/readiness.ts';
-import { ProofLevel } from '../../../contract/vocabulary.ts';
+import { VerificationLevel } from '../../../contract/vocabulary.ts';
 import { type Caveats, joinCaveats } from './caveats.ts';
 import type { FoundFault } from './fault.ts';
 
-export const PROOF_LEVELS = ProofLevel.options;
+export const VERIFICATION_LEVELS = VerificationLevel.options;
 
-export const isAtLeast = (level: ProofLevel, other: ProofLevel): boolean =>
-  PROOF_LEVELS.indexOf(level) >= PROOF_LEVELS.indexOf(other);
+export const isAtLeast = (level: VerificationLevel, other: VerificationLevel): boolean =>
+  VERIFICATION_LEVELS.indexOf(level) >= VERIFICATION_LEVELS.indexOf(other);
 
 /** Returns true if the level involves a restore. Lower levels only read the backup. */
 export function isRestoredLevel(level: unknown): boolean {
@@ -26,7 +26,7 @@ export type LevelResult = Caveats & {
 export type FailedLevel = LevelResult & { ok: false };
 
 /** `ms` is the time elapsed since the previous level. */
-export type Levels = Partial<Record<ProofLevel, LevelResult & { ms: number }>>;
+export type Levels = Partial<Record<VerificationLevel, LevelResult & { ms: number }>>;
 
 export const levelVerified = (by: string, detail: string): LevelResult => ({ ok: true, by, detail });
 export const levelFailed = (by: string, found: FoundFault): FailedLevel => ({ ...found, ok: false, by });
@@ -36,14 +36,14 @@ export const levelUnverified = (by: string, detail: string): LevelResult => ({ o
 export const isEvidence = ({ ok, warning, loss }: LevelResult): boolean =>
   ok === true || (warning ?? loss) !== undefined;
 
-export function levelsBelow(levels: Levels, limit: ProofLevel): Levels {
-  return Object.fromEntries(PROOF_LEVELS.flatMap((one) => (isAtLeast(one, limit) ? [] : [[one, levels[one]]])));
+export function levelsBelow(levels: Levels, limit: VerificationLevel): Levels {
+  return Object.fromEntries(VERIFICATION_LEVELS.flatMap((one) => (isAtLeast(one, limit) ? [] : [[one, levels[one]]])));
 }
 
 export function findLoss(levels: Levels): string | undefined {
-  return joinCaveats(PROOF_LEVELS.flatMap((one) => levels[one] ?? [])).loss;
+  return joinCaveats(VERIFICATION_LEVELS.flatMap((one) => levels[one] ?? [])).loss;
 }
 
 export function firstFailed(levels: Levels): FailedLevel | undefined {
-  return PROOF_LEVELS.map((one) => levels[one]).find((result) => result?.ok === false);
+  return VERIFICATION_LEVELS.map((one) => levels[one]).find((result) => result?.ok === false);
 }

@@ -11,9 +11,9 @@ const NO_MEMORY = 'This laptop does not have enough memory for the restore. Clos
 export const saysDiskFull = (text: string): boolean =>
   /No space left|dis[kc] quota exceeded|Insufficient free space|Wrote only \d+ of \d+ bytes/iu.test(text);
 
-export class ScratchDiskFull extends InconclusiveError {}
+export class TempDiskFull extends InconclusiveError {}
 
-export const diskFull = (): InconclusiveError => new ScratchDiskFull('no-space', NO_SPACE);
+export const diskFull = (): InconclusiveError => new TempDiskFull('no-space', NO_SPACE);
 
 export const serverEnded = (why: string): InconclusiveError =>
   new InconclusiveError(

@@ -4,7 +4,7 @@
  */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { sizeBytes } from '../../../contract/scalars.ts';
-import type { ProofLevel } from '../../../contract/vocabulary.ts';
+import type { VerificationLevel } from '../../../contract/vocabulary.ts';
 import type { BackupContext, OpenedContent } from './context.ts';
 import type { DeferredRead } from './deferred-read.ts';
 import type { FoundFault } from './fault.ts';
@@ -35,7 +35,7 @@ export interface BackupTiming extends Pick<BackupTime, 'isDay'> {
 }
 
 /** Only valid while `ReadTask.use` is running. */
-export interface OpenCopy extends Pick<OpenedContent, 'dump' | 'counts'> {
+export interface OpenBackupFile extends Pick<OpenedContent, 'dump' | 'counts'> {
   /** The decrypted backup, or null for a repository. Reading more than the start of a stream fetches it again. */
   input: BackupInput | null;
   /** Null if no restore was requested or this laptop cannot perform it. */
@@ -77,7 +77,7 @@ export interface ReadTask {
   /** Identifies a repository from one test to the next, even if this read uses a mirror. Absent for a nested one. */
   address?: string | undefined;
   /** Called at most once. The reader stops its server and removes its files afterwards. */
-  use(copy: OpenCopy): Promise<void>;
+  use(copy: OpenBackupFile): Promise<void>;
 }
 
 export class Reading {
@@ -121,32 +121,32 @@ export class Reading {
   }
 
   /** Reports the current level to the progress display. */
-  begin(level: ProofLevel): void {
+  begin(level: VerificationLevel): void {
     this.#context.tracker?.begin(level);
   }
 
   /** Records a level's result. Returns false if the level failed. */
-  set(level: ProofLevel, result: LevelResult): boolean {
+  set(level: VerificationLevel, result: LevelResult): boolean {
     const now = this.#context.clock.uptime();
     this.levels[level] = { ...withShownDetail(result, this.#context), ms: Math.round(now - this.#since) };
     this.#since = now;
     return result.ok !== false;
   }
 
-  fail(level: ProofLevel, by: string, found: FoundFault): void {
+  fail(level: VerificationLevel, by: string, found: FoundFault): void {
     this.set(level, levelFailed(by, found));
   }
 
   /** Removes this level and all higher ones. */
-  withdraw(from: ProofLevel): void {
+  withdraw(from: VerificationLevel): void {
     this.levels = levelsBelow(this.levels, from);
   }
 
-  wants(level: ProofLevel): boolean {
+  wants(level: VerificationLevel): boolean {
     return isAtLeast(this.#spec.level, level);
   }
 
-  holds(level: ProofLevel): boolean {
+  holds(level: VerificationLevel): boolean {
     return this.levels[level]?.ok === true;
   }
 

@@ -9,7 +9,7 @@ const USE_WSL = 'Run Blackstart in WSL or on Linux for this backup.';
  * Temporary servers only listen on a private Unix socket, which Node cannot connect to on Windows. Returns null on
  * other platforms.
  */
-export function scratchServerLimit(server: string, platform: NodeJS.Platform = process.platform): EngineError | null {
+export function tempServerLimit(server: string, platform: NodeJS.Platform = process.platform): EngineError | null {
   if (platform !== 'win32') return null;
   return new EngineError('not-found', `Temporary ${server} servers are not supported on Windows.`, {
     hint: USE_WSL,

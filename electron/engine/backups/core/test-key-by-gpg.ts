@@ -5,10 +5,10 @@
 import { mkdirSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { KeyProof } from '../../../contract/known-answer.ts';
+import type { KeyTestResult } from '../../../contract/known-answer.ts';
 import { looksLikeSecretKey } from '../../keys/key/gpg-home.ts';
 import { isSealedByRfc9580 } from '../../keys/key/openpgp-packets.ts';
-import { toKeyProof, type SampleVerdict, sampleUndecided, sampleRefused } from '../../keys/verify/judge-plain.ts';
+import { toKeyTestResult, type SampleVerdict, sampleUndecided, sampleRefused } from '../../keys/verify/judge-plain.ts';
 import { gpgDecryptArguments, judgeGpgStatus } from '../../keys/verify/test-openpgp.ts';
 import { readAt, withFile } from '../../base/files/file-access.ts';
 import type { ToolOutcome } from '../../base/tool/tool.ts';
@@ -28,8 +28,8 @@ const CUT_OFF = /problem reading source .*\r?\n.*handle plaintext failed: No suc
  * @param secret a passphrase, or an unprotected private key (armored or binary)
  * @param path the sample file
  */
-export async function proveByGpg(secret: Uint8Array, path: string, host: ProgramHost): Promise<KeyProof> {
-  return { ...toKeyProof([await trySample(secret, path, host)]), sample_sha256: null };
+export async function testKeyByGpg(secret: Uint8Array, path: string, host: ProgramHost): Promise<KeyTestResult> {
+  return { ...toKeyTestResult([await trySample(secret, path, host)]), sample_sha256: null };
 }
 
 async function trySample(secret: Uint8Array, path: string, host: ProgramHost): Promise<SampleVerdict> {

@@ -3,14 +3,14 @@
  * stage.
  */
 import type { RestoreTestProgress } from '../../../contract/restore-test.ts';
-import type { ProofLevel } from '../../../contract/vocabulary.ts';
+import type { VerificationLevel } from '../../../contract/vocabulary.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 
 const EVERY_MS = 100;
 
 export interface ProgressTracker {
   /** Subsequent reports belong to this verification level. */
-  begin: (level: ProofLevel) => void;
+  begin: (level: VerificationLevel) => void;
   report: (doing: string, done?: number, total?: number, unit?: 'bytes' | 'items') => void;
   table(name: string, isDone: boolean, rows?: number): void;
 }
@@ -21,8 +21,8 @@ export function trackProgress(
 ): ProgressTracker {
   const start = clock.uptime();
   const tables = new Map<string, RestoreTestProgress['tables'][number]>();
-  let stage: { doing: string; level: ProofLevel; since: number } = { doing: '', level: 'seen', since: start };
-  let level: ProofLevel = 'seen';
+  let stage: { doing: string; level: VerificationLevel; since: number } = { doing: '', level: 'seen', since: start };
+  let level: VerificationLevel = 'seen';
   let bytes: { done: number; total: number } | null = null;
   let sentAt = -Infinity;
   const send = (): void => {

@@ -11,7 +11,7 @@ import type { RepositoryRestorePoint, RepositoryListing } from './format.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
 import { backupFailed, FaultError, faultEmpty, type FoundFault } from '../core/fault.ts';
 import { isS3Address } from '../sources/s3/s3-address.ts';
-import { levelVerified, PROOF_LEVELS } from '../core/ladder.ts';
+import { levelVerified, VERIFICATION_LEVELS } from '../core/ladder.ts';
 import {
   isStreamedRestore,
   isDataRestore,
@@ -134,7 +134,7 @@ export async function readSnapshots(task: ReadTask, reader: SnapshotReader): Pro
     await readLatest(task, reader, copies);
   } catch (thrown) {
     if (!(thrown instanceof FaultError)) throw thrown;
-    reading.fail(PROOF_LEVELS.find((level) => !reading.holds(level)) ?? 'restored', reader.program, thrown);
+    reading.fail(VERIFICATION_LEVELS.find((level) => !reading.holds(level)) ?? 'restored', reader.program, thrown);
   }
   return null;
 }

@@ -16,7 +16,7 @@ import { listObjectsBelow, mirrorObjects } from './s3/s3-mirror.ts';
 import type { S3Store, StoredObject } from './s3/s3-store.ts';
 import { withS3 } from './s3/with-s3.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
-import { PROOF_LEVELS } from '../core/ladder.ts';
+import { VERIFICATION_LEVELS } from '../core/ladder.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { backupFailed } from '../core/fault.ts';
 import { type BackupSpec, emptyBackupFacts } from '../core/spec.ts';
@@ -67,7 +67,7 @@ async function mirror<T>(
       describeArchived(`The backup at ${spec.at}`, found.archived, { bucket: store.bucket, key: found.key }),
       { ...place, ...emptyBackupFacts(spec), level: 'seen', archive: found.archived.tier },
     );
-  const shallow = PROOF_LEVELS.indexOf(spec.level) <= PROOF_LEVELS.indexOf('listed');
+  const shallow = VERIFICATION_LEVELS.indexOf(spec.level) <= VERIFICATION_LEVELS.indexOf('listed');
   const choose = (key: string): 'fetch' | 'name' => (!shallow || index.test(key) ? 'fetch' : 'name');
   const size = objects.reduce((sum, object) => sum + (choose(object.key) === 'fetch' ? object.size : 0), 0);
   const open = process.getuid?.() === 0;

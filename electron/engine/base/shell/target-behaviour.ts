@@ -1,5 +1,5 @@
 /** The interface that every target type implements. All strings are templates, which are expanded when a run starts. */
-import type { ScratchSpec } from '../../../contract/front-matter.ts';
+import type { SandboxSpec } from '../../../contract/front-matter.ts';
 import type { Target } from '../../../contract/system.ts';
 import type { Assertion } from '../../../contract/assertion.ts';
 import type { PlacedCommand } from './placed-command.ts';
@@ -26,7 +26,7 @@ export interface TargetBehaviour {
    * Returns the temporary replacement for this target in a rehearsal.
    * @param scratch The variable prefix of the sandbox resource, such as `scratch.place_db`.
    */
-  temporary?(scratch: string): { place: Target; spec: ScratchSpec };
+  temporary?(scratch: string): { place: Target; spec: SandboxSpec };
 }
 
 export const MACHINE_ANSWERS = { run: ['echo', 'reached'], verify: [{ stdout: { contains: 'reached' } }] };

@@ -14,7 +14,7 @@ const NAME =
 const SECRET_FILE = 'secret_file:';
 
 /** The `{{scratch.NAME.FIELD}}` fields provided by each kind of sandbox resource. */
-export const SCRATCH_FIELDS = {
+export const SANDBOX_FIELDS = {
   postgres: ['host', 'port', 'user', 'database'],
   mariadb: ['options'],
   directory: ['path'],
@@ -23,7 +23,7 @@ export const SCRATCH_FIELDS = {
 } as const;
 
 /** The context in which a template is used, which determines the allowed content. */
-export type TemplatePlace = 'argv' | 'env' | 'cwd' | 'stdin' | 'path' | 'url' | 'expected' | 'text';
+export type TemplateLocation = 'argv' | 'env' | 'cwd' | 'stdin' | 'path' | 'url' | 'expected' | 'text';
 
 export type TemplatePart = { literal: string } | { name: string; marks?: string };
 /** `offset` is in UTF-16 code units from the start of the text. */
@@ -34,7 +34,7 @@ export interface TemplateFault {
 export type ParsedTemplate = { ok: true; parts: TemplatePart[] } | { ok: false; fault: TemplateFault };
 
 export interface FillOptions {
-  in: TemplatePlace;
+  in: TemplateLocation;
   /** Variables captured from tool output. Their values must not turn an argument into an option. */
   captures?: ReadonlySet<string>;
 }
@@ -157,7 +157,7 @@ export function withoutEmptyAddress(title: string, values: Readonly<Record<strin
   );
 }
 
-const WORDING: Readonly<Record<TemplatePlace, string>> = {
+const WORDING: Readonly<Record<TemplateLocation, string>> = {
   argv: 'an argument',
   env: 'an environment variable',
   cwd: 'a folder',

@@ -11,7 +11,7 @@ import { mariaDbAdvice, mongoDbAdvice, postgresAdvice } from '../../backups/serv
 import { findMySqlFor, requireMariaDb } from '../../databases/mysql/server/find-mariadb.ts';
 import { findMongoDb } from '../../databases/mongodb/server/temp-mongodb.ts';
 import { findImagesForDump, findPostgresForDump } from '../../databases/postgres/server/find-postgres.ts';
-import { scratchServerLimit } from '../../backups/core/system-limits.ts';
+import { tempServerLimit } from '../../backups/core/system-limits.ts';
 import { describeError } from '../../../contract/errors.ts';
 import { SERVER_NAMES, seriesOf, SERVERS } from '../../backups/servers/pinned-builds.ts';
 import type { ProbeContext } from './probe.ts';
@@ -54,7 +54,7 @@ export function listNeededServers(backups: readonly KnownBackup[], laptop: Lapto
 }
 
 function judgeSystem(name: string): Availability | null {
-  const limit = scratchServerLimit(name);
+  const limit = tempServerLimit(name);
   return limit === null ? null : { state: 'unknown', found: describeError(limit) };
 }
 

@@ -1,6 +1,6 @@
 /** Input and result types for probes. A probe examines one thing and is read-only. */
 import type { CheckKind, ProbeOf } from '../../../contract/check.ts';
-import type { EscrowKeyView } from '../../../contract/key-register.ts';
+import type { RecoveryKeyView } from '../../../contract/key-register.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { SystemFile } from '../../../contract/system.ts';
@@ -26,7 +26,7 @@ export interface ProbeContext extends BackupContext {
   /** The latest reading in the journal, or null in a new data folder. */
   lastClock?: LastClockReading | null;
   /** Looks up an escrowed key in the register. Returns null if it is not enrolled. */
-  escrow?: (key: string) => EscrowKeyView | null;
+  escrow?: (key: string) => RecoveryKeyView | null;
   /** Runs a `snapshot` check. The caller provides it, because snapshots belong to a higher layer. */
   snapshot?: ProbeRunner<'snapshot'>;
   /** Returns the differences from production that people have accepted for a system. */

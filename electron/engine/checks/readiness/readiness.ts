@@ -6,10 +6,10 @@ import { isRemoteVariable } from '../../backups/sources/remote/remote-address.ts
 import { availableParallelism } from 'node:os';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import type { CheckBlock, Probe } from '../../../contract/check.ts';
-import type { EscrowKeyView } from '../../../contract/key-register.ts';
+import type { RecoveryKeyView } from '../../../contract/key-register.ts';
 import { EngineError, describeError } from '../../../contract/errors.ts';
 import type { CheckProgress, Evidence, ProbeResult, ReadinessReport } from '../../../contract/readiness.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { EventData, EventValue, Journal, JournalEvent, NewEvent } from '../../audit-log/journal/journal.ts';
 import { withAddedServers } from '../../databases/postgres/server/find-postgres.ts';
@@ -20,7 +20,7 @@ import {
   reduceServiceStatus,
   ALL_SERVICES_UP,
   SERVICE_STATUS_EVENT_TYPE,
-  type OutageStatus,
+  type ServiceStatus,
 } from '../../audit-log/service-status/service-status.ts';
 import { attestationRefusal } from '../../audit-log/people/attestation-refusal.ts';
 import { readPeople } from '../../audit-log/people/people.ts';
@@ -34,7 +34,7 @@ import type { CheckScope, ValuesByName } from './check-scopes.ts';
 import { type CheckPlan, chooseChecks, planChecks, type PlannedCheck } from './plan-checks.ts';
 import { nameInRecord, NOTHING_RECORDED, reduceReadinessEvents, READINESS_EVENTS } from './recorded-checks.ts';
 import { removeLeftoverTemporaryFolders } from '../../base/tool/temporary-folder.ts';
-import { removeLeftoverScratchFolders } from '../../backups/contents/temp-folder.ts';
+import { removeLeftoverServerFolders } from '../../backups/contents/temp-folder.ts';
 import { probeOf } from './probe-of.ts';
 import { runBackupProbe, runProbe } from './run-probe.ts';
 import type { Clock } from '../../base/platform/clock.ts';
@@ -70,7 +70,7 @@ export interface ReadinessDeps {
   /** The keyring and credential store, used for object store keys. */
   keychain?: Keychain;
   /** Looks up an escrowed key in the register. */
-  escrow?: (key: string) => EscrowKeyView | null;
+  escrow?: (key: string) => RecoveryKeyView | null;
   revise?: ReviseResult;
   /** Returns the runbooks of all systems, which may share a backup. */
   runbooks?: () => readonly Runbook[];
@@ -132,7 +132,7 @@ export class ReadinessChecks {
   readonly #deps: ReadinessDeps;
   readonly #running = new Set<string>();
   #recorded = NOTHING_RECORDED;
-  #outage: OutageStatus = ALL_SERVICES_UP;
+  #outage: ServiceStatus = ALL_SERVICES_UP;
   #pins: PinnedTools = new Map();
   #readTo = 0;
 
@@ -204,7 +204,7 @@ export class ReadinessChecks {
     const stop = new AbortController();
     this.#running.add(id);
     removeLeftoverTemporaryFolders(join(this.#deps.dataDir, 'scratch'));
-    removeLeftoverScratchFolders(join(this.#deps.dataDir, 'scratch'));
+    removeLeftoverServerFolders(join(this.#deps.dataDir, 'scratch'));
     const signal = run.signal === undefined ? stop.signal : AbortSignal.any([stop.signal, run.signal]);
     try {
       const lastClock = lastClockReading(this.#deps.journal);
@@ -223,7 +223,7 @@ export class ReadinessChecks {
   /**
    * Records a restore test that covered all of the check's requirements as its result, which avoids a second restore.
    */
-  recordProof(runbook: Runbook, name: string, proof: BackupProof): ReadinessReport {
+  recordProof(runbook: Runbook, name: string, proof: RestoreTest): ReadinessReport {
     const plan = this.plan(runbook);
     for (const check of chooseChecks(plan, [name]))
       this.#append(check, 'check.result', 'engine', {

@@ -1,7 +1,7 @@
 /** A full rehearsal in a sandbox completes the test of a Velero backup, or of a dump that this laptop cannot load. */
 import { z } from 'zod';
 import { factsOf, NOT_LOADED_SUBJECT } from '../../../contract/backup-facts.ts';
-import { RestoredCopy } from '../../../contract/restore-points.ts';
+import { RestoredPoint } from '../../../contract/restore-points.ts';
 import { SNAPSHOT_CHECK_PREFIX } from '../../../contract/prerequisites.ts';
 import { NEEDS_VELERO } from '../../../contract/velero.ts';
 import type { CheckResult, Evidence } from '../../../contract/readiness.ts';
@@ -13,7 +13,7 @@ export const SANDBOX_RESTORED = 'sandbox.restored';
 export const SandboxRestore = z.object({
   system: z.string(),
   snapshot: z.string().nullable(),
-  copies: z.array(RestoredCopy.pick({ copy: true, source: true, sha256: true, made_at: true })),
+  copies: z.array(RestoredPoint.pick({ copy: true, source: true, sha256: true, made_at: true })),
   /** One Velero backup has many claims, and a rehearsal only reads those that it restores. */
   velero_claims: z.array(z.string()).default([]),
   /** The secrets were tested against the restored data, without any doubt. */

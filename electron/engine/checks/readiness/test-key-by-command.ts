@@ -7,8 +7,8 @@
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { KeyProof } from '../../../contract/known-answer.ts';
-import { sampleUndecided, toKeyProof } from '../../keys/verify/judge-plain.ts';
+import type { KeyTestResult } from '../../../contract/known-answer.ts';
+import { sampleUndecided, toKeyTestResult } from '../../keys/verify/judge-plain.ts';
 import {
   type CommandAnswer,
   judgeCommand,
@@ -22,18 +22,18 @@ import { createPrivateTemporaryFolder, removeAfter } from '../../base/tool/tempo
 import type { ToolOutcome } from '../../base/tool/tool.ts';
 
 /** @param samples Encrypted values, one per line. The command finds them in the file `samples` in its working folder. */
-export async function proveByCommand(
+export async function testKeyByCommand(
   answer: CommandAnswer,
   secret: Uint8Array,
   host: ProgramHost,
   samples?: string,
-): Promise<KeyProof> {
+): Promise<KeyTestResult> {
   const verdict = await judgeCommand(answer, secret, async (tried) => {
     const outcome = await tryCommand(answer, tried, host, samples);
     if (outcome.how === 'not-started') return sampleUndecided(outcome.reason ?? 'the command failed to start');
     return outcome.ok ? null : judgeFailedCommand(outcome.stages[0]?.exitCode ?? null, outcome.stderr.text);
   });
-  return { ...toKeyProof([verdict]), sample_sha256: null };
+  return { ...toKeyTestResult([verdict]), sample_sha256: null };
 }
 
 async function tryCommand(

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { namesInFolder } from '../../base/files/file-access.ts';
-import { removeLeftoverScratchFolders } from '../../backups/contents/temp-folder.ts';
+import { removeLeftoverServerFolders } from '../../backups/contents/temp-folder.ts';
 import { removeLeftoverHosts } from '../../base/tool/subordinate-ids.ts';
 import { removeLeftoverTemporaryFolders } from '../../base/tool/temporary-folder.ts';
 
@@ -8,7 +8,7 @@ import { removeLeftoverTemporaryFolders } from '../../base/tool/temporary-folder
 export function removeLeftoverData(dataDir: string): void {
   const scratchDir = join(dataDir, 'scratch');
   if (namesInFolder(scratchDir).length === 0) return;
-  removeLeftoverScratchFolders(scratchDir);
+  removeLeftoverServerFolders(scratchDir);
   removeLeftoverTemporaryFolders(scratchDir);
   removeLeftoverHosts(scratchDir);
 }

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
 import {
-  BackupProof,
+  RestoreTest,
   type BackupSource,
   type DatedRestorePoint,
   type RecognisedBackup,
@@ -10,12 +10,12 @@ import {
 import { toSentence } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import { type BackupAccess, type RestoreTestDeps, withProofContext } from './test-context.ts';
+import { type BackupAccess, type RestoreTestDeps, withTestContext } from './test-context.ts';
 import { removeLeftoverData } from './leftover-data.ts';
 import type { AmendedRestoreTest, VerifiedSystem } from './verified-system.ts';
 import { findRestoreTest, RESTORE_TEST_ENDED, RESTORE_TEST_STARTED, readRestoreTests } from './read-restore-tests.ts';
 import { recogniseBackup } from '../../detection/recognise/recognise.ts';
-import { type RestoreTestRequest, restoreCopy } from './test-restore-point.ts';
+import { type RestoreTestRequest, testRestorePoint } from './test-restore-point.ts';
 import { CountsStore, withAccepted } from '../../comparison/previous/kept-counts.ts';
 import { recordKeyUse } from '../../restore/key-trial/record-key-use.ts';
 import { BACKUP_SECRET } from '../../backups/core/spec.ts';
@@ -41,17 +41,17 @@ export class BackupRestoreTests {
    * denied.
    */
   recognise(source: BackupSource, access: BackupAccess = {}): Promise<RecognisedBackup> {
-    return withProofContext(this.#deps, source, access, (context) => recogniseBackup(source, context));
+    return withTestContext(this.#deps, source, access, (context) => recogniseBackup(source, context));
   }
 
   /**
    * A failed backup is returned as a result, and so is a cancelled test (`unknown`).
    * @throws EngineError if the requested restore point does not exist.
    */
-  async prove(request: RestoreTestRequest): Promise<BackupProof> {
+  async prove(request: RestoreTestRequest): Promise<RestoreTest> {
     const copy = chooseRestorePoint(request);
     removeLeftoverData(this.#deps.dataDir);
-    return withProofContext(this.#deps, request.backup.source, request, (context) =>
+    return withTestContext(this.#deps, request.backup.source, request, (context) =>
       this.#record(request, copy, context),
     );
   }
@@ -96,16 +96,16 @@ export class BackupRestoreTests {
     access: BackupAccess,
     work: (context: BackupContext, env: RestoreTestDeps['env']) => Promise<T>,
   ): Promise<T> {
-    return withProofContext(this.#deps, source, access, (context) => work(context, this.#deps.env));
+    return withTestContext(this.#deps, source, access, (context) => work(context, this.#deps.env));
   }
 
   /** Sorted oldest first. */
-  list(): BackupProof[] {
+  list(): RestoreTest[] {
     return readRestoreTests(this.#deps.journal);
   }
 
   /** @param id A full id, an id prefix or "last". */
-  get(id: string): BackupProof {
+  get(id: string): RestoreTest {
     return findRestoreTest(this.list(), id);
   }
 
@@ -136,7 +136,7 @@ export class BackupRestoreTests {
     );
   }
 
-  async #record(request: RestoreTestRequest, copy: DatedRestorePoint, context: BackupContext): Promise<BackupProof> {
+  async #record(request: RestoreTestRequest, copy: DatedRestorePoint, context: BackupContext): Promise<RestoreTest> {
     const { journal, clock } = this.#deps;
     const { backup, by, runbook = null } = request;
     const choice = request.choice ?? {
@@ -157,9 +157,9 @@ export class BackupRestoreTests {
         choice: { ...how, ...(words === undefined ? {} : { words }), ...(draw === undefined ? {} : { draw }) },
       },
     });
-    const { database, ...result } = await restoreCopy(request, copy, context);
+    const { database, ...result } = await testRestorePoint(request, copy, context);
     const { level, made_at: madeAt, size } = result.evidence;
-    const proof = BackupProof.parse({
+    const proof = RestoreTest.parse({
       ...result,
       id: about.id,
       evidence: { ...result.evidence, ...keepListedTime(backup.copies, copy, madeAt) },
@@ -188,7 +188,7 @@ export class BackupRestoreTests {
     return proof;
   }
 
-  #recordResult(proof: BackupProof): void {
+  #recordResult(proof: RestoreTest): void {
     const { journal } = this.#deps;
     const about = { id: proof.id, name: proof.backup.name, copy: proof.copy.name };
     const blob = journal.blobs.put(Buffer.from(JSON.stringify(proof), 'utf8'));

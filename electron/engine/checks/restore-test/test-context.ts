@@ -56,7 +56,7 @@ export function keyOfBackup({ front }: Runbook, { cipher }: ProbeOf<'backup'>): 
   return { keySecret: cipher?.secret, declaredSecrets: front.secrets };
 }
 
-export async function withProofContext<T>(
+export async function withTestContext<T>(
   deps: Omit<RestoreTestDeps, 'journal'> & Partial<RestoreTestDeps>,
   source: BackupSource,
   access: BackupAccess,

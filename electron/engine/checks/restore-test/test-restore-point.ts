@@ -1,7 +1,7 @@
 /** Runs a restore test on one restore point of a recognised backup. */
 import { factsOf } from '../../../contract/backup-facts.ts';
 import type {
-  BackupProof,
+  RestoreTest,
   RestorePointChoice,
   DatedRestorePoint,
   RestoreTestProgress,
@@ -43,10 +43,10 @@ export interface RestoreTestRequest
   productionImages?: BackupContext['productionImages'];
 }
 
-type RestoreResult = Omit<BackupResult, 'amount' | 'parts' | 'hasRows'> & Pick<BackupProof, 'tree' | 'comparison'>;
+type RestoreResult = Omit<BackupResult, 'amount' | 'parts' | 'hasRows'> & Pick<RestoreTest, 'tree' | 'comparison'>;
 
 /** Never throws. An inconclusive result is `unknown`. */
-export async function restoreCopy(
+export async function testRestorePoint(
   request: RestoreTestRequest,
   copy: DatedRestorePoint,
   given: BackupContext,

@@ -1,23 +1,23 @@
 /** Treats the backups tested by one command as one system. Cross-backup checks can only run after the last test. */
 import type { RestoreTestNode } from '../../../contract/restore-test-tree.ts';
 import { isVerified } from '../../../contract/nightly.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import { Inventory } from '../../restore/consistency/inventory.ts';
 import { type JudgingContext, judgeTogether, withProblems } from '../../restore/consistency/judge-together.ts';
 import { hasSystemDumpName } from '../../backups/contents/system-dumps.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
 
 export interface AmendedRestoreTest {
-  proof: BackupProof;
+  proof: RestoreTest;
   /** The nodes that were added to the result tree. */
   nodes: RestoreTestNode[];
 }
 
 export class VerifiedSystem {
-  readonly #members: { inventory: Inventory; proof: BackupProof | null }[] = [];
+  readonly #members: { inventory: Inventory; proof: RestoreTest | null }[] = [];
 
   /** Returns true if a backup from the same type of server was restored with at least one row. */
-  hasDataLike({ engine }: Pick<BackupProof['backup'], 'engine'>): boolean {
+  hasDataLike({ engine }: Pick<RestoreTest['backup'], 'engine'>): boolean {
     const contentOf = (one: typeof engine) => (one === null ? null : FORMATS[one].content);
     return this.#members.some(
       ({ proof }) =>
@@ -30,7 +30,7 @@ export class VerifiedSystem {
   }
 
   /** @param proof Null if the restore test could not start. */
-  add(proof: BackupProof | null, inventory = new Inventory()): void {
+  add(proof: RestoreTest | null, inventory = new Inventory()): void {
     inventory.limitBeside(this.#members.map((one) => one.inventory));
     const isOpened = proof !== null && (isVerified(proof.outcome) || inventory.fileLists.length > 0);
     inventory.hasUnlistedFiles ||= !isOpened;

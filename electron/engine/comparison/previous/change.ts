@@ -1,8 +1,8 @@
 /** A change between two backups, and the threshold above which a loss is reported. */
 import { posix } from 'node:path';
-import type { ComparedCount, CopyChange } from '../../../contract/comparison.ts';
+import type { ComparedCount, BackupChange } from '../../../contract/comparison.ts';
 
-export interface FoundChange extends Omit<CopyChange, 'path'> {
+export interface FoundChange extends Omit<BackupChange, 'path'> {
   /** The file, folder or nested part that has changed, unless the change is about all of them. */
   file?: string;
   count?: Omit<ComparedCount, 'is_warning'>;
@@ -12,7 +12,7 @@ export interface FoundChange extends Omit<CopyChange, 'path'> {
   cause?: 'deletion' | 'update' | undefined;
 }
 
-export type LocatedChange = FoundChange & Pick<CopyChange, 'path'>;
+export type LocatedChange = FoundChange & Pick<BackupChange, 'path'>;
 
 /** Returns "." for the backup itself. */
 export const pathOfChange = ({ path, file = '' }: LocatedChange): string => posix.join(...path, file);

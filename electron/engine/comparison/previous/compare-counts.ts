@@ -1,12 +1,12 @@
 /** Compares two backups part by part. */
-import type { ComparedCount, Comparison, CopyChange, LeftOutTable } from '../../../contract/comparison.ts';
+import type { ComparedCount, Comparison, BackupChange, LeftOutTable } from '../../../contract/comparison.ts';
 import { capitalize, countOf } from '../../../contract/wording.ts';
 import { untaggedPattern } from '../../backups/names/series.ts';
 import type { FoundChange, LocatedChange } from './change.ts';
 import { findChangesOfFiles, renamerOf } from './changes-of-files.ts';
 import { findChangesOfTables, listLeftOutTables, totalRows } from './changes-of-tables.ts';
 import { isInTransientFolder, isTransientTable } from '../../backups/names/transient-data.ts';
-import type { CountedCopy, Counts } from './counts.ts';
+import type { CountedBackup, Counts } from './counts.ts';
 import { findSignsInFirstBackup, findSignsSince } from './ransomware-signs.ts';
 import { compareRows, type DatabasePair, NO_PAST } from './rows/compare-rows.ts';
 
@@ -27,15 +27,15 @@ export type SelectChanges = (changes: readonly LocatedChange[]) => readonly Loca
 
 const EVERY_CHANGE: SelectChanges = (changes) => changes;
 
-function compareCounts(before: CountedCopy, now: CountedCopy): Found {
+function compareCounts(before: CountedBackup, now: CountedBackup): Found {
   const found: Found = { changes: [], totals: [], leftOut: [], databases: [] };
   compareParts(inShapeOf(now.counts, before.counts), inShapeOf(before.counts, now.counts), [], found);
   return found;
 }
 
-export function compareCopies(
-  before: CountedCopy,
-  now: CountedCopy,
+export function compareBackupCounts(
+  before: CountedBackup,
+  now: CountedBackup,
   past = NO_PAST,
   select = EVERY_CHANGE,
 ): Differences {
@@ -56,8 +56,8 @@ export function compareCopies(
 }
 
 /** Checks a backup that has no reference backup. Returns null unless it is suspicious on its own. */
-export function examineFirstCopy({ counts }: CountedCopy, select = EVERY_CHANGE): Differences | null {
-  const examine = ({ files, parts }: Counts, path: string[]): CopyChange[] => [
+export function examineFirstBackup({ counts }: CountedBackup, select = EVERY_CHANGE): Differences | null {
+  const examine = ({ files, parts }: Counts, path: string[]): BackupChange[] => [
     ...(files === undefined ? [] : findSignsInFirstBackup(files)).map(({ kind, text }) => ({ kind, path, text })),
     ...parts.flatMap((part) => examine(part, [...path, part.name])),
   ];
@@ -65,7 +65,7 @@ export function examineFirstCopy({ counts }: CountedCopy, select = EVERY_CHANGE)
   return changes.length === 0 ? null : { before: null, changes, counts: [] };
 }
 
-function signsFirst<Change extends CopyChange>(changes: readonly Change[]): Change[] {
+function signsFirst<Change extends BackupChange>(changes: readonly Change[]): Change[] {
   const rank = ({ kind }: Change): number => Number(kind !== 'ransomware');
   return changes.toSorted((a, b) => rank(a) - rank(b)).slice(0, MAX_CHANGES);
 }

@@ -3,15 +3,15 @@ import { hash } from 'node:crypto';
 import {
   CHANGES_SHOWN,
   type Comparison,
-  type CopyChange,
+  type BackupChange,
   describeChange,
   hasRansomware,
 } from '../../../contract/comparison.ts';
 import type { RestoreTestNode } from '../../../contract/restore-test-tree.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { compareCopies, examineFirstCopy, type SelectChanges } from './compare-counts.ts';
-import type { CountedCopy } from './counts.ts';
+import { compareBackupCounts, examineFirstBackup, type SelectChanges } from './compare-counts.ts';
+import type { CountedBackup } from './counts.ts';
 import { isTrusted, type CountsStore, type Judgement, type KeptCopy } from './kept-counts.ts';
 import type { SeriesPast } from './rows/compare-rows.ts';
 import { EVERY_PATH, type PathFilter } from '../../backups/core/restore-scope.ts';
@@ -28,7 +28,7 @@ export interface ComparisonOptions {
    * The reference backup. Defaults to the last earlier backup without suspicious changes. With any other value, only signs of
    * ransomware are stored.
    */
-  against?: CountedCopy | 'nothing' | undefined;
+  against?: CountedBackup | 'nothing' | undefined;
   /** False if the restore test failed, so that the counts may be too low. */
   isComplete: boolean;
   /** Outside these paths, only signs of ransomware are reported. */
@@ -43,7 +43,7 @@ export interface ComparisonOptions {
 export function lacksReference(
   kept: CountsStore,
   backup: string,
-  copy: CountedCopy,
+  copy: CountedBackup,
   { stamp, rebuiltMs = -Infinity }: ComparisonOptions,
 ): boolean {
   const id = kept.idOf(backup, copy, stamp);
@@ -52,9 +52,9 @@ export function lacksReference(
 }
 
 /** Stores a backup that was only read to be a reference. Returns false if it is suspicious itself. */
-export function keepAsReference(kept: CountsStore, backup: string, copy: CountedCopy, stamp: unknown): boolean {
+export function keepAsReference(kept: CountsStore, backup: string, copy: CountedBackup, stamp: unknown): boolean {
   const id = kept.idOf(backup, copy, stamp);
-  if (examineFirstCopy(copy) !== null || kept.copiesOf(backup).some((one) => one.id === id)) return false;
+  if (examineFirstBackup(copy) !== null || kept.copiesOf(backup).some((one) => one.id === id)) return false;
   attempt(() => kept.keep(backup, { ...copy, id, standing: 'ordinary' }));
   return true;
 }
@@ -63,7 +63,7 @@ export function keepAsReference(kept: CountsStore, backup: string, copy: Counted
 export function compareWithReference(
   kept: CountsStore,
   backup: string,
-  copy: CountedCopy,
+  copy: CountedBackup,
   options: ComparisonOptions,
 ): Comparison | null {
   const { stamp, against, isComplete, isInScope = EVERY_PATH, system, rebuiltMs = -Infinity } = options;
@@ -85,9 +85,9 @@ export function compareWithReference(
   const past = pastOf(earlier, load, isComplete);
   const usual =
     before === undefined
-      ? examineFirstCopy(copy, select)
-      : compareCopies(load(before), copy, past, select ?? selectWithoutBaseline(isInScope, stored));
-  const requested = typeof against === 'object' ? compareCopies(against, copy, past) : null;
+      ? examineFirstBackup(copy, select)
+      : compareBackupCounts(load(before), copy, past, select ?? selectWithoutBaseline(isInScope, stored));
+  const requested = typeof against === 'object' ? compareBackupCounts(against, copy, past) : null;
   // A backup with signs of ransomware must never pass as verified, regardless of how it was selected.
   const compared = against === undefined ? usual : [requested, usual].find((one) => one !== null && hasRansomware(one));
   if (compared === undefined) return requested && { ...requested, id: null, is_accepted: false };
@@ -101,7 +101,7 @@ export function compareWithReference(
 function updateStandings(
   copyId: string,
   stored: KeptCopy | undefined,
-  changes: CopyChange[],
+  changes: BackupChange[],
   { system, isInScope = EVERY_PATH }: ComparisonOptions,
   rules: ProductionRules | undefined,
 ) {
@@ -156,7 +156,7 @@ function pastOf(earlier: readonly KeptCopy[], load: (copy: KeptCopy) => KeptCopy
 }
 
 /** Describes the first few changes in full sentences. */
-export function describeChanges(changes: readonly CopyChange[]): string {
+export function describeChanges(changes: readonly BackupChange[]): string {
   const shown = changes.slice(0, CHANGES_SHOWN).map(describeChange);
   const more = changes.length - shown.length;
   return [
@@ -168,7 +168,7 @@ export function describeChanges(changes: readonly CopyChange[]): string {
 /** Attaches each change to the part it affects and propagates the status to all parent parts. */
 export function markChangedParts(
   parts: readonly RestoreTestNode[],
-  changes: readonly CopyChange[],
+  changes: readonly BackupChange[],
   depth = 0,
 ): RestoreTestNode[] {
   return parts.map((node) => {

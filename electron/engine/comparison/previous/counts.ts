@@ -81,5 +81,5 @@ export function withoutDigests(counts: Counts): Counts {
   return { ...counts, parts, database };
 }
 
-export const CountedCopy = z.object({ name: z.string(), madeMs: z.number(), size: z.number(), counts: Counts });
-export type CountedCopy = z.infer<typeof CountedCopy>;
+export const CountedBackup = z.object({ name: z.string(), madeMs: z.number(), size: z.number(), counts: Counts });
+export type CountedBackup = z.infer<typeof CountedBackup>;

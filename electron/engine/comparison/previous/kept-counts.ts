@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { isFile, namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
-import { CountedCopy, Counts, hasDigests, withoutDigests } from './counts.ts';
+import { CountedBackup, Counts, hasDigests, withoutDigests } from './counts.ts';
 import { Amount } from './losses.ts';
 
 /** The system page charts row counts for the last 30 nights. */
@@ -36,7 +36,7 @@ const Judgement = Standing.extend({
 });
 export type Judgement = z.infer<typeof Judgement>;
 
-const KeptCopy = CountedCopy.extend({ ...Standing.shape, judgements: z.array(Judgement).optional() });
+const KeptCopy = CountedBackup.extend({ ...Standing.shape, judgements: z.array(Judgement).optional() });
 export type KeptCopy = z.infer<typeof KeptCopy>;
 
 const KeptBackup = z.object({ backup: z.string(), copies: z.array(KeptCopy) });
@@ -83,7 +83,7 @@ export class CountsStore {
    * Returns an ID that is stable across tests of the same backup.
    * @param stamp distinguishes files that reuse the same name every night
    */
-  idOf(backup: string, { name, counts }: CountedCopy, stamp: unknown): string {
+  idOf(backup: string, { name, counts }: CountedBackup, stamp: unknown): string {
     return createHmac('sha256', this.key())
       .update(JSON.stringify([backup, name, stamp, withoutDigests(counts)]))
       .digest('hex')

@@ -1,6 +1,6 @@
 /** Looks up the row count of a tested backup in the stored counts. Pure. */
 import { totalRows } from './changes-of-tables.ts';
-import type { CountedCopy, Counts, DatabaseCounts } from './counts.ts';
+import type { CountedBackup, Counts, DatabaseCounts } from './counts.ts';
 import { nameOfCopy } from './identify-backup.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
@@ -10,8 +10,8 @@ const databasesIn = ({ database, parts }: Counts): DatabaseCounts[] => [
 ];
 
 /** Returns null if the backup has no database or cannot be identified in the stored counts. */
-export function findRowsOfCopy(
-  kept: readonly CountedCopy[],
+export function findRowsOfBackup(
+  kept: readonly CountedBackup[],
   evidence: BackupFacts,
 ): { count: number; item: string } | null {
   const { made_at: madeAt, size = 0 } = evidence;

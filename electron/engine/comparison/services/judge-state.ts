@@ -131,7 +131,7 @@ export const awaitsHealthCheck = ({ production, found }: ServicePair): boolean =
   found.health === 'starting' && production.health === 'healthy';
 
 /** Returns how much longer the service must run before it counts as staying up. */
-export function secondsToProve(pair: ServicePair): number {
+export function secondsToConfirm(pair: ServicePair): number {
   const { restarts, uptime_seconds: uptime } = pair.found;
   if (uptime === null) return 0;
   const required = hasEvidence(pair) && restarts === 0 ? UPTIME_SECONDS.withEvidence : UPTIME_SECONDS.withoutEvidence;

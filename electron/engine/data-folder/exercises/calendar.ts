@@ -3,7 +3,7 @@ import { capitalize, DAY_MS } from '../../../contract/wording.ts';
 import {
   type CalendarEntry,
   type ExerciseCalendar,
-  type DrillResult,
+  type ExerciseEntry,
   type TriggeredExercise,
   type ScheduledExercise,
   sortByDueDate,
@@ -84,7 +84,7 @@ function eventExercises(runbook: Runbook, runs: readonly RunSummary[]): Triggere
   );
 }
 
-function results(runbook: Runbook, runs: readonly RunSummary[]): DrillResult[] {
+function results(runbook: Runbook, runs: readonly RunSummary[]): ExerciseEntry[] {
   const { id, title: runbook_title } = runbook.front;
   const held = runs.flatMap((run) =>
     run.runbook.id === id && run.tabletop === undefined && run.state === 'succeeded' && run.finished_at !== null
@@ -98,7 +98,7 @@ function results(runbook: Runbook, runs: readonly RunSummary[]): DrillResult[] {
   }));
 }
 
-type Measured = Omit<DrillResult, 'runbook' | 'runbook_title'>;
+type Measured = Omit<ExerciseEntry, 'runbook' | 'runbook_title'>;
 
 function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
   const isEmulated = isEmulatedRun(runbook, run);
@@ -136,7 +136,7 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
 }
 
 /** Also handles scenarios, which have no runbook. The length of a discussion is not reported as recovery time. */
-function ofTabletop({ id, runbook, title, mode, state, finished_at, rto, rpo, tabletop }: RunSummary): DrillResult[] {
+function ofTabletop({ id, runbook, title, mode, state, finished_at, rto, rpo, tabletop }: RunSummary): ExerciseEntry[] {
   if (tabletop === undefined || state !== 'succeeded' || finished_at === null) return [];
   const passed = isPassed(tabletop.outcome);
   return [
@@ -180,8 +180,8 @@ function ofHistory(row: History, { front }: Runbook): Measured {
 }
 
 function against(
-  figures: Pick<DrillResult, 'rto_s' | 'rto_target_s' | 'rpo_s' | 'rpo_target_s'>,
-): DrillResult['status'] {
+  figures: Pick<ExerciseEntry, 'rto_s' | 'rto_target_s' | 'rpo_s' | 'rpo_target_s'>,
+): ExerciseEntry['status'] {
   const pairs = [
     [figures.rto_s, figures.rto_target_s],
     [figures.rpo_s, figures.rpo_target_s],

@@ -1,8 +1,8 @@
 /** Turns the due verifications of the escrowed keys into calendar entries. No side effects. */
 import type { ScheduledCeremony } from '../../../contract/exercises.ts';
-import { type EscrowKeyView, type EscrowView, judgeVerification } from '../../../contract/key-register.ts';
+import { type RecoveryKeyView, type KeysView, judgeVerification } from '../../../contract/key-register.ts';
 
-export type KeySchedule = Pick<EscrowView, 'keys' | 'history'>;
+export type KeySchedule = Pick<KeysView, 'keys' | 'history'>;
 
 /** Lists one ceremony for each key version and day, most overdue first. */
 export function listDueCeremonies({ keys, history }: KeySchedule): ScheduledCeremony[] {
@@ -10,7 +10,7 @@ export function listDueCeremonies({ keys, history }: KeySchedule): ScheduledCere
 }
 
 function ceremoniesOf(
-  { key, title, versions, due }: EscrowKeyView,
+  { key, title, versions, due }: RecoveryKeyView,
   history: KeySchedule['history'],
 ): ScheduledCeremony[] {
   const passed = history.filter(

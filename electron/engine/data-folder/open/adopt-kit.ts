@@ -20,7 +20,7 @@ import { listSnapshotFiles } from '../../snapshots/store/git-bundles.ts';
 import { incomingFolder, systemFolder } from '../../snapshots/store/paths.ts';
 import { writeImageIndex } from '../../snapshots/store/retention.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
-import { ESCROW_EVENT_TYPES } from '../../keys/register/events.ts';
+import { KEY_EVENT_TYPES } from '../../keys/register/events.ts';
 
 /**
  * Does the slow and the fallible part before the kit is activated. Layers that no snapshot uses are removed later.
@@ -56,7 +56,7 @@ export function adoptKit(journal: Journal, dataDir: string): void {
     return;
   }
   for (const publicKey of copy.public_keys) journal.blobs.put(Buffer.from(publicKey, 'base64'));
-  const { events, ids } = planRegisterCopy([...journal.events({ types: ESCROW_EVENT_TYPES })], copy);
+  const { events, ids } = planRegisterCopy([...journal.events({ types: KEY_EVENT_TYPES })], copy);
   const key = contents.opened_by;
   const data: KitAdopted = { name, opened_by: key && { ...key, key: ids.get(key.key) ?? key.key } };
   journal.appendAll([...events, { type: KIT_ADOPTED, run: null, actor: 'engine', data }]);

@@ -1,6 +1,6 @@
 /** Operations on the whole audit log: verification, checkpoint comparison, witnessing, export and replication. */
 import { resolve } from 'node:path';
-import type { CosignedCheckpoint, RecordMatch, RecordVerification } from '../../../contract/audit-log.ts';
+import type { CosignedCheckpoint, AuditLogMatch, AuditLogVerification } from '../../../contract/audit-log.ts';
 import type { Replication, ReplicationRequest } from '../../../contract/replication.ts';
 import { cosignCheckpoint, recordWitnessedCheckpoint } from '../../audit-log/witnesses/cosign.ts';
 import { exportBundle } from '../../audit-log/journal/export-bundle.ts';
@@ -12,24 +12,24 @@ import { readReplications } from '../../reports/replicate/replications.ts';
 import { signPaper } from '../../reports/signed-pages/paper.ts';
 import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
 import type { Credentials } from '../../audit-log/credentials/credentials.ts';
-import { matchRecordInChild, verifyRecordInChild } from '../../audit-log/verify/verify-in-child.ts';
+import { matchAuditLogInChild, verifyAuditLogInChild } from '../../audit-log/verify/verify-in-child.ts';
 import { withIndexChecked } from './check-index.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import { exportReportFile, type ReportReader } from './read-reports.ts';
 import { readTrustedKeys } from './trusted-keys.ts';
 
-export interface RecordReader {
-  verify(anchors: readonly string[]): Promise<RecordVerification>;
+export interface AuditLogReader {
+  verify(anchors: readonly string[]): Promise<AuditLogVerification>;
   /**
    * Compares an external checkpoint, given as words or as a signed note, with this audit log.
    * @throws EngineError `refused` if the text is in neither format.
    */
-  match(text: string): Promise<RecordMatch>;
+  match(text: string): Promise<AuditLogMatch>;
   /** Lists the replications of this audit log, latest first. */
   replications(): Replication[];
 }
 
-export interface RecordKeeper extends RecordReader {
+export interface AuditLogKeeper extends AuditLogReader {
   /** Writes a run's evidence bundle. */
   exportRun(run: string, file: string): Promise<{ path: string; sha256: string }>;
   /** Cosigns a checkpoint of another audit log with the device key or a registered person's key. */
@@ -38,25 +38,29 @@ export interface RecordKeeper extends RecordReader {
     options: { trust?: readonly string[]; person?: { id: string; passphrase: string } | undefined },
   ): Promise<CosignedCheckpoint>;
   /** Stores a checkpoint of this audit log that a known witness has signed. */
-  keepWitnessed(note: string): Promise<RecordMatch>;
+  keepWitnessed(note: string): Promise<AuditLogMatch>;
   /** Replicates the audit log to a bucket with Object Lock. Throws the same errors as the `replicate` function. */
   replicate(request: ReplicationRequest, watch?: ReplicateOptions): Promise<Replication>;
 }
 
-export function createRecordReader({ dataDir, nodePath }: DataFolderOptions, reader: JournalReader): RecordReader {
+export function createAuditLogReader({ dataDir, nodePath }: DataFolderOptions, reader: JournalReader): AuditLogReader {
   return {
     verify: async (anchors) =>
-      withIndexChecked(await verifyRecordInChild(dataDir, { anchors: [...anchors] }, nodePath), dataDir, () => reader),
+      withIndexChecked(
+        await verifyAuditLogInChild(dataDir, { anchors: [...anchors] }, nodePath),
+        dataDir,
+        () => reader,
+      ),
     match: async (text) => {
       const people = [...readPeople(reader).values()].map(({ vkey }) => parseVerifier(vkey));
       const cosigners = people.map(({ name, publicKey }) => cosignerVkey(name, Buffer.from(publicKey, 'hex')));
-      return matchRecordInChild(dataDir, text, cosigners, nodePath);
+      return matchAuditLogInChild(dataDir, text, cosigners, nodePath);
     },
     replications: () => readReplications(reader),
   };
 }
 
-interface RecordSources {
+interface AuditLogSources {
   journal: Journal;
   people: People;
   runs: RunManager;
@@ -64,12 +68,12 @@ interface RecordSources {
   credentials: Credentials;
 }
 
-export function createRecordKeeper(
+export function createAuditLogKeeper(
   options: DataFolderOptions,
-  { journal, people, runs, reports, credentials }: RecordSources,
-): RecordKeeper {
+  { journal, people, runs, reports, credentials }: AuditLogSources,
+): AuditLogKeeper {
   const { dataDir, clock, env } = options;
-  const reader = createRecordReader(options, journal);
+  const reader = createAuditLogReader(options, journal);
   return {
     ...reader,
     exportRun: async (run, file) => {

@@ -1,7 +1,7 @@
 /** The verifier ignores the index, but all other code reads the audit log through it, so it needs its own check. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RecordVerification } from '../../../contract/audit-log.ts';
+import type { AuditLogVerification } from '../../../contract/audit-log.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 
 const FALSE_INDEX = {
@@ -13,10 +13,10 @@ const FALSE_INDEX = {
 
 /** @param openJournal Only called if the audit log is intact and has an index. */
 export function withIndexChecked(
-  found: RecordVerification,
+  found: AuditLogVerification,
   dataDir: string,
   openJournal: () => JournalReader,
-): RecordVerification {
+): AuditLogVerification {
   const isFalse = found.ok && existsSync(join(dataDir, 'index')) && openJournal().index?.hasFalseFile() === true;
   return isFalse ? { ...found, ok: false, problems: [FALSE_INDEX] } : found;
 }

@@ -1,10 +1,10 @@
 /** Views and takes over runs that were imported from other laptops as evidence bundles. */
-import type { ImportedRun, RecordVerification } from '../../../contract/audit-log.ts';
+import type { ImportedRun, AuditLogVerification } from '../../../contract/audit-log.ts';
 import type { RunView } from '../../../contract/run.ts';
 import {
   openImportedRun,
   importBundle,
-  openImportedRecord,
+  openImportedAuditLog,
   listImportedRuns,
   type ImportContext,
   type ImportedRunEntry,
@@ -21,7 +21,7 @@ export interface ImportedRuns {
   /** Verifies each bundle on every call. */
   list(): Promise<ImportedRunEntry[]>;
   view(run: string): Promise<RunView>;
-  verification(run: string): Promise<RecordVerification>;
+  verification(run: string): Promise<AuditLogVerification>;
   /** Returns the reports in the run's bundle. */
   reports(run: string): Promise<Pick<ReportReader, 'ofRun' | 'draftOfRun' | 'fileOfRun'>>;
 }
@@ -45,7 +45,7 @@ export function readImportedRuns(record: ReportRecord): ImportedRuns {
     view: async (run) => (await openImportedRun(reader, place, run)).view,
     verification: async (run) => (await openImportedRun(reader, place, run)).opened.verification,
     reports: async (run) => {
-      const opened = await openImportedRecord(reader, place, run);
+      const opened = await openImportedAuditLog(reader, place, run);
       return createReportReader(opened.record, () => opened.view);
     },
   };

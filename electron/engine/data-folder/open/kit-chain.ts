@@ -15,7 +15,7 @@ import { kitRoot } from '../../base/files/kit-folder.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
-import type { BackupPlace, CopyPosition, KeyToTry, TriedKey } from '../../keys/register/backup-access.ts';
+import type { StoredLocation, CopyPosition, KeyToTry, TriedKey } from '../../keys/register/backup-access.ts';
 import { afterSteps, endOfChain } from '../../keys/register/chain-steps.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { readLastPacked } from '../../runbooks/kit/kit-events.ts';
@@ -145,7 +145,7 @@ function blameStoredPassword(copy: TriedKey['copies'][number]): TriedKey['copies
 
 export async function tryThroughKit(
   folder: AccessSources,
-  place: BackupPlace,
+  place: StoredLocation,
   positions: readonly CopyPosition[],
   { secret: key }: KeyToTry,
 ): Promise<TriedKey> {

@@ -3,9 +3,9 @@ import { isAbsolute, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { type NamedBackup, recogniseNamed } from '../../detection/recognise/recognise-named.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import { readOutageStatus } from '../../audit-log/service-status/service-status.ts';
+import { readServiceStatus } from '../../audit-log/service-status/service-status.ts';
 import type { RunToRestore } from '../../recovery/point-selection/restore-point-uses.ts';
-import type { CopyAccess } from '../../recovery/run/manager/run-manager-deps.ts';
+import type { RestorePointAccess } from '../../recovery/run/manager/run-manager-deps.ts';
 import {
   type RestorePointListings,
   type RestorePointOffer,
@@ -31,12 +31,12 @@ const STALLED_SECONDS = 60;
 const SLOW_MS = 8_000;
 const REUSE_FACTOR = 3;
 
-type CopySources = CheckSources & { readonly journal: Journal; readonly proofs: BackupRestoreTests };
+type RestorePointSources = CheckSources & { readonly journal: Journal; readonly proofs: BackupRestoreTests };
 
 interface ListingOptions {
   /** The secrets that the user provided. */
-  held?: CopyAccess['secrets'];
-  signal?: CopyAccess['signal'];
+  held?: RestorePointAccess['secrets'];
+  signal?: RestorePointAccess['signal'];
   readsArchive?: boolean;
 }
 
@@ -46,7 +46,7 @@ export const laptopOf = ({ dataDir }: Pick<CheckSources, 'dataDir'>, runbook: Ru
 });
 
 export function recogniseOwnBackup(
-  folder: CopySources,
+  folder: RestorePointSources,
   backup: NamedBackup,
   runbook: Runbook,
   { held, signal, readsArchive = false }: ListingOptions = {},
@@ -87,7 +87,11 @@ const UNDER_WAY = new WeakMap<Journal, RestorePointListings>();
 const keyOfListing = (backup: NamedBackup, { path }: Runbook): string => JSON.stringify([path, backup]);
 
 /** The start form asks again after each change, and the run once more. A slow store must not delay each of them. */
-function joinListing(folder: CopySources, backup: NamedBackup, runbook: Runbook): ReturnType<typeof recogniseNamed> {
+function joinListing(
+  folder: RestorePointSources,
+  backup: NamedBackup,
+  runbook: Runbook,
+): ReturnType<typeof recogniseNamed> {
   const listings: RestorePointListings = UNDER_WAY.get(folder.journal) ?? new Map();
   UNDER_WAY.set(folder.journal, listings);
   const key = keyOfListing(backup, runbook);
@@ -105,7 +109,7 @@ function joinListing(folder: CopySources, backup: NamedBackup, runbook: Runbook)
 
 /** A run asks right after its start. The start's listing may have failed for want of a secret that the run has. */
 async function listForRun(
-  folder: CopySources,
+  folder: RestorePointSources,
   backup: NamedBackup,
   runbook: Runbook,
   options: ListingOptions,
@@ -117,9 +121,9 @@ async function listForRun(
 }
 
 export function listRestorePoints(
-  folder: CopySources & { suspicions(): Suspicions },
+  folder: RestorePointSources & { suspicions(): Suspicions },
   run: RunToRestore,
-  { secrets: held, signal, listings = new Map() }: CopyAccess,
+  { secrets: held, signal, listings = new Map() }: RestorePointAccess,
 ): Promise<RestorePointOffer[]> {
   return offerRestorePoints(run, {
     recognise: (backup, runbook) =>
@@ -132,7 +136,7 @@ export function listRestorePoints(
     marks: () => readRestoreTestMarks(folder.journal),
     compared: () => readComparedPoints(folder.journal),
     suspicions: () => folder.suspicions(),
-    dead: readOutageStatus(folder.journal).dead,
+    dead: readServiceStatus(folder.journal).dead,
     now: folder.options.clock.now(),
   });
 }

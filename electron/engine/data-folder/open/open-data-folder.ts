@@ -4,7 +4,7 @@ import { endingWhenKilled } from '../../base/tool/end-when-killed.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
-import { viewEscrowKey, createRegisterReader, type EscrowRegisterHost } from '../../keys/register/register.ts';
+import { viewRecoveryKey, createRegisterReader, type KeyRegisterHost } from '../../keys/register/register.ts';
 import { ActionItems } from '../../audit-log/action-items/action-items.ts';
 import { actionItemWarnings } from '../../audit-log/action-items/warnings.ts';
 import { listAddedEntries } from '../../runbooks/own-runbooks/added-entries.ts';
@@ -30,7 +30,7 @@ import type { DataFolderOptions } from './folder-options.ts';
 import { openImportedRuns, type WritableImportedRuns } from './imported-runs.ts';
 import { kitPlaceFacts } from './kit-facts.ts';
 import { createReportReader, type ReportReader } from './read-reports.ts';
-import { createRecordKeeper, type RecordKeeper } from './audit-log-keeper.ts';
+import { createAuditLogKeeper, type AuditLogKeeper } from './audit-log-keeper.ts';
 import {
   acceptLatestVersion,
   libraryOptions,
@@ -41,8 +41,8 @@ import {
 import { ReportManager } from '../../reports/run-report/reports.ts';
 import { exportPaper } from '../../reports/signed-pages/paper.ts';
 import type { Paper } from '../../base/document/paper.ts';
-import type { EscrowAccess } from '../../audit-log/credentials/recovery-key-access.ts';
-import { createEscrowAccess } from '../../keys/register/recovery-key-access.ts';
+import type { RecoveryKeyAccess } from '../../audit-log/credentials/recovery-key-access.ts';
+import { createRecoveryKeyAccess } from '../../keys/register/recovery-key-access.ts';
 import { SshTransport } from '../../base/tool/ssh/ssh-transport.ts';
 import { createHostKeyReader } from '../../audit-log/journal/host-keys.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -71,7 +71,7 @@ export interface DataFolder {
   readonly people: People;
   readonly credentials: Credentials;
   readonly deviceKey: DeviceKeyKeeper;
-  readonly escrow: EscrowRegister;
+  readonly escrow: KeyRegister;
   readonly readiness: ReadinessChecks;
   readonly proofs: BackupRestoreTests;
   readonly kits: KitManager;
@@ -79,7 +79,7 @@ export interface DataFolder {
   readonly incidents: Incidents;
   readonly reports: ReportManager & ReportReader;
   readonly actionItems: ActionItems;
-  readonly record: RecordKeeper;
+  readonly record: AuditLogKeeper;
   readonly imported: WritableImportedRuns;
   /** Runs a program outside a run, on this laptop or over SSH. */
   readonly runTool: RunTool;
@@ -112,7 +112,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
   const ssh = new SshTransport({ runTool: onLaptop, processEnv: env, acceptedKeys: createHostKeyReader(journal) });
   const { runTool } = ssh;
   const tools = toolEnvironment(env, []);
-  const escrow = openEscrowRegister({
+  const escrow = openKeyRegister({
     journal,
     people,
     clock,
@@ -140,7 +140,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     launcher: options.launcher,
     calledBy: (runbook) => library.calledBy(runbook),
     warnings: (runbook) => actionItemWarnings(findings.forRunbook(runbook)),
-    escrow: (key) => viewEscrowKey(journal, key, clock.now()),
+    escrow: (key) => viewRecoveryKey(journal, key, clock.now()),
     runbooks: () => library.runbooks(),
     revise: currentResultsIn(dataDir, journal),
     ...(options.onReadiness === undefined ? {} : { onChanged: options.onReadiness }),
@@ -209,7 +209,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     incidents,
     reports: Object.assign(new ReportManager(source, people), reportReader),
     actionItems: findings,
-    record: createRecordKeeper(options, { journal, people, runs, reports: reportReader, credentials }),
+    record: createAuditLogKeeper(options, { journal, people, runs, reports: reportReader, credentials }),
     imported: openImportedRuns(journal, source, runs),
     exportPaper: (paper) => exportPaper(journal, paper),
     suspicions: () => readSuspicions(folder),
@@ -282,14 +282,14 @@ function openKits(
  * The escrow register of a writable data folder. Escrow commands use `host`, and runs and checks get keys through
  * `access`.
  */
-export interface EscrowRegister {
-  readonly host: EscrowRegisterHost;
-  readonly access: EscrowAccess;
+export interface KeyRegister {
+  readonly host: KeyRegisterHost;
+  readonly access: RecoveryKeyAccess;
 }
 
-function openEscrowRegister(deps: Omit<EscrowRegisterHost, 'registerState'>): EscrowRegister {
+function openKeyRegister(deps: Omit<KeyRegisterHost, 'registerState'>): KeyRegister {
   const host = { ...deps, registerState: createRegisterReader(deps.journal) };
-  return { host, access: createEscrowAccess(host) };
+  return { host, access: createRecoveryKeyAccess(host) };
 }
 
 function planChecks(readiness: DataFolder['readiness'], ...[read, given]: Parameters<typeof forReadiness>): CheckPlan {

@@ -8,7 +8,7 @@ import { selectableLocationsOf } from '../../detection/recognise/backup-location
 import type { Keychain } from '../../base/secrets/keychain.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import type { BackupRestoreTests } from '../../checks/restore-test/run-restore-test.ts';
-import type { BackupPlace, TriedKey } from '../../keys/register/backup-access.ts';
+import type { StoredLocation, TriedKey } from '../../keys/register/backup-access.ts';
 import { afterSteps } from '../../keys/register/chain-steps.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { laptopOf } from './list-restore-points.ts';
@@ -19,14 +19,14 @@ export type AccessSources = CheckSources &
   SystemSources & { readonly proofs: BackupRestoreTests; readonly journal: Journal };
 
 export interface Reach {
-  place: BackupPlace;
+  place: StoredLocation;
   system: PlacedSystemBackup | undefined;
   secrets: SecretStore;
   /** Replaces this laptop's. */
   keychain?: Keychain;
 }
 
-export function findSystemBackup(folder: AccessSources, { system }: BackupPlace): PlacedSystemBackup | undefined {
+export function findSystemBackup(folder: AccessSources, { system }: StoredLocation): PlacedSystemBackup | undefined {
   return system === undefined ? undefined : listSystemBackups(folder).find(({ set }) => set.id === system);
 }
 
@@ -59,7 +59,7 @@ export const describeDetour = (usual: string, used: string): ChainStep => ({
 export async function atAnyLocation<T>(
   folder: AccessSources,
   { place, system, secrets, keychain }: Reach,
-  work: (place: BackupPlace, context: BackupContext) => Promise<T>,
+  work: (place: StoredLocation, context: BackupContext) => Promise<T>,
   hasAnswered: (found: T) => boolean,
 ): Promise<{ found: T; detour?: ChainStep }> {
   const located = system && selectableLocationsOf(system.check, laptopOf(folder, system.runbook));
@@ -81,7 +81,7 @@ export function withDetour(tried: TriedKey, detour: ChainStep | undefined): Trie
 }
 
 export async function tryAtAnyLocation(folder: AccessSources, reach: Reach, trial: KeyTrial): Promise<TriedKey> {
-  const tryAt = async (place: BackupPlace, context: BackupContext): Promise<TriedKey> => {
+  const tryAt = async (place: StoredLocation, context: BackupContext): Promise<TriedKey> => {
     const { backups, missed, warnings } = await tryKeyAt(place, trial, context);
     return { copies: [...backups.flatMap(({ copies }) => copies), ...missed], warnings };
   };

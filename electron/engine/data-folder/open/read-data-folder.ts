@@ -1,9 +1,9 @@
 /** A data folder opened read-only. Any number of processes can read while another one writes. */
 import { join } from 'node:path';
 import type { DeviceKeyView } from '../../../contract/credentials.ts';
-import type { EscrowView, VerificationRecord } from '../../../contract/key-register.ts';
-import type { EscrowRegisterState } from '../../keys/register/register-state.ts';
-import { readRegister, readVerificationRecord, viewEscrowRegister } from '../../keys/register/register.ts';
+import type { KeysView, VerificationRecord } from '../../../contract/key-register.ts';
+import type { KeyRegisterState } from '../../keys/register/register-state.ts';
+import { readRegister, readVerificationRecord, viewKeyRegister } from '../../keys/register/register.ts';
 import { inspectDeviceKey } from '../../audit-log/journal/inspect-device-key.ts';
 import { findRestoreTest, readRestoreTests } from '../../checks/restore-test/read-restore-tests.ts';
 import type { BackupRestoreTests } from '../../checks/restore-test/run-restore-test.ts';
@@ -13,7 +13,7 @@ import { readImportedRuns, type ImportedRuns } from './imported-runs.ts';
 import { viewKit } from './kit-facts.ts';
 import { createReportReader, type ReportReader } from './read-reports.ts';
 import { readSystems, type SystemsReader } from './systems-reader.ts';
-import { createRecordReader, type RecordReader } from './audit-log-keeper.ts';
+import { createAuditLogReader, type AuditLogReader } from './audit-log-keeper.ts';
 import { readDeviceVkey } from './trusted-keys.ts';
 import type { KitOverview } from '../../../contract/kit.ts';
 import { withSystemSets } from '../../keys/register/backup-sets.ts';
@@ -24,8 +24,8 @@ export interface DataFolderReader extends SystemsReader {
   readonly proofs: Pick<BackupRestoreTests, 'list' | 'get'>;
   /** @param asOf Returns the register as it was at this time. */
   escrow(asOf?: number): {
-    registerState: EscrowRegisterState;
-    view: Omit<EscrowView, 'ceremony'>;
+    registerState: KeyRegisterState;
+    view: Omit<KeysView, 'ceremony'>;
     record(id: string): VerificationRecord;
   };
   kit(): KitOverview;
@@ -33,7 +33,7 @@ export interface DataFolderReader extends SystemsReader {
   deviceKey(passphrase: () => Promise<Uint8Array | null>): Promise<DeviceKeyView | null>;
   readonly credentials: Pick<Credentials, 'list' | 'view' | 'read'>;
   readonly reports: ReportReader;
-  readonly record: RecordReader;
+  readonly record: AuditLogReader;
   readonly imported: ImportedRuns;
 }
 
@@ -51,7 +51,7 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
       const registerState = readRegister(reader, asOf);
       return {
         registerState,
-        view: viewEscrowRegister(
+        view: viewKeyRegister(
           withSystemSets(registerState, () => listSystemBackups({ dataDir, options, library })),
           reader,
           asOf ?? clock.now(),
@@ -63,7 +63,7 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
     credentials,
     deviceKey: async (passphrase) => inspectDeviceKey(join(dataDir, 'keys'), credentials.keyring, passphrase),
     reports: createReportReader(source, (name) => systems.runs.view(name)),
-    record: createRecordReader(options, reader),
+    record: createAuditLogReader(options, reader),
     imported: readImportedRuns(source),
     close: () => {
       credentials.close();

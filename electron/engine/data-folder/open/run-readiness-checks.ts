@@ -7,7 +7,7 @@ import type { ReadinessReport } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import type { Credentials } from '../../audit-log/credentials/credentials.ts';
-import type { EscrowAccess } from '../../audit-log/credentials/recovery-key-access.ts';
+import type { RecoveryKeyAccess } from '../../audit-log/credentials/recovery-key-access.ts';
 import { withoutEmptyLimits } from '../../runbooks/format/empty-limits.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
@@ -35,7 +35,7 @@ export interface CheckSources {
   readonly dataDir: string;
   readonly options: DataFolderOptions;
   readonly credentials: Credentials;
-  readonly escrow: { readonly access: EscrowAccess };
+  readonly escrow: { readonly access: RecoveryKeyAccess };
   readonly readiness: ReadinessChecks;
 }
 

@@ -8,7 +8,7 @@ import { escrowSourcesOf } from '../../../contract/front-matter.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import { checkIdOfBackup } from '../../../contract/system.ts';
-import type { BackupPlace, KeyRoute, SystemBackup } from '../../keys/register/backup-access.ts';
+import type { StoredLocation, KeyRoute, SystemBackup } from '../../keys/register/backup-access.ts';
 import { type NamedBackup, sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
@@ -91,7 +91,7 @@ function findVaultRestore(
   return undefined;
 }
 
-export function placeOf({ at, endpoint, region, credentials, ca, stanza }: NamedBackup, base: string): BackupPlace {
+export function placeOf({ at, endpoint, region, credentials, ca, stanza }: NamedBackup, base: string): StoredLocation {
   const absolute = (path: string): string => (isRemoteLocation(path) ? path : resolve(base, path).replaceAll(sep, '/'));
   const isFile = credentials !== undefined && existsSync(absolute(credentials));
   const files = { ca: ca && absolute(ca), credentials: isFile ? absolute(credentials) : credentials };

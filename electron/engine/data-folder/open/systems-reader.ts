@@ -11,7 +11,7 @@ import {
 import { actionItemWarnings } from '../../audit-log/action-items/warnings.ts';
 import { createIncidentReader, type IncidentReader } from '../../recovery/incident/create-incidents.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
-import { type OutageStatus, readOutageStatus } from '../../audit-log/service-status/service-status.ts';
+import { type ServiceStatus, readServiceStatus } from '../../audit-log/service-status/service-status.ts';
 import { withoutKeys, readPeople } from '../../audit-log/people/people.ts';
 import { buildReadinessReport } from '../../checks/readiness/build-readiness-report.ts';
 import { reduceReadinessEvents, READINESS_EVENTS } from '../../checks/readiness/recorded-checks.ts';
@@ -29,7 +29,7 @@ export interface SystemsReader extends RunsReader {
   readonly library: RunbookLibrary;
   readonly incidents: IncidentReader;
   people(): Person[];
-  outage(): OutageStatus;
+  outage(): ServiceStatus;
   readiness(runbook: Runbook): ReadinessReport;
   /** Like `readiness`, but reads the journal once for any number of runbooks. */
   readinessJudge(): (runbook: Runbook) => ReadinessReport;
@@ -45,7 +45,7 @@ export function readSystems(options: DataFolderOptions): SystemsReader {
     ...folder,
     library,
     people: () => withoutKeys(readPeople(reader)),
-    outage: () => readOutageStatus(reader),
+    outage: () => readServiceStatus(reader),
     readiness: (runbook) => readinessJudge(reader, library, clock, dataDir)(runbook),
     readinessJudge: () => readinessJudge(reader, library, clock, dataDir),
     improvementPlan: () => createImprovementPlan(readActionItems(reader), library.inUse.runbooks(), clock.now()),
@@ -66,7 +66,7 @@ function readinessJudge(
 ): (runbook: Runbook) => ReadinessReport {
   const now = clock.now();
   const recorded = reduceReadinessEvents(reader.events({ types: READINESS_EVENTS }));
-  const { dead } = readOutageStatus(reader);
+  const { dead } = readServiceStatus(reader);
   const findings = readActionItems(reader);
   const revise = currentResultsIn(dataDir, reader);
   const clockStatus = judgeClock(reader, clock);

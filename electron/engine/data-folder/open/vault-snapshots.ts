@@ -10,11 +10,11 @@ import { type NamedBackup, sourcesOf } from '../../detection/recognise/recognise
 import { NO_TARGET } from '../../restore/step/discarding-target.ts';
 import { plainRestore } from '../../restore/step/step-restore.ts';
 import { stageForStep } from '../../restore/step/stage-for-step.ts';
-import { withPlace } from '../../detection/restore-points/with-location.ts';
+import { withLocation } from '../../detection/restore-points/with-location.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import { keyOfBackup } from '../../checks/restore-test/test-context.ts';
 import { STAGED } from '../../databases/core/load-target.ts';
-import type { BackupPlace, VaultSnapshot } from '../../keys/register/backup-access.ts';
+import type { StoredLocation, VaultSnapshot } from '../../keys/register/backup-access.ts';
 import { VAULT_SNAPSHOT } from '../../keys/vault/open-snapshot.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 import { laptopOf, recogniseOwnBackup } from './list-restore-points.ts';
@@ -25,7 +25,7 @@ const notReached = (why: string): EngineError => new EngineError('not-found', wh
 
 export function listVaultSnapshots(
   folder: AccessSources,
-  place: BackupPlace,
+  place: StoredLocation,
   mayUseKit: boolean,
 ): Promise<VaultSnapshot[]> {
   const system = findSystemBackup(folder, place);
@@ -35,7 +35,7 @@ export function listVaultSnapshots(
 
 function atPlace<T>(
   folder: AccessSources,
-  place: BackupPlace,
+  place: StoredLocation,
   work: (context: BackupContext) => Promise<T>,
 ): Promise<T> {
   return folder.proofs.withContext({ at: place.at }, {}, (context) =>
@@ -45,9 +45,9 @@ function atPlace<T>(
   );
 }
 
-async function listPlainFiles(folder: AccessSources, source: BackupPlace): Promise<VaultSnapshot[]> {
+async function listPlainFiles(folder: AccessSources, source: StoredLocation): Promise<VaultSnapshot[]> {
   const { backups } = await atPlace(folder, source, (context) =>
-    withPlace(source, context, (place) => findBackups(source, place, context)),
+    withLocation(source, context, (place) => findBackups(source, place, context)),
   );
   return backups
     .flatMap(({ encryption, copies }) => (encryption === VAULT_SNAPSHOT ? copies : []))
@@ -57,7 +57,7 @@ async function listPlainFiles(folder: AccessSources, source: BackupPlace): Promi
       made_at: new Date(madeMs).toISOString(),
       withFile: (work) =>
         atPlace(folder, source, (context) =>
-          withPlace(source, context, async (place) => {
+          withLocation(source, context, async (place) => {
             if (place.isLocal) return work(at);
             return removeAfter(createTemporaryFolder(context.scratchDir), async (scratch) => {
               await place.copyBeginning(at, size, join(scratch, STAGED.data));

@@ -5,12 +5,12 @@ import type { BackupContext } from '../../backups/core/context.ts';
 import { checkUnopened } from '../restore-points/check-unopened.ts';
 import { withWalArchive } from '../restore-points/detect-content.ts';
 import { findRestorePoints } from '../restore-points/find-restore-points.ts';
-import { identifyCopy, resultOfUnopened } from '../restore-points/identify-restore-point.ts';
+import { identifyRestorePoint, resultOfUnopened } from '../restore-points/identify-restore-point.ts';
 import { backupFailed } from '../../backups/core/fault.ts';
 import { repositoryOf } from '../formats/registry.ts';
 import { hasPassword } from './describe-backup.ts';
 import { BACKUP_SECRET, specFor, type BackupSpec } from '../../backups/core/spec.ts';
-import { withPlace } from '../restore-points/with-location.ts';
+import { withLocation } from '../restore-points/with-location.ts';
 import { unknown, type CheckVerdict } from '../../backups/core/outcome.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
@@ -79,10 +79,10 @@ export async function buildSpec(
   // A folder of plain files has no header to detect.
   const isKnown = check?.cipher !== undefined || backup.engine === 'folder';
   if (isKnown && backup.engine !== null) return probeOf(backup.engine, at, undefined);
-  const kind = await withPlace(backup.source, context, async (place) => {
+  const kind = await withLocation(backup.source, context, async (place) => {
     const [found] = (await findRestorePoints(at, place)).copies;
     if (found === undefined) return null;
-    const identified = withWalArchive(await identifyCopy(found, place, context), backup.source.wal);
+    const identified = withWalArchive(await identifyRestorePoint(found, place, context), backup.source.wal);
     return identified.engine === null
       ? checkUnopened(identified, found, { place, context, isPart: false })
       : identified;

@@ -25,19 +25,19 @@ import {
   listPassedOver,
   looksLikeBackup,
   type PassedFiles,
-  warnOfUnprovenBackups,
+  warnOfUnverifiedBackups,
 } from '../restore-points/passed-over.ts';
 import { isGrowing } from '../../base/files/unfinished.ts';
 import { withWalArchive } from '../restore-points/detect-content.ts';
-import { type IdentifiedCopy, identifyCopy } from '../restore-points/identify-restore-point.ts';
+import { type IdentifiedBackup, identifyRestorePoint } from '../restore-points/identify-restore-point.ts';
 import type { BackupLocation } from '../../backups/sources/location.ts';
-import { withPlace, normalizeAddress } from '../restore-points/with-location.ts';
+import { withLocation, normalizeAddress } from '../restore-points/with-location.ts';
 import { refuseCertificate } from './refuse-certificate.ts';
 import { recogniseRepository } from './recognise-repository.ts';
 import { backupName, isPattern, isDated } from '../../backups/names/series.ts';
 import { claimedType } from '../../backups/file-types/file-types.ts';
 import { FORMATS, KINDS_READ } from '../formats/registry.ts';
-import { warnOfMissingCopies, warnOfStoppedJob } from '../restore-points/missing-backups.ts';
+import { warnOfMissingBackups, warnOfStoppedJob } from '../restore-points/missing-backups.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 import { joinPlainFolders } from '../restore-points/plain-folders.ts';
 import { hasBackupName } from '../../backups/names/endings.ts';
@@ -88,7 +88,7 @@ async function recogniseAddress(
 ): Promise<RecognisedBackup> {
   try {
     const source = { ...given, at: normalizeAddress(given.at) };
-    const backup = await withPlace(source, context, (place) => recogniseAt(source, place, context, engine));
+    const backup = await withLocation(source, context, (place) => recogniseAt(source, place, context, engine));
     // One command can name several backups, and a separate WAL archive only belongs to base backups.
     const isOfOther = source.wal !== undefined && backup.engine !== 'postgres-files';
     return isOfOther ? { ...backup, source: { ...backup.source, wal: undefined }, unused_wal: source.wal } : backup;
@@ -162,16 +162,16 @@ async function recogniseAt(
     );
     const unfinished = found.unfinished.filter((file) => isUnfinishedOf(file, series.newest));
     const warnings = [
-      ...(found.isNamedAlone ? [] : await warnOfMissingCopies(series, unfinished, rest, place)),
+      ...(found.isNamedAlone ? [] : await warnOfMissingBackups(series, unfinished, rest, place)),
       ...warnOfStoppedJob(backup.copies, context.clock.now()),
-      ...warnOfUnprovenBackups(
+      ...warnOfUnverifiedBackups(
         passed,
         backups.map(({ newest }) => newest),
       ),
     ];
     const passedOver = listPassedOver({ ...passed, duplicate: [...found.aliases, ...rotations.duplicates] });
     const closed = found.others.filter((file) => file.closed === 'unreadable');
-    const matching = isPattern(source.at) && !found.isNamedAlone ? latestCopiesOf(rest) : [];
+    const matching = isPattern(source.at) && !found.isNamedAlone ? latestRestorePointsOf(rest) : [];
     return {
       ...backup,
       ...(matching.length === 0 ? {} : { other_copies: matching }),
@@ -185,7 +185,7 @@ async function recogniseAt(
   throw errorOfNoBackup(source.at, passed);
 }
 
-function latestCopiesOf(series: readonly RestorePointSeries[]): DatedRestorePoint[] {
+function latestRestorePointsOf(series: readonly RestorePointSeries[]): DatedRestorePoint[] {
   return series
     .flatMap(({ copies }) => copies)
     .toSorted((a, b) => b.madeMs - a.madeMs)
@@ -281,7 +281,7 @@ async function whyNoBackup(
 ): Promise<SkippedFiles['reason'] | null> {
   try {
     for (const copy of new Set([series.newest, ...series.copies.slice(-1)])) {
-      const { engine, layers, advice } = await identifyCopy(copy, place, context);
+      const { engine, layers, advice } = await identifyRestorePoint(copy, place, context);
       if (engine !== null || layers.length > 0 || advice !== undefined) return null;
     }
     return 'unknown-kind';
@@ -299,8 +299,8 @@ async function recogniseSeries(
   context: BackupContext,
 ): Promise<Omit<RecognisedBackup, 'others'>> {
   const { newest, pattern } = series;
-  const identify = async (copy: FoundRestorePoint): Promise<IdentifiedCopy> =>
-    withWalArchive(await identifyCopy(copy, place, context), source.wal);
+  const identify = async (copy: FoundRestorePoint): Promise<IdentifiedBackup> =>
+    withWalArchive(await identifyRestorePoint(copy, place, context), source.wal);
   const own = await identify(newest);
   // A corrupt latest backup is still the latest. An older backup is only used to determine the expected format.
   let kind = own;

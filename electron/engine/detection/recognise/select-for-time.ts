@@ -9,7 +9,7 @@ import {
   type TimeLimit,
   timeWithin,
 } from '../../databases/postgres/replay/covered-ranges.ts';
-import { withPlace } from '../restore-points/with-location.ts';
+import { withLocation } from '../restore-points/with-location.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { BACKUP_SECRET, type BackupSpec, specFor } from '../../backups/core/spec.ts';
 import { repositoryOf } from '../formats/registry.ts';
@@ -37,7 +37,7 @@ export async function withCoverage(backup: RecognisedBackup, context: BackupCont
   };
   const repository = repositoryOf(engine);
   if (repository === null) {
-    const read = await withPlace(source, context, (place) => readSeriesCoverage(spec, copies, place, context));
+    const read = await withLocation(source, context, (place) => readSeriesCoverage(spec, copies, place, context));
     return 'outcome' in read ? backup : { ...backup, coverage: read };
   }
   // Single files cannot be fetched from a remote on demand.

@@ -15,7 +15,7 @@ import { detectEncryption, firstBytes } from '../../backups/layers/detect-encryp
 import { decryptSealedBackup } from '../../backups/layers/open-seal.ts';
 import type { BackupLocation } from '../../backups/sources/location.ts';
 import type { FoundRestorePoint } from './find-restore-points.ts';
-import type { IdentifiedCopy } from './identify-restore-point.ts';
+import type { IdentifiedBackup } from './identify-restore-point.ts';
 import { writeJoined } from './split-file.ts';
 import { withoutWrapping } from '../../backups/names/endings.ts';
 
@@ -27,17 +27,17 @@ type Scan = FileScan & { wrapping?: string };
 interface Reading {
   place: BackupLocation;
   context: BackupContext;
-  cipher: IdentifiedCopy['cipher'];
+  cipher: IdentifiedBackup['cipher'];
   /** For a part, backing files are resolved by the check of the enclosing backup. */
   isPart: boolean;
 }
 
 /** Returns `kind` with either the fault or a description of what was verified added. */
 export async function checkUnopened(
-  kind: IdentifiedCopy,
+  kind: IdentifiedBackup,
   copy: FoundRestorePoint,
   how: Omit<Reading, 'cipher'>,
-): Promise<IdentifiedCopy> {
+): Promise<IdentifiedBackup> {
   if (copy.folder !== undefined || copy.split?.isSpannedZip === true) return kind;
   if ((kind.fault ?? kind.needs) !== undefined || (kind.cipher === undefined && kind.layers.includes('gpg')))
     return kind;

@@ -30,19 +30,19 @@ const FIRST_BYTES = 256 * 1024;
 /** Larger than one block of any supported compression format. */
 const BEGINNING_BYTES = 6 * 1024 * 1024;
 
-export interface IdentifiedCopy extends DetectedContent {
+export interface IdentifiedBackup extends DetectedContent {
   cipher?: KnownAnswer;
   /** For a file in an unknown format, a sentence that describes what was verified. */
   checked?: string;
 }
 
 /** @param secret name of the decryption secret, if the backup is encrypted */
-export async function identifyCopy(
+export async function identifyRestorePoint(
   copy: FoundRestorePoint,
   place: BackupLocation,
   context: BackupContext,
   secret: string = context.passwordSecret ?? BACKUP_SECRET,
-): Promise<IdentifiedCopy> {
+): Promise<IdentifiedBackup> {
   const { folder, ...file } = copy;
   if (folder !== undefined) {
     if (folder.engine === null) {
@@ -54,7 +54,7 @@ export async function identifyCopy(
       return { ...unopenedContent(folder.unopened), fault };
     }
     const contents = folder.marks.find((mark) => mark.endsWith('/toc.dat'));
-    if (contents !== undefined) return identifyCopy({ ...file, at: contents }, place, context);
+    if (contents !== undefined) return identifyRestorePoint({ ...file, at: contents }, place, context);
     if (folder.engine === 'postgres-custom')
       return faultyContent(faultTruncated('the dump is truncated: its table of contents (toc.dat) is missing'));
     return { ...UNKNOWN_CONTENT, engine: folder.engine, title: backupTitle(folder.engine) };
@@ -80,7 +80,7 @@ async function identifyFile(
   place: BackupLocation,
   context: BackupContext,
   secret: string,
-): Promise<IdentifiedCopy> {
+): Promise<IdentifiedBackup> {
   if (place.isLocal && detectEncryption(copy.at) === null) return detectContent(copy.at, context);
   const first = await identifyBeginning(copy, FIRST_BYTES, place, context, secret);
   if (copy.size <= FIRST_BYTES || isCertain(first)) return first;
@@ -93,7 +93,7 @@ async function identifyFile(
 const isRecognised = ({ engine, advice }: DetectedContent): boolean => engine !== null || advice !== undefined;
 
 /** A zip or 7z archive has its index at the end. */
-function isCertain({ engine, needs, fault, layers }: IdentifiedCopy): boolean {
+function isCertain({ engine, needs, fault, layers }: IdentifiedBackup): boolean {
   if (fault !== undefined || [engine, ...layers].some((name) => name === 'zip' || name === '7z')) return false;
   return engine !== null || (needs !== undefined && layers.length === 1);
 }
@@ -104,7 +104,7 @@ function identifyBeginning(
   place: BackupLocation,
   context: BackupContext,
   secret: string,
-): Promise<IdentifiedCopy & { isWrongKey?: boolean }> {
+): Promise<IdentifiedBackup & { isWrongKey?: boolean }> {
   return removeAfter(createPrivateTemporaryFolder(context.scratchDir, bytes), async (folder) => {
     const from = join(folder, 'beginning');
     const to = join(folder, 'plain');
@@ -148,7 +148,7 @@ function identifyBeginning(
  * @param isLikeOthers whether the other backups in its series have a known format
  */
 export function resultOfUnopened(
-  kind: IdentifiedCopy,
+  kind: IdentifiedBackup,
   copy: Pick<FoundRestorePoint, 'at' | 'size'> & { name: string | null },
   isLikeOthers = false,
 ): CheckVerdict {

@@ -18,7 +18,7 @@ type Copies = Omit<RestorePointSeries, 'pattern'>;
  * @param others the other series at the requested location
  * @returns warnings as full sentences
  */
-export async function warnOfMissingCopies(
+export async function warnOfMissingBackups(
   series: Copies,
   unfinished: readonly FoundRestorePoint[],
   others: readonly RestorePointSeries[],
@@ -26,7 +26,7 @@ export async function warnOfMissingCopies(
 ): Promise<string[]> {
   return [
     ...warnOfDanglingLink(series, place),
-    ...warnOfAbandonedCopy(series, unfinished),
+    ...warnOfAbandonedBackup(series, unfinished),
     ...(await warnOfFoldersWithoutBackup(series, place)),
     ...warnOfOlderBackups(series, others),
   ];
@@ -68,7 +68,7 @@ function warnOfDanglingLink({ newest }: Copies, place: BackupLocation): string[]
 }
 
 /** File timestamps are compared with the system clock, not the check's clock. */
-function warnOfAbandonedCopy({ newest }: Copies, unfinished: readonly FoundRestorePoint[]): string[] {
+function warnOfAbandonedBackup({ newest }: Copies, unfinished: readonly FoundRestorePoint[]): string[] {
   const left = unfinished.find(({ mtimeMs }) => mtimeMs > newest.mtimeMs && Date.now() - mtimeMs > DAY_MS);
   if (left === undefined) return [];
   return [

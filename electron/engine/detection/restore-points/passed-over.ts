@@ -40,7 +40,7 @@ export function warnOfUnreadable(files: readonly FoundRestorePoint[]): string[] 
  * @param proven the latest backup of each tested series
  * @returns warnings as full sentences
  */
-export function warnOfUnprovenBackups(files: PassedFiles, proven: readonly FoundRestorePoint[]): string[] {
+export function warnOfUnverifiedBackups(files: PassedFiles, proven: readonly FoundRestorePoint[]): string[] {
   const { unfinished = [], unreadable = [], 'too-many': unseen = [], 'unknown-kind': odd = [] } = files;
   const suspects = [
     ...unfinished.filter((file) => beginsWithBackupName(file) && !proven.some((copy) => isUnfinishedOf(file, copy))),

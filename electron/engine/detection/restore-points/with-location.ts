@@ -42,7 +42,7 @@ export function normalizeAddress(given: string): string {
   });
 }
 
-export async function withPlace<T>(
+export async function withLocation<T>(
   source: BackupSource,
   context: BackupContext,
   work: (place: BackupLocation) => Promise<T>,

@@ -7,7 +7,7 @@ import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import { actionsOf, type StepBlock } from '../../../contract/step.ts';
 import type { SystemAnswers } from '../../../contract/system-answers.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
@@ -71,7 +71,7 @@ function checkKeepRequest(
   return { files, dependencies, parts: answers === undefined ? [] : chooseParts(proofs, answers) };
 }
 
-function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
+function requireKeepable({ backup: { engine }, outcome }: RestoreTest): void {
   if (engine === null || !isVerified(outcome))
     throw new EngineError('refused', 'The runbook was not saved because the backup is not verified.', {
       hint: 'Test a backup that restores successfully, then save.',

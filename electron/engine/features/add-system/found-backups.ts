@@ -32,7 +32,7 @@ import { isInside, type OfferedBackup } from '../system-plan/offer-backups.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
-import { otherSources, proveBackup } from '../test-and-restore/test-backup.ts';
+import { otherSources, testBackup } from '../test-and-restore/test-backup.ts';
 import { isInDump } from '../system-plan/health-check/search-dump.ts';
 import { listSessionCredentials, withShellSettings } from './nightly-access.ts';
 import { report, STAGES } from './report-progress.ts';
@@ -318,7 +318,7 @@ export class FoundBackups {
     const systems = [...this.#systems.values()];
     const contents = new Map<Production, BackupContents>();
     for (const system of systems) contents.set(system, { folders: [], databases: [] });
-    const { proof } = await proveBackup(this.#folder, {
+    const { proof } = await testBackup(this.#folder, {
       backup,
       passphrase,
       productionImages: this.#productionImages,

@@ -1,7 +1,7 @@
 /** Decides what a system may restore from a backup that has failed its test as a whole. No side effects. */
 import { AWAITS_REHEARSAL, factsOf } from '../../../contract/backup-facts.ts';
 import { isVerified } from '../../../contract/nightly.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import { STILL_SEALED } from '../../../contract/vault.ts';
 import { NEEDS_VELERO } from '../../../contract/velero.ts';
@@ -9,12 +9,12 @@ import { BY_MAIN_FILES } from '../../restore/judge/judge-main-files.ts';
 import type { BackupContents } from '../system-plan/backup-contents.ts';
 
 /** The search has found no fault in the listing and the samples, and the rehearsal reads the rest. */
-export const awaitsRehearsal = ({ evidence }: BackupProof): boolean => factsOf(evidence).reason === AWAITS_REHEARSAL;
+export const awaitsRehearsal = ({ evidence }: RestoreTest): boolean => factsOf(evidence).reason === AWAITS_REHEARSAL;
 
-export const isSound = (proof: BackupProof): boolean => isVerified(proof.outcome) || awaitsRehearsal(proof);
+export const isSound = (proof: RestoreTest): boolean => isVerified(proof.outcome) || awaitsRehearsal(proof);
 
 /** The keys of a Vault are enrolled after it has been added. */
-export function awaitsUnsealKeys(evidence: BackupProof['evidence']): boolean {
+export function awaitsUnsealKeys(evidence: RestoreTest['evidence']): boolean {
   const { reason, reason_of_part: reasonOfPart } = factsOf(evidence);
   return (reasonOfPart ?? reason) === STILL_SEALED;
 }
@@ -23,7 +23,7 @@ export function awaitsUnsealKeys(evidence: BackupProof['evidence']): boolean {
  * A fault inside an intact archive may be another system's. The system's own check then judges the paths that it restores.
  * @returns null if nothing can be used.
  */
-export function findUsableContents(contents: BackupContents, proof: BackupProof): BackupContents | null {
+export function findUsableContents(contents: BackupContents, proof: RestoreTest): BackupContents | null {
   const { outcome, evidence } = proof;
   if (isSound(proof) || awaitsUnsealKeys(evidence)) return contents;
   const { failed_parts: failed, fault, reason, level, rungs = [] } = factsOf(evidence);

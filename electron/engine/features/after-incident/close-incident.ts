@@ -35,7 +35,7 @@ export interface IncidentClosing {
   keep?: readonly string[] | undefined;
 }
 
-export async function closeOutage(
+export async function concludeIncident(
   folder: DataFolder,
   { id, by, passphrase, reason, answers, data_as_of: asOf, keep = [] }: IncidentClosing,
 ): Promise<IncidentView> {

@@ -1,6 +1,6 @@
 /** Exports the report of a local run, an imported run or an incident. */
 import { hostname } from 'node:os';
-import { describeOutage } from '../../../contract/incident-page.ts';
+import { describeIncidentPage } from '../../../contract/incident-page.ts';
 import { VERSION } from '../../base/platform/version.ts';
 import { IncidentReport } from '../../recovery/incident/incident-schema.ts';
 import { unstartedIncidentPaper } from '../../reports/run-report/html.ts';
@@ -42,7 +42,7 @@ export async function incidentReportText(
       generated_at: new Date().toISOString(),
       generated_with: VERSION,
       laptop: hostname(),
-      headline: describeOutage(summary).headline,
+      headline: describeIncidentPage(summary).headline,
       incident,
       summary,
     });

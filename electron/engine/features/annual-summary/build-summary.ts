@@ -2,13 +2,13 @@
 import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { pluralize } from '../../../contract/wording.ts';
-import type { OverdueItem, RecordedTest, TestKind, YearReport } from '../../../contract/annual-summary.ts';
+import type { OverdueItem, RecordedTest, TestKind, AnnualSummary } from '../../../contract/annual-summary.ts';
 import { KIND_OF_EXERCISE } from './recorded-tests.ts';
 import type { ReportPeriod } from './report-period.ts';
 import { REQUIREMENTS, TEST_NAMES } from './requirements.ts';
 import { isHeldByScenario } from '../../data-folder/exercises/due-exercises.ts';
 
-type Gap = YearReport['gaps'][number];
+type Gap = AnnualSummary['gaps'][number];
 
 export const REQUIRED_KINDS = ['restore', 'recovery', 'exercise'] as const;
 export const dayOf = ({ at }: RecordedTest): string => at.slice(0, 10);
@@ -20,13 +20,13 @@ const systemsOf = ({ system, systems }: RecordedTest): string[] => systems ?? [s
  * @param all Sorted oldest first.
  * @param addedOn The day on which a runbook was added, if that is known. Nothing was due before it.
  */
-export function buildYear(
+export function buildAnnualSummary(
   all: readonly RecordedTest[],
   runbooks: readonly Runbook[],
   period: ReportPeriod,
   overdue: OverdueItem[],
   addedOn: (runbook: Runbook) => string | null,
-): YearReport {
+): AnnualSummary {
   const dueFrom = (runbook: Runbook): string => {
     // A runbook that was moved and added again is as old as its first test.
     const first = all.find(({ subject }) => subject === runbook.front.id);

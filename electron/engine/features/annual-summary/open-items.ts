@@ -7,13 +7,13 @@ import {
   reduceActionItems,
 } from '../../audit-log/action-items/reduce-action-items.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
-import type { YearSources } from './summary-sources.ts';
+import type { SummarySources } from './summary-sources.ts';
 import { compareByDueDate } from '../../audit-log/action-items/compare-by-due-date.ts';
 
 export type OpenItem = ActionItem & { system: string };
 
 /** Later changes are ignored, so closing an item today does not improve last year's summary. */
-export function listOpenItems({ folder, own, exampleIds }: YearSources, lastDay: string): OpenItem[] {
+export function listOpenItems({ folder, own, exampleIds }: SummarySources, lastDay: string): OpenItem[] {
   const { journal } = folder;
   const end = Date.parse(lastDay) + DAY_MS - 1;
   const events = [...journal.events({ types: ACTION_ITEM_EVENT_TYPES })].filter(({ wall }) => Date.parse(wall) <= end);

@@ -11,7 +11,7 @@ import { describeResult, isPassed, type ExerciseResult } from '../../../contract
 import { listKeyTests, toKeyVerification } from './key-tests.ts';
 import { listRestoreTests } from './restore-tests.ts';
 import { NOBODY } from './testers.ts';
-import { isOfManual, type YearSources } from './summary-sources.ts';
+import { isOfManual, type SummarySources } from './summary-sources.ts';
 import { emulates } from '../../data-folder/exercises/due-exercises.ts';
 
 export const KIND_OF_EXERCISE = {
@@ -25,13 +25,13 @@ const RUN_TITLES = { live: 'Live recovery', rehearsal: 'Rehearsal', tabletop: 'T
 const NO_SYSTEM = 'no system specified';
 
 /** Returns the tests, oldest first. */
-export function readRecordedTests(sources: YearSources): RecordedTest[] {
+export function readRecordedTests(sources: SummarySources): RecordedTest[] {
   const runs = sources.folder.runs.views().map((view) => ofRun(view, sources));
   const tests = [...listRestoreTests(sources), ...runs, ...keyTests(sources), ...sources.own.flatMap(ofHistory)];
   return tests.sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
 }
 
-function ofRun(view: RunView, { folder, clock, exampleIds, nameOf }: YearSources): RecordedTest {
+function ofRun(view: RunView, { folder, clock, exampleIds, nameOf }: SummarySources): RecordedTest {
   // Use the runbook as it was during the run, so a later edit cannot make an emulated run count.
   const { runbook, events } = readReportedRun(
     { reader: folder.journal, dataDir: folder.dataDir, clock, device: null },
@@ -82,7 +82,7 @@ function whyOnlyPractice({ mode, coverage }: RunView, { front }: Runbook): Recor
   return front.draft === true ? 'draft runbook' : null;
 }
 
-function keyTests({ folder, nameOf }: YearSources): RecordedTest[] {
+function keyTests({ folder, nameOf }: SummarySources): RecordedTest[] {
   const escrow = folder.escrow();
   const recordOf = (id: string) => attempt(() => escrow.record(id));
   return listKeyTests(escrow.view.history.toReversed().map((row) => toKeyVerification(row, recordOf(row.id), nameOf)));

@@ -2,9 +2,9 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { DAY_EXAMPLE, parseTypedDay } from '../../../contract/typed-time.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
-import type { PeriodRequest, YearReport } from '../../../contract/annual-summary.ts';
+import type { PeriodRequest, AnnualSummary } from '../../../contract/annual-summary.ts';
 
-export type ReportPeriod = Pick<YearReport, 'from' | 'to'>;
+export type ReportPeriod = Pick<AnnualSummary, 'from' | 'to'>;
 
 const HINT = 'Specify either a year, such as 2026, or a start date and an end date.';
 const toDay = (time: number): string => new Date(time).toISOString().slice(0, 10);

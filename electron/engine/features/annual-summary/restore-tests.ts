@@ -2,7 +2,7 @@
 import { basename, sep } from 'node:path';
 import { z } from 'zod';
 import { factsOf } from '../../../contract/backup-facts.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 import type { RecordedTest } from '../../../contract/annual-summary.ts';
@@ -15,7 +15,7 @@ import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { fillLastingValues, isUrl } from '../status/filled-runbook.ts';
 import { coversBackup, type OwnBackup } from '../nightly/own-backups.ts';
 import { AUTOMATED } from './testers.ts';
-import { isOfManual, type YearSources } from './summary-sources.ts';
+import { isOfManual, type SummarySources } from './summary-sources.ts';
 
 const RestoreTestStarted = z.object({
   id: z.string(),
@@ -25,18 +25,18 @@ const RestoreTestStarted = z.object({
   by: z.string(),
   runbook: z.string().nullable(),
 });
-type Started = z.infer<typeof RestoreTestStarted> & { wall: string; proof: BackupProof | undefined };
+type Started = z.infer<typeof RestoreTestStarted> & { wall: string; proof: RestoreTest | undefined };
 type Checked = z.infer<typeof CheckRecorded> & { wall: string; seq: number };
 type CheckName = Pick<Checked, 'runbook' | 'check'>;
 
 const keyOf = ({ runbook, check }: CheckName): string => `${runbook}/${check}`;
 const isRead = (evidence: Evidence = {}): boolean => factsOf(evidence).streamed === true;
 
-function systemOf({ own }: YearSources, runbook: string | undefined): string | undefined {
+function systemOf({ own }: SummarySources, runbook: string | undefined): string | undefined {
   return own.find(({ front }) => front.id === runbook)?.front.system;
 }
 
-function findBackupCheck({ own }: YearSources, { runbook, check }: CheckName) {
+function findBackupCheck({ own }: SummarySources, { runbook, check }: CheckName) {
   const checks = own.find(({ front }) => front.id === runbook)?.checks ?? [];
   return checks.find(({ block }) => block.id === check && block.kind === 'backup')?.block;
 }
@@ -54,7 +54,7 @@ function judge(
 }
 
 /** Uses start events, so cancelled restore tests are listed too. */
-export function listRestoreTests(sources: YearSources): RecordedTest[] {
+export function listRestoreTests(sources: SummarySources): RecordedTest[] {
   const { journal, proofs: all } = sources.folder;
   const proofs = new Map(all.list().map((proof) => [proof.id, proof]));
   const starts = [...journal.events({ types: [RESTORE_TEST_STARTED] })].map(({ data, wall }): Started => {
@@ -108,7 +108,7 @@ export function listRestoreTests(sources: YearSources): RecordedTest[] {
   const findOwners = createOwnerFinder(sources, checks);
   const proven = starts.map((one) => {
     const owners = one.proof === undefined || one.runbook !== null ? [] : findOwners(one.proof);
-    return ofProof(one, [...(runbooksOf.get(one.at) ?? []), ...owners], repeated.has(one), sources);
+    return ofRestoreTest(one, [...(runbooksOf.get(one.at) ?? []), ...owners], repeated.has(one), sources);
   });
   return [...proven, ...checked, ...untested];
 }
@@ -128,11 +128,11 @@ function aboutNightlyRun(
 }
 
 /** @param runbooks Several systems can share a backup, and its test counts for each of them. */
-function ofProof(
+function ofRestoreTest(
   { id, name, copy, at, by, wall, proof }: Started,
   runbooks: readonly string[],
   isRepeated: boolean,
-  sources: YearSources,
+  sources: SummarySources,
 ): RecordedTest {
   const chosenBy = proof?.choice.by ?? 'newest';
   const systems = [...new Set(runbooks.flatMap((runbook) => systemOf(sources, runbook) ?? []))].sort();
@@ -174,7 +174,7 @@ function findRepeated(starts: readonly Started[]): Set<Started> {
   );
 }
 
-function isExampleCheck({ runbook, evidence }: Checked, { exampleIds }: YearSources): boolean {
+function isExampleCheck({ runbook, evidence }: Checked, { exampleIds }: SummarySources): boolean {
   return exampleIds.has(runbook) || isOfManual(factsOf(evidence).path);
 }
 
@@ -182,7 +182,7 @@ function isExampleCheck({ runbook, evidence }: Checked, { exampleIds }: YearSour
  * A check that could not open its backup records no level. It is a restore test if the same check has restored before
  * or since, or if it is a backup check that never got that far.
  */
-function selectRestoreChecks(checks: readonly Checked[], sources: YearSources): Checked[] {
+function selectRestoreChecks(checks: readonly Checked[], sources: SummarySources): Checked[] {
   const restores = new Map<string, boolean>();
   for (const one of checks) {
     const { wanted } = factsOf(one.evidence);
@@ -221,9 +221,9 @@ function restorePointOf(evidence: Evidence): string | null {
  * the same restore point.
  */
 function createOwnerFinder(
-  { own, folder }: YearSources,
+  { own, folder }: SummarySources,
   checks: readonly { runbook: string; evidence: Evidence }[],
-): (proof: BackupProof) => string[] {
+): (proof: RestoreTest) => string[] {
   const locations = own.flatMap((runbook) => listLocations(runbook, folder.dataDir));
   const checksOf = Map.groupBy(checks, ({ evidence }) => restorePointOf(evidence));
   checksOf.delete(null);

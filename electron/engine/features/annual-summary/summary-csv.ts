@@ -1,11 +1,11 @@
 /** Writes one row per requirement and matching test or gap, followed by the other tests and overdue action items. */
 import { stringify } from 'csv-stringify/sync';
-import type { YearReport } from '../../../contract/annual-summary.ts';
+import type { AnnualSummary } from '../../../contract/annual-summary.ts';
 import { isCounted } from './build-summary.ts';
 
 const COLUMNS = ['framework', 'clause', 'asks', 'kind', 'system', 'test', 'at', 'by', 'result', 'detail', 'reference'];
 
-export function yearCsv({ requirements, tests, gaps, overdue }: YearReport): string {
+export function summaryCsv({ requirements, tests, gaps, overdue }: AnnualSummary): string {
   const entries = [
     ...tests.filter(isCounted).map((test) => ({ ...test, test: test.title })),
     ...gaps.map((gap) => ({ ...gap, result: 'gap', detail: gap.text })),

@@ -5,7 +5,7 @@
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { capitalize, pluralize, systemName } from '../../../contract/wording.ts';
-import type { RecordedTest, TestKind, YearReport } from '../../../contract/annual-summary.ts';
+import type { RecordedTest, TestKind, AnnualSummary } from '../../../contract/annual-summary.ts';
 import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import { renderStatus, renderTable, type TableCell } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
@@ -31,14 +31,14 @@ const MAX_MONTHS = 13;
 const ABOUT_DRAFTS =
   'A draft runbook is one that its owner has not finished. Rehearsing it does not count as testing the recovery plan.';
 
-export function nameSystems({ systems }: YearReport, ids: string): string {
+export function nameSystems({ systems }: AnnualSummary, ids: string): string {
   return ids
     .split(', ')
     .map((id) => (systems.includes(id) ? systemName(id) : id))
     .join(', ');
 }
 
-export function summariseYear({ tests, systems, gaps, overdue }: YearReport): string {
+export function summariseYear({ tests, systems, gaps, overdue }: AnnualSummary): string {
   const counted = tests.filter(isCounted);
   const results = Grade.options.map(
     (result) => `${counted.filter((test) => test.result === result).length} ${nameResult(result)}`,
@@ -51,7 +51,7 @@ export function summariseYear({ tests, systems, gaps, overdue }: YearReport): st
   return `${pluralize(counted.length, 'test', 'tests')} of ${pluralize(systems.length, 'system', 'systems')}: ${results.join(', ')}. ${pluralize(gaps.length, 'gap', 'gaps')}.${late}${left.length === 0 ? '' : ` Not counted: ${left.join(', ')}.`}`;
 }
 
-export function yearPaper(year: YearReport): Paper {
+export function summaryPaper(year: AnnualSummary): Paper {
   const title = `Recovery tests, ${year.from} to ${year.to}`;
   const gaps = [...Map.groupBy(year.gaps, ({ text }) => text)].map(([text, same]) => [
     same.map(({ system }) => nameSystems(year, system)).join(', '),
@@ -92,7 +92,7 @@ export function yearPaper(year: YearReport): Paper {
   return { title, body, appendix, css: CSS, signers: SIGN_MANUALLY };
 }
 
-function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKind): TableCell[] {
+function requirementRow({ requirements, tests, gaps }: AnnualSummary, kind: TestKind): TableCell[] {
   const clauses = requirements
     .filter((one) => one.kind === kind)
     .map(({ framework, clause, asks }) => h('p', [h('b', `${framework} ${clause}`), ` ${asks}`]));
@@ -126,7 +126,7 @@ export function resultMark(result: Grade, text = nameResult(result)): StatusMark
   return result === 'inconclusive' ? statusMark(TONES[result], text, '?') : statusMark(TONES[result], text);
 }
 
-function monthTable({ from, to, tests }: YearReport): Element {
+function monthTable({ from, to, tests }: AnnualSummary): Element {
   const months: string[] = [];
   for (const day = new Date(from.slice(0, 7)); day <= new Date(to); day.setUTCMonth(day.getUTCMonth() + 1))
     months.push(day.toISOString().slice(0, 7));
@@ -151,7 +151,7 @@ function monthTable({ from, to, tests }: YearReport): Element {
   );
 }
 
-function overdueList(year: YearReport): Element[] {
+function overdueList(year: AnnualSummary): Element[] {
   const rows = year.overdue.map(({ due, system, title, severity, owner }) => [
     due,
     nameSystems(year, system),
@@ -167,7 +167,7 @@ function overdueList(year: YearReport): Element[] {
  * Groups a backup's restore tests by month if they passed, or were inconclusive for the same reason. Otherwise nightly
  * tests would fill many pages.
  */
-function testList(year: YearReport, title: string, tests: readonly RecordedTest[]): Element[] {
+function testList(year: AnnualSummary, title: string, tests: readonly RecordedTest[]): Element[] {
   const groups = Map.groupBy(tests, (test) => {
     const { kind, subject, by, at, result, detail, not_counted } = test;
     if (kind !== 'restore' || result === 'failed') return test;

@@ -10,7 +10,7 @@ import type { DataFolderOptions } from '../../data-folder/open/folder-options.ts
 import { readDataFolder, type DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
 import { testerNames } from './testers.ts';
 
-export interface YearSources {
+export interface SummarySources {
   folder: DataFolderReader;
   clock: Clock;
   own: Runbook[];
@@ -19,7 +19,7 @@ export interface YearSources {
   nameOf: (who: string) => string;
 }
 
-export function readYearSources(folder: DataFolderReader, clock: Clock): YearSources {
+export function readSummarySources(folder: DataFolderReader, clock: Clock): SummarySources {
   const entries = folder.library.list();
   const examples = entries.filter((entry) => isExample(entry) || isOfManual(entry.path));
   const own = entries.filter((entry) => !examples.includes(entry)).flatMap(runbooksIn);
@@ -28,13 +28,13 @@ export function readYearSources(folder: DataFolderReader, clock: Clock): YearSou
 }
 
 /** Opens the data folder for reading while `use` runs. */
-export async function withYearSources<T>(
+export async function withSummarySources<T>(
   options: DataFolderOptions,
-  use: (sources: YearSources) => T | Promise<T>,
+  use: (sources: SummarySources) => T | Promise<T>,
 ): Promise<T> {
   const folder = readDataFolder(options);
   try {
-    return await use(readYearSources(folder, options.clock));
+    return await use(readSummarySources(folder, options.clock));
   } finally {
     folder.close();
   }

@@ -3,13 +3,13 @@ import { h } from 'hastscript';
 import { describeRead, type BackupFacts, factsOf, type LevelRecord } from '../../../contract/backup-facts.ts';
 import { NOT_ISOLATED } from '../../../contract/isolation.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
-import { ProofLevel } from '../../../contract/vocabulary.ts';
+import { VerificationLevel } from '../../../contract/vocabulary.ts';
 import {
   capitalize,
   formatBytes,
   formatElapsed,
   formatUtcDateTime,
-  PROOF_LEVEL_NAMES,
+  VERIFICATION_LEVEL_NAMES,
 } from '../../../contract/wording.ts';
 import type { RecordedTest } from '../../../contract/annual-summary.ts';
 import { statusMark, type StatusMark } from '../../base/document/block.ts';
@@ -58,8 +58,8 @@ function describeResult({ result }: RecordedTest, facts: BackupFacts): string {
 
 function nameLevel({ level }: LevelRecord, facts: BackupFacts): string {
   if (level === 'restored' && facts.streamed === true) return capitalize(describeRead(facts));
-  const known = ProofLevel.safeParse(level).data;
-  return known === undefined ? level : PROOF_LEVEL_NAMES[known];
+  const known = VerificationLevel.safeParse(level).data;
+  return known === undefined ? level : VERIFICATION_LEVEL_NAMES[known];
 }
 
 function markOf({ ok }: LevelRecord): StatusMark {

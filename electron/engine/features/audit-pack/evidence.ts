@@ -1,5 +1,5 @@
 /** One row of the pack's index, and the rule that keeps a year of nightly tests small enough to send. */
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import type { RecordedTest, TestKind } from '../../../contract/annual-summary.ts';
 
 /** The folders of the pack, in the order of the index. */
@@ -14,7 +14,7 @@ export const SECTION_OF_TEST: Readonly<Record<TestKind, Section>> = {
 };
 
 export type EvidenceReport =
-  | { kind: 'restore-test'; proof: BackupProof }
+  | { kind: 'restore-test'; proof: RestoreTest }
   | { kind: 'backup-check'; test: RecordedTest; entry: number }
   | { kind: 'run'; id: string; revision?: number }
   | { kind: 'incident'; id: string }

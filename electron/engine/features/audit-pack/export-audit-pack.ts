@@ -6,7 +6,7 @@ import { h } from 'hastscript';
 import type { ExportedPack } from '../../../contract/audit-pack.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { iso, pluralize } from '../../../contract/wording.ts';
-import type { YearReport } from '../../../contract/annual-summary.ts';
+import type { AnnualSummary } from '../../../contract/annual-summary.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { keyFingerprint } from '../../audit-log/journal/hash-to-words.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
@@ -16,9 +16,9 @@ import { readOrganisation } from '../recovery-plan/organisation.ts';
 import { listOpenItems, type OpenItem } from '../annual-summary/open-items.ts';
 import { readSummary } from '../annual-summary/read-summary.ts';
 import type { ReportPeriod } from '../annual-summary/report-period.ts';
-import { yearCsv } from '../annual-summary/summary-csv.ts';
-import { summariseYear, yearPaper, nameSystems } from '../annual-summary/summary-page.ts';
-import { withYearSources, type YearSources } from '../annual-summary/summary-sources.ts';
+import { summaryCsv } from '../annual-summary/summary-csv.ts';
+import { summariseYear, summaryPaper, nameSystems } from '../annual-summary/summary-page.ts';
+import { withSummarySources, type SummarySources } from '../annual-summary/summary-sources.ts';
 import { buildRecoveryPlan } from '../recovery-plan/build-plan.ts';
 import { loadHome } from '../status/collect-home.ts';
 import { statusMark } from '../../base/document/block.ts';
@@ -54,7 +54,7 @@ export async function exportAuditPack(folder: DataFolder, period: ReportPeriod, 
   // The small file comes first, so a wrong folder fails before the slow part.
   const verifier = join(dirname(path), VERIFIER_NAME);
   writeReport(verifier, readFileSync(VERIFIER));
-  const index = await withYearSources(options, (sources) => collect({ folder, files, sign }, sources, period));
+  const index = await withSummarySources(options, (sources) => collect({ folder, files, sign }, sources, period));
   files.add('index.html', sign(indexPaper(index)));
   const zip = await files.seal(journal, period, at);
   writeReport(path, zip);
@@ -110,7 +110,7 @@ function createReportAdder(
   };
 }
 
-async function collect(draft: PackDraft, sources: YearSources, period: ReportPeriod): Promise<PackIndex> {
+async function collect(draft: PackDraft, sources: SummarySources, period: ReportPeriod): Promise<PackIndex> {
   const { folder, files, sign } = draft;
   const summary = readSummary(sources, period);
   const documents = [
@@ -144,7 +144,7 @@ async function addPlan({ folder, files, sign }: PackDraft): Promise<Document> {
   }
 }
 
-async function addStatus({ files, sign }: PackDraft, { folder, clock }: YearSources): Promise<Document[]> {
+async function addStatus({ files, sign }: PackDraft, { folder, clock }: SummarySources): Promise<Document[]> {
   const { systems, all_findings: findings } = await loadHome(folder, clock.now());
   if (systems.length === 0) return [];
   return [findingsPage(findings), comparisonsPage(systems)]
@@ -163,7 +163,7 @@ function countOpenItems(items: readonly OpenItem[]): string {
     : `${pluralize(items.length, 'open action item', 'open action items')}, ${overdue} overdue.`;
 }
 
-function actionItemsPaper(summary: YearReport, items: readonly OpenItem[]): Paper {
+function actionItemsPaper(summary: AnnualSummary, items: readonly OpenItem[]): Paper {
   const title = `Action items open on ${summary.to}`;
   const rows = items.map((item) => {
     const { id, runbook, run, description, action, severity, owner, due, overdue_days, status } = item;
@@ -182,18 +182,18 @@ function actionItemsPaper(summary: YearReport, items: readonly OpenItem[]): Pape
   return { title, body: [sheetHeader(title, countOpenItems(items)), ...table], css: CSS };
 }
 
-function addSummaries({ files, sign }: PackDraft, sources: YearSources, summary: YearReport): Document[] {
+function addSummaries({ files, sign }: PackDraft, sources: SummarySources, summary: AnnualSummary): Document[] {
   const items = listOpenItems(sources, summary.to);
   return [
     {
       title: 'Summary against the controls',
       about: summariseYear(summary),
-      file: files.add('summary.html', sign(yearPaper(summary))),
+      file: files.add('summary.html', sign(summaryPaper(summary))),
     },
     {
       title: 'Summary as a spreadsheet',
       about: 'Every test, with one row for each control.',
-      file: files.add('summary.csv', yearCsv(summary)),
+      file: files.add('summary.csv', summaryCsv(summary)),
     },
     {
       title: 'Open action items',

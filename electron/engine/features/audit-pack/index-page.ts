@@ -2,7 +2,7 @@
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { pluralize } from '../../../contract/wording.ts';
-import type { RecordedTest, YearReport } from '../../../contract/annual-summary.ts';
+import type { RecordedTest, AnnualSummary } from '../../../contract/annual-summary.ts';
 import { statusMark } from '../../base/document/block.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { renderStatus, renderTable, type TableCell } from '../../base/document/render-part.ts';
@@ -19,7 +19,7 @@ export type IndexedEvidence = SelectedEvidence & { file: Included };
 
 export interface PackIndex {
   organisation: string | null;
-  summary: YearReport;
+  summary: AnnualSummary;
   documents: { title: string; about: string; file: Included }[];
   evidence: IndexedEvidence[];
   grouping: Grouping;
@@ -111,7 +111,7 @@ export function indexPaper(index: PackIndex): Paper {
   return { title, body, appendix, css: CSS };
 }
 
-function contentsOfSection({ tests }: YearReport, name: Section, rows: readonly IndexedEvidence[]): TableCell[][] {
+function contentsOfSection({ tests }: AnnualSummary, name: Section, rows: readonly IndexedEvidence[]): TableCell[][] {
   const row = (title: string, own: readonly RecordedTest[], entries: number): TableCell[] =>
     entries === 0
       ? [title, statusMark('care', 'None recorded')]

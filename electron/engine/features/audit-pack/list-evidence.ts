@@ -1,19 +1,19 @@
 /** Lists what happened in a period, whether it passed or failed. Examples are not evidence, and are left out. */
 import { describeVerification, judgeVerification } from '../../../contract/key-register.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
-import type { RecordedTest, YearReport } from '../../../contract/annual-summary.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
+import type { RecordedTest, AnnualSummary } from '../../../contract/annual-summary.ts';
 import { CeremonyBegunEvent, CeremonyEndedEvent } from '../../keys/register/events.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
 import { isInPeriod } from '../annual-summary/report-period.ts';
 import { nameSystems } from '../annual-summary/summary-page.ts';
-import type { YearSources } from '../annual-summary/summary-sources.ts';
+import type { SummarySources } from '../annual-summary/summary-sources.ts';
 import { SECTION_OF_TEST, type Evidence } from './evidence.ts';
 
 const NO_RESULT = 'The audit log has no result: the test was interrupted, or its stored result is missing or corrupt.';
 const NOT_RUN = 'The nightly run could not start this test.';
 
 /** Returns the evidence, oldest first. */
-export function listEvidence(sources: YearSources, summary: YearReport): Evidence[] {
+export function listEvidence(sources: SummarySources, summary: AnnualSummary): Evidence[] {
   const { folder } = sources;
   const proofs = new Map(folder.proofs.list().map((proof) => [proof.id, proof]));
   const tests = summary.tests
@@ -27,7 +27,7 @@ export function listEvidence(sources: YearSources, summary: YearReport): Evidenc
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
 }
 
-function ofTest(test: RecordedTest, proof: BackupProof | undefined): Evidence {
+function ofTest(test: RecordedTest, proof: RestoreTest | undefined): Evidence {
   const row = { ...test, section: SECTION_OF_TEST[test.kind] };
   if (test.not_counted === 'entered in a runbook')
     return { ...row, report: { kind: 'none', reason: 'Blackstart did not run this test.' } };
@@ -59,7 +59,7 @@ function ofRun({ reports, runs }: DataFolderReader, test: RecordedTest, id: stri
   ];
 }
 
-function incidentsWithoutRun({ folder, exampleIds }: YearSources): Evidence[] {
+function incidentsWithoutRun({ folder, exampleIds }: SummarySources): Evidence[] {
   return folder.incidents
     .list()
     .filter(

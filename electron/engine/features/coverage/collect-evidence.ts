@@ -3,7 +3,7 @@ import { createHash, type Hash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KitFile } from '../../../contract/kit.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import type { DataFolderOptions } from '../../data-folder/open/folder-options.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
 import { hashFile } from '../../base/files/hash-file.ts';
@@ -11,7 +11,7 @@ import { kitRoot } from '../../base/files/kit-folder.ts';
 import { parseKitManifest, readKitManifestNote } from '../../runbooks/kit/kit-manifest.ts';
 import { splitNote } from '../../base/signed-note/note.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { withProofContext } from '../../checks/restore-test/test-context.ts';
+import { withTestContext } from '../../checks/restore-test/test-context.ts';
 import { readTar } from '../../backups/formats/tar/read-tar.ts';
 import { selectNames } from '../../backups/core/file-list.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
@@ -47,7 +47,7 @@ export interface EvidenceHost {
   signal: AbortSignal;
   progress(text: string): void;
   /** Runs a new restore test on the latest backup. If omitted, only archives that need no key are listed. */
-  restore?: ((earlier: BackupProof, look: RestoredQuestions['whileRestored']) => Promise<BackupProof>) | undefined;
+  restore?: ((earlier: RestoreTest, look: RestoredQuestions['whileRestored']) => Promise<RestoreTest>) | undefined;
 }
 
 export async function collectEvidence(inventory: Inventory, host: EvidenceHost): Promise<CoverEvidence> {
@@ -72,7 +72,7 @@ export async function collectEvidence(inventory: Inventory, host: EvidenceHost):
     if (path !== undefined && !found.local.has(path)) found.local.set(path, await readLocalContent(path));
   const sizes = new Set([...found.local.values()].flatMap((one) => one?.samples.map(({ size }) => size) ?? []));
   const deps = { ...options, runTool: createRunTool({ node: options.nodePath }), keychain: folder.credentials };
-  await withProofContext(deps, { at: root }, { signal }, async (context) => {
+  await withTestContext(deps, { at: root }, { signal }, async (context) => {
     for (const backup of archives) {
       if (backup.proof === undefined && archives.some(({ path, proof }) => path === backup.path && proof !== undefined))
         continue;

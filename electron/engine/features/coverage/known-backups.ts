@@ -1,6 +1,6 @@
 /** The backups and checks that have results on this laptop. Built-in examples never count towards coverage. */
 import { matchesGlob } from 'node:path';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
@@ -27,7 +27,7 @@ export interface KnownBackup {
   /** Why the backup does not count towards coverage. Completes the sentence "Backup NAME …". */
   fault: string | null;
   hasFailed: boolean;
-  proof?: BackupProof;
+  proof?: RestoreTest;
 }
 
 export type KnownCheck = CheckResult & {
@@ -66,11 +66,11 @@ export function listKnownChecks(folder: DataFolderReader, beside: readonly Runbo
 }
 
 export function listKnownBackups(
-  proofs: readonly BackupProof[],
+  proofs: readonly RestoreTest[],
   checks: readonly KnownCheck[],
   now: number,
 ): KnownBackup[] {
-  const latest = new Map<string, BackupProof>();
+  const latest = new Map<string, RestoreTest>();
   for (const proof of proofs) {
     const key = `${proof.backup.pattern}\n${proof.backup.source.stanza ?? ''}`;
     const before = latest.get(key);
@@ -82,7 +82,10 @@ export function listKnownBackups(
     )
       latest.set(key, proof);
   }
-  const all = [...[...latest.values()].map(ofProof), ...checks.filter(({ kind }) => kind === 'backup').map(ofCheck)];
+  const all = [
+    ...[...latest.values()].map(ofRestoreTest),
+    ...checks.filter(({ kind }) => kind === 'backup').map(ofCheck),
+  ];
   return all.map((backup) => {
     const days = Math.floor((now - Date.parse(backup.madeAt)) / DAY_MS);
     const later = all.find(
@@ -115,7 +118,7 @@ function faultOf(outcome: string, level: unknown, engine: string | null): string
     : 'has not been restored on this laptop';
 }
 
-function ofProof(proof: BackupProof): KnownBackup {
+function ofRestoreTest(proof: RestoreTest): KnownBackup {
   const { backup, copy, outcome, level, ended_at } = proof;
   const path = copy.at ?? backup.pattern;
   return {

@@ -11,7 +11,7 @@ import {
 } from '../../../contract/editor/runbook-parts.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
 import { SystemEntries } from '../../runbooks/authoring/draft/definitions.ts';
 import {
@@ -40,7 +40,7 @@ export interface SavingSetting {
   isReviewed: boolean;
   /** Returns the path of a new draft's first runbook. The other files are saved beside it. */
   into(ids: { system: string; runbook: string }): string;
-  proofs?: readonly BackupProof[];
+  proofs?: readonly RestoreTest[];
 }
 
 export interface PlannedRunbook extends WrittenRunbook {

@@ -1,6 +1,6 @@
 /** Lists the backups whose restore can be inserted into a runbook. */
 import { isVerified } from '../../../contract/nightly.ts';
-import { type BackupProof, locationOf, unitsOf } from '../../../contract/restore-test.ts';
+import { type RestoreTest, locationOf, unitsOf } from '../../../contract/restore-test.ts';
 import { Backup } from '../../../contract/system.ts';
 import { engineOfFormat } from '../../databases/registry.ts';
 import type { TestedBackup } from '../../runbooks/authoring/draft/definitions.ts';
@@ -12,7 +12,7 @@ import { escapeTemplate } from '../../base/shell/template.ts';
 
 const DATABASES = ['postgres', 'mysql', 'sqlite'] as const;
 
-function targetKindOf({ backup }: BackupProof): TestedBackup['targetKind'] | undefined {
+function targetKindOf({ backup }: RestoreTest): TestedBackup['targetKind'] | undefined {
   const engine = backup.engine === null ? undefined : engineOfFormat(backup.engine);
   if (engine !== undefined) return DATABASES.find((id) => id === engine.id);
   return unitsOf(backup).item === 'file' ? 'folder' : undefined;
@@ -22,7 +22,7 @@ function targetKindOf({ backup }: BackupProof): TestedBackup['targetKind'] | und
  * Returns the system's backups by name, and the others by location. An encrypted backup is only offered as a part of its
  * system, which knows where its key is.
  */
-export function listTestedBackups(proofs: readonly BackupProof[], system: System | null): Map<string, TestedBackup> {
+export function listTestedBackups(proofs: readonly RestoreTest[], system: System | null): Map<string, TestedBackup> {
   const inOrder = proofs.toSorted((a, b) => a.ended_at.localeCompare(b.ended_at));
   const latest = new Map(inOrder.map((proof) => [escapeTemplate(proof.backup.pattern), proof]));
   const tested = new Map<string, TestedBackup>();

@@ -4,16 +4,16 @@
  */
 import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { EscrowKeyId, type BackupLocationOptions } from '../../../contract/key-register.ts';
+import { RecoveryKeyId, type BackupLocationOptions } from '../../../contract/key-register.ts';
 import { KEY_ACTIONS, type NewKeyKind } from '../../../contract/share-sheets.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { detectKeyFormat } from '../../keys/key/recognise-format.ts';
-import { proveKey } from '../../keys/quorum/ask-quorum.ts';
+import { testKey } from '../../keys/quorum/ask-quorum.ts';
 import type { ShareInput } from '../../keys/quorum/quorum.ts';
 import { inspectNetwork } from '../../keys/register/network.ts';
 import { type RegisteredKey, currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
-import { type EscrowRegisterHost, requireKey, viewEscrowKey } from '../../keys/register/register.ts';
+import { type KeyRegisterHost, requireKey, viewRecoveryKey } from '../../keys/register/register.ts';
 import { obtainVerifiedKey, wholeFormat } from '../../keys/register/verify.ts';
 import { trySheet } from '../../keys/sheet/read-sheet.ts';
 import { KEY_FILE, type RestoreInstructions } from '../../keys/sheet/sheet-content.ts';
@@ -76,7 +76,7 @@ export interface ChosenKey extends Pick<KeyChoice, 'key' | 'as' | 'backups'> {
  * @throws EngineError `bad` if the key does not decrypt the backups, or `refused` or `usage` if it conflicts with the
  * register.
  */
-export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Promise<ChosenKey> {
+export async function chooseRecoveryKey(folder: DataFolder, choice: KeyChoice): Promise<ChosenKey> {
   const { host } = folder.escrow;
   if ('snapshots' in choice.from) return chooseSnapshotKey(folder, choice);
   try {
@@ -115,8 +115,8 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
 }
 
 /** New shares of the same key do not help once outsiders can reconstruct it. */
-function warnOfExposure({ journal, clock }: EscrowRegisterHost, { key, as }: KeyChoice): string[] {
-  const alarms = as === 'reshare' ? (viewEscrowKey(journal, key, clock.now())?.alarms ?? []) : [];
+function warnOfExposure({ journal, clock }: KeyRegisterHost, { key, as }: KeyChoice): string[] {
+  const alarms = as === 'reshare' ? (viewRecoveryKey(journal, key, clock.now())?.alarms ?? []) : [];
   return alarms.filter(({ remedy }) => remedy === 'rotate').map(({ words }) => toSentence(words));
 }
 
@@ -128,7 +128,7 @@ async function findKitSigner({ dataDir, journal }: DataFolder, secret: Buffer): 
 async function chooseSnapshotKey(folder: DataFolder, choice: KeyChoice): Promise<ChosenKey> {
   const given = await requireSnapshotKey(folder, choice.by ?? accountName());
   const title = choice.title ?? 'Recovery kit and snapshots';
-  const chosen = await chooseEscrowKey(folder, { ...choice, title, backups: null, from: { given } });
+  const chosen = await chooseRecoveryKey(folder, { ...choice, title, backups: null, from: { given } });
   const restore = {
     place: null,
     packages: ['age'],
@@ -142,10 +142,10 @@ async function chooseSnapshotKey(folder: DataFolder, choice: KeyChoice): Promise
 
 /** Returns the enrolled key that is being reshared or rotated, or null for a new key. */
 export function requireKeyForAction(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { key, as, isInWindow = false }: Pick<KeyChoice, 'key' | 'as' | 'isInWindow'>,
 ): RegisteredKey | null {
-  if (!EscrowKeyId.safeParse(key).success)
+  if (!RecoveryKeyId.safeParse(key).success)
     throw new EngineError('usage', `"${key}" is not a valid key id.`, {
       hint: 'Use up to 64 letters, digits and hyphens, for example "workshop".',
     });
@@ -158,7 +158,7 @@ export function requireKeyForAction(
 }
 
 async function obtainSecret(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { key, as, from, by, isInWindow = false }: KeyChoice & { from: Exclude<KeyChoice['from'], { snapshots: true }> },
   before: RegisteredKey | null,
 ): Promise<Pick<ChosenKey, 'secret' | 'made'>> {
@@ -193,7 +193,7 @@ async function obtainSecret(
 }
 
 async function fromOldShares(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   key: string,
   shares: readonly ShareInput[],
   operator: string | null,
@@ -219,13 +219,13 @@ async function fromOldShares(
 }
 
 async function findEnrolledSpelling(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   before: RegisteredKey,
   spellings: readonly Buffer[],
 ): Promise<Buffer | null> {
   const { scheme, commitment } = currentGeneration(currentVersion(before)).enrolled;
   for (const bytes of spellings) {
-    const { key } = await proveKey(
+    const { key } = await testKey(
       { format: wholeFormat(scheme), bytes },
       { keyCommitment: commitment },
       { nodePath: host.nodePath },
@@ -275,7 +275,7 @@ async function recognise(
  * @returns Warnings for backups that the key did not decrypt.
  */
 async function requireOpens(
-  { backups }: EscrowRegisterHost,
+  { backups }: KeyRegisterHost,
   place: BackupsLocation,
   secret: Buffer,
   { unused }: Controls,

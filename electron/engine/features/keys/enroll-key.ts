@@ -2,7 +2,7 @@
 import { isAbsolute } from 'node:path';
 import type { VerificationRecord } from '../../../contract/key-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import { isWholeKeyFormat, KeyFormat, ShareScheme, type EscrowFormat } from '../../../contract/recovery-keys.ts';
+import { isWholeKeyFormat, KeyFormat, ShareScheme, type ShareFormat } from '../../../contract/recovery-keys.ts';
 import type { ShareInput } from '../../keys/quorum/quorum.ts';
 import { setCustody } from '../../keys/register/custodians.ts';
 import {
@@ -15,14 +15,14 @@ import {
 import { capitalize, toSentence } from '../../../contract/wording.ts';
 import { describeUnchecked } from '../../keys/register/quorum-view.ts';
 import { isUnchecked } from '../../keys/register/register-state.ts';
-import { type EscrowRegisterHost, requireKey, requireKeyVersion } from '../../keys/register/register.ts';
+import { type KeyRegisterHost, requireKey, requireKeyVersion } from '../../keys/register/register.ts';
 import { GFSPLIT_SHARE, isGfsplitShare } from '../../keys/share/binary-share.ts';
 import { defineBackupSet } from '../../keys/register/backup-sets.ts';
 import { verifyKey } from '../../keys/register/verify.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 export interface EnrolmentRequest extends EnrolmentDetails {
-  scheme: EscrowFormat;
+  scheme: ShareFormat;
   /** For an unsplit key, the single key file. */
   shares: readonly ShareInput[];
   passphrase?: Uint8Array | undefined;
@@ -48,7 +48,7 @@ export interface FinishedEnrolment extends EnrolmentResult {
 }
 
 /** Always wipes the shares and the passphrase, even on failure. */
-export async function enrollEscrowKey(host: EscrowRegisterHost, request: EnrolmentRequest): Promise<FinishedEnrolment> {
+export async function enrollRecoveryKey(host: KeyRegisterHost, request: EnrolmentRequest): Promise<FinishedEnrolment> {
   try {
     if (request.backups !== undefined && request.scheme === 'kms-wrapped')
       throw new EngineError('usage', 'A KMS-wrapped key cannot be tested against a backup offline.', {
@@ -83,7 +83,7 @@ export async function enrollEscrowKey(host: EscrowRegisterHost, request: Enrolme
  * Call this before enrolling, so a wrong location leaves the register unchanged.
  * @throws EngineError `not-found` or `usage` if the location has no backups.
  */
-export async function requireBackups(host: EscrowRegisterHost, at: string): Promise<void> {
+export async function requireBackups(host: KeyRegisterHost, at: string): Promise<void> {
   if (!isAbsolute(at) && !isRemoteLocation(at))
     throw new EngineError('usage', `"${at}" is not an absolute path.`, {
       hint: 'Specify the absolute path of the backup.',
@@ -96,11 +96,11 @@ export async function requireBackups(host: EscrowRegisterHost, at: string): Prom
 }
 
 /** A rekey can only be noticed once the keys have opened a snapshot, and the custodians are here now. */
-export const unsealsSystem = ({ backups }: EscrowRegisterHost, key: string): boolean =>
+export const unsealsSystem = ({ backups }: KeyRegisterHost, key: string): boolean =>
   backups.listSystemBackups().some(({ routes }) => routes.get(key)?.by === 'unsealing');
 
 /** Records the test as a regular verification. */
-async function tryAtEnrolment(host: EscrowRegisterHost, request: EnrolmentRequest): Promise<VerificationRecord> {
+async function tryAtEnrolment(host: KeyRegisterHost, request: EnrolmentRequest): Promise<VerificationRecord> {
   const { key, scheme, shares, passphrase, by } = request;
   const [whole] = isWholeKeyFormat(scheme) ? shares : [];
   const { record } = await verifyKey(host, {
@@ -133,7 +133,7 @@ function namingGfsplit(request: EnrolmentRequest, thrown: unknown): unknown {
   );
 }
 
-async function enrollByScheme(host: EscrowRegisterHost, request: EnrolmentRequest): Promise<EnrolmentResult> {
+async function enrollByScheme(host: KeyRegisterHost, request: EnrolmentRequest): Promise<EnrolmentResult> {
   const { scheme, shares, passphrase, threshold = null, total = shares.length, diffusion, generated, kms } = request;
   const split = ShareScheme.safeParse(scheme).data;
   if (split !== undefined) {

@@ -17,7 +17,7 @@ import {
   type EnrolmentResult,
 } from '../../keys/register/enroll.ts';
 import { currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
-import { type EscrowRegisterHost, toEscrowEvent } from '../../keys/register/register.ts';
+import { type KeyRegisterHost, toKeyEvent } from '../../keys/register/register.ts';
 import { requireFolderForSheets, sendToPrinter, writeToFolder } from '../../keys/sheet/print-sheets.ts';
 import { type SheetContent, sheetContent, type SheetSecret } from '../../keys/sheet/sheet-content.ts';
 import { sheetsAsHtml } from '../../keys/sheet/sheet-html.ts';
@@ -41,7 +41,7 @@ const NAME_LENGTH = 80;
 
 /** @throws EngineError `usage` */
 export function requireSplitPlan(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { threshold, people }: Pick<SplitPlan, 'threshold' | 'people'>,
 ): void {
   const refuse = (message: string, hint: string): never => {
@@ -72,13 +72,13 @@ export function requireSplitPlan(
 }
 
 /** @throws EngineError `not-found` if ssss-split is not installed, or any error from `requireSplitPlan`. */
-export async function draftEscrow(host: EscrowRegisterHost, chosen: ChosenKey, plan: SplitPlan): Promise<EscrowDraft> {
+export async function draftShares(host: KeyRegisterHost, chosen: ChosenKey, plan: SplitPlan): Promise<SharesDraft> {
   requireSplitPlan(host, plan);
   const { secret: key } = chosen;
   if (plan.people.length === 1)
-    return new EscrowDraft(host, chosen, plan, [{ key, text: isPlainKey(key) ? key.toString('latin1') : null }]);
+    return new SharesDraft(host, chosen, plan, [{ key, text: isPlainKey(key) ? key.toString('latin1') : null }]);
   const { shares, wrapped } = await splitKey(key, plan.threshold, plan.people.length, host.env);
-  const draft = new EscrowDraft(
+  const draft = new SharesDraft(
     host,
     chosen,
     plan,
@@ -88,14 +88,14 @@ export async function draftEscrow(host: EscrowRegisterHost, chosen: ChosenKey, p
   return draft;
 }
 
-export class EscrowDraft {
+export class SharesDraft {
   readonly chosen: ChosenKey;
   readonly plan: SplitPlan;
   readonly layout: SheetLayout;
-  readonly #host: EscrowRegisterHost;
+  readonly #host: KeyRegisterHost;
   readonly #sheets: SheetContent[];
 
-  constructor(host: EscrowRegisterHost, chosen: ChosenKey, plan: SplitPlan, secrets: readonly SheetSecret[]) {
+  constructor(host: KeyRegisterHost, chosen: ChosenKey, plan: SplitPlan, secrets: readonly SheetSecret[]) {
     this.#host = host;
     this.chosen = chosen;
     this.plan = plan;
@@ -158,15 +158,15 @@ export class EscrowDraft {
     };
     const alongside: EnrolmentDetails['alongside'] = (place) => [
       ...people.map((custodian, at) =>
-        toEscrowEvent('escrow.custody', {
+        toKeyEvent('escrow.custody', {
           ...place,
           x: at + 1,
           custody: custodyOf(custodian, at),
           by,
         }),
       ),
-      ...sets.map((set) => toEscrowEvent('escrow.set', { key, set, by })),
-      ...(opensKit ? [toEscrowEvent('escrow.kit-key', { key })] : []),
+      ...sets.map((set) => toKeyEvent('escrow.set', { key, set, by })),
+      ...(opensKit ? [toKeyEvent('escrow.kit-key', { key })] : []),
     ];
     const details = { key, title, as, by, sheets: this.layout, alongside };
     const format = isAgeIdentity(secret) ? 'age' : isPlainKey(secret) ? 'passphrase' : 'raw';
@@ -196,7 +196,7 @@ export class EscrowDraft {
     const numbers = this.#sheets.map((_, at) => at + 1).filter((number) => (only ?? number) === number);
     const { by, organisation } = this.plan;
     const printing = { key: this.chosen.key, sheets: numbers, to, place, by, organisation: organisation ?? undefined };
-    this.#host.journal.append(toEscrowEvent('escrow.printing', printing));
+    this.#host.journal.append(toKeyEvent('escrow.printing', printing));
     return this.#sheets.filter((_, at) => numbers.includes(at + 1));
   }
 }

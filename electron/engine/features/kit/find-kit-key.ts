@@ -3,9 +3,9 @@ import { SHARE_SNAPSHOT_KEY } from '../../../contract/setup-commands.ts';
 import { isUnusableShare } from '../../../contract/key-register.ts';
 import type { KitGap, KitKey } from '../../../contract/kit.ts';
 import { SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
-import { proveKey } from '../../keys/quorum/ask-quorum.ts';
+import { testKey } from '../../keys/quorum/ask-quorum.ts';
 import { type RegisteredKey, currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
-import type { EscrowRegisterHost } from '../../keys/register/register.ts';
+import type { KeyRegisterHost } from '../../keys/register/register.ts';
 import { wholeFormat } from '../../keys/register/verify.ts';
 import { keyView } from '../../keys/register/view-register.ts';
 
@@ -13,7 +13,7 @@ const gap = (text: string, command: string[]): KitGap => ({ kind: 'key-shares', 
 
 /** @param identity The snapshot key. If it is null, the key is taken by its usual id and reported as not verified. */
 export async function findKitKey(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   identity: string | null,
 ): Promise<{ key: KitKey | null; gaps: KitGap[] }> {
   const register = host.registerState();
@@ -46,7 +46,7 @@ export async function findKitKey(
   return { key: { key, scheme, threshold, total, custodians, layout: sheets ?? null }, gaps };
 }
 
-async function findByPublicHash(host: EscrowRegisterHost, identity: string): Promise<RegisteredKey | undefined> {
+async function findByPublicHash(host: KeyRegisterHost, identity: string): Promise<RegisteredKey | undefined> {
   const isUsual = ({ key }: RegisteredKey): number => Number(key.startsWith(SNAPSHOT_ESCROW));
   // Each comparison takes half a second.
   for (const key of [...host.registerState().keys.values()].toSorted((a, b) => isUsual(b) - isUsual(a))) {
@@ -55,7 +55,7 @@ async function findByPublicHash(host: EscrowRegisterHost, identity: string): Pro
     const format = wholeFormat(scheme);
     if (commitment === null || version.retired !== null || (format !== 'raw' && format !== 'age')) continue;
     const given = { format, bytes: Buffer.from(identity) };
-    const verdict = await proveKey(given, { keyCommitment: commitment }, { nodePath: host.nodePath });
+    const verdict = await testKey(given, { keyCommitment: commitment }, { nodePath: host.nodePath });
     if (verdict.key.state === 'match') return key;
   }
   return undefined;

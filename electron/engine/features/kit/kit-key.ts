@@ -2,12 +2,12 @@
 import { inspectNetwork } from '../../keys/register/network.ts';
 import { recordVerification } from '../../keys/register/record-verification.ts';
 import { currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
-import { type EscrowRegisterHost, toEscrowEvent } from '../../keys/register/register.ts';
+import { type KeyRegisterHost, toKeyEvent } from '../../keys/register/register.ts';
 import { examineEnrolledKey } from '../../keys/register/verify.ts';
 
-export function markKitKey(host: EscrowRegisterHost, key: string): void {
+export function markKitKey(host: KeyRegisterHost, key: string): void {
   if (host.registerState().keys.get(key)?.opensKit === false)
-    host.journal.append(toEscrowEvent('escrow.kit-key', { key }));
+    host.journal.append(toKeyEvent('escrow.kit-key', { key }));
 }
 
 /**
@@ -15,7 +15,7 @@ export function markKitKey(host: EscrowRegisterHost, key: string): void {
  * the current one, so it is recorded neither as a pass nor as a failure.
  */
 export async function recordSealedCopy(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { key, sheet, by }: { key: string; sheet: Uint8Array; by: string },
 ): Promise<void> {
   const registered = host.registerState().keys.get(key);

@@ -12,7 +12,7 @@ import { supplyLogin } from '../../backups/sources/repository/repository-login.t
 import { parseJson } from '../../base/platform/attempt.ts';
 import { parseVerifier } from '../../base/signed-note/note.ts';
 import type { ToolOutcome } from '../../base/tool/tool.ts';
-import { withProofContext } from '../../checks/restore-test/test-context.ts';
+import { withTestContext } from '../../checks/restore-test/test-context.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { NightlyServer } from '../../runbooks/kit/nightly-server-events.ts';
 import type { RepositoryAccess } from '../kit/repository-access.ts';
@@ -157,7 +157,7 @@ export async function withKitRepository<Result>(
   };
   supplyLogin(keychain, at, access.login);
   try {
-    const outcome = await withProofContext(
+    const outcome = await withTestContext(
       { clock, runTool, dataDir, nodePath, env, keychain },
       { at },
       { passphrase: access.password, signal },

@@ -8,14 +8,14 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import {
   RestorePointChoice,
-  type BackupProof,
+  type RestoreTest,
   type CountedTable,
   type RecognisedBackup,
 } from '../../../contract/restore-test.ts';
 import type { RestoredQuery } from '../../backups/contents/count-tables.ts';
 import { RESTORE_TEST_STARTED } from '../../checks/restore-test/read-restore-tests.ts';
 import { findOwnBackup } from './own-backups.ts';
-import { proveCopy, type RestorePointsRequest } from './test-by-check.ts';
+import { testRestorePointByCheck, type RestorePointsRequest } from './test-by-check.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
@@ -37,11 +37,11 @@ export interface PickedRow {
 }
 
 export interface AuditorPick {
-  proof: BackupProof;
+  proof: RestoreTest;
   /** Production data, for display only. */
   rows: PickedRow[];
   /** `outcome` is null if the attempt did not finish. */
-  earlier: { at: string; words: string; copy: string; outcome: BackupProof['outcome'] | null }[];
+  earlier: { at: string; words: string; copy: string; outcome: RestoreTest['outcome'] | null }[];
 }
 
 /** Returns a number from 1 to `count`. Twelve hex digits are small enough for shell and spreadsheet arithmetic. */
@@ -62,7 +62,7 @@ export function normalizeWords(given: string): string {
   });
 }
 
-export async function proveAuditorPick(folder: DataFolder, request: PickRequest): Promise<AuditorPick> {
+export async function testAuditorPick(folder: DataFolder, request: PickRequest): Promise<AuditorPick> {
   const { backup, recordRows = false } = request;
   const words = normalizeWords(request.words);
   const among = backup.copies.length;
@@ -86,7 +86,7 @@ export async function proveAuditorPick(folder: DataFolder, request: PickRequest)
   const whileRestored = async (
     query: RestoredQuery,
     tables: readonly CountedTable[],
-  ): Promise<BackupProof['checks']> => {
+  ): Promise<RestoreTest['checks']> => {
     rows.push(...(await pickRows(words, query, tables)));
     return rows.map(({ title, text }) => ({
       title,
@@ -96,7 +96,7 @@ export async function proveAuditorPick(folder: DataFolder, request: PickRequest)
     }));
   };
   const proof = await withRunbookSecrets(folder, own?.runbook, (secrets) =>
-    proveCopy(folder, own, { ...request, copy, choice, secrets, whileRestored }, 'lowered'),
+    testRestorePointByCheck(folder, own, { ...request, copy, choice, secrets, whileRestored }, 'lowered'),
   );
   return { proof, rows, earlier };
 }

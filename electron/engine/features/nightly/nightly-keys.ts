@@ -3,7 +3,7 @@ import type { NightlyResult } from '../../../contract/nightly.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { withSystemSets } from '../../keys/register/backup-sets.ts';
 import { isAboutDecryption, isReplaced, listKeyProblems } from '../../keys/register/key-problems.ts';
-import { escrowView } from '../../keys/register/view-register.ts';
+import { keysView } from '../../keys/register/view-register.ts';
 import { findOutdatedSecrets } from '../../data-folder/open/kit-status.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 
@@ -18,7 +18,7 @@ export function withEscrowedKeys(
 ): NightlyResult {
   const { escrow, options } = folder;
   const register = withSystemSets(escrow.host.registerState(), () => escrow.host.backups.listSystemBackups());
-  const problems = listKeyProblems(escrowView(register, options.clock.now(), []).keys).filter(
+  const problems = listKeyProblems(keysView(register, options.clock.now(), []).keys).filter(
     (problem) => problem.severity === 'bad' || problem.kind === 'not-compared' || isAboutDecryption(problem),
   );
   const keys = [...problems.map(({ key, text }) => ({ key, text })), ...obstacles, ...findOutdatedSecrets(folder)];

@@ -5,7 +5,7 @@ import { HEALTH_CHECK } from '../../../contract/application.ts';
 import type { CheckBlock } from '../../../contract/check.ts';
 import { allIdsOfCheck } from '../../checks/readiness/current-check-id.ts';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
-import type { BackupProof, DatedRestorePoint } from '../../../contract/restore-test.ts';
+import type { RestoreTest, DatedRestorePoint } from '../../../contract/restore-test.ts';
 import { shellWord } from '../../../contract/quoting.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -76,7 +76,7 @@ export function howToProvideSecret({ front }: Runbook, secret: string): string {
 
 export function coversBackup(
   { check }: OwnBackup,
-  { pattern, source }: BackupProof['backup'],
+  { pattern, source }: RestoreTest['backup'],
   copy?: DatedRestorePoint,
 ): boolean {
   const at = copy?.at ?? pattern;
@@ -95,7 +95,7 @@ export function coversBackup(
  */
 export function findOwnBackup(
   folder: DataFolder,
-  backup: BackupProof['backup'] & { copies: readonly DatedRestorePoint[] },
+  backup: RestoreTest['backup'] & { copies: readonly DatedRestorePoint[] },
   wanted: string | undefined,
 ): OwnBackup | null {
   const entries = wanted === undefined ? listOwnEntries(folder) : [folder.library.find(wanted)];

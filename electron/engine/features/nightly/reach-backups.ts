@@ -5,7 +5,7 @@ import { recogniseOwnBackup } from '../../data-folder/open/list-restore-points.t
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { backupsOf, isSkipped, listOwnEntries, type OwnBackup, howToProvideSecret } from './own-backups.ts';
-import { NOTHING_TO_PROVE } from './run-nightly.ts';
+import { NOTHING_TO_TEST } from './run-nightly.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { refreshSystem, hasProduction } from '../refresh/refresh-system.ts';
 import { listSnapshotSystems } from './nightly-snapshots.ts';
@@ -35,7 +35,7 @@ export async function reachBackups(folder: DataFolder, skip: readonly string[] =
     });
     if (error !== null) found.push(`${file.definition.system}, snapshot: ${error}`);
   }
-  return found.length === 0 ? [NOTHING_TO_PROVE] : found.filter((problem) => problem !== null);
+  return found.length === 0 ? [NOTHING_TO_TEST] : found.filter((problem) => problem !== null);
 }
 
 async function findProblem(folder: DataFolder, { runbook, check }: OwnBackup): Promise<string | null> {

@@ -3,7 +3,7 @@ import { factsOf } from '../../../contract/backup-facts.ts';
 import { locationOf } from '../../../contract/restore-test.ts';
 import type { SharedReads } from '../../backups/core/shared-reads.ts';
 import { isFileRepository } from '../../detection/formats/registry.ts';
-import { readCopy } from '../../restore/read/read-backup.ts';
+import { readBackup } from '../../restore/read/read-backup.ts';
 import { buildSpec } from '../../detection/recognise/build-spec.ts';
 import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
@@ -59,7 +59,7 @@ function readLatest(folder: DataFolder, { runbook, check }: OwnBackup, night: Ni
       const spec = await buildSpec({ backup }, latest, given);
       if ('outcome' in spec) return;
       await withStoredCredentials(spec, { ...given, hidesData: true }, (context) =>
-        readCopy({ spec, context, isPart: false, use: async () => {} }),
+        readBackup({ spec, context, isPart: false, use: async () => {} }),
       );
     });
   });

@@ -22,7 +22,7 @@ import {
   howToProvideSecret,
   warnOfUnknownSkips,
 } from './own-backups.ts';
-import { proveCopy } from './test-by-check.ts';
+import { testRestorePointByCheck } from './test-by-check.ts';
 import { readAheadDuring } from './read-ahead.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { WORST_FIRST } from '../../../contract/restore-test-tree.ts';
@@ -34,7 +34,7 @@ import { warn, unknown } from '../../backups/core/outcome.ts';
 import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../../contract/comparison.ts';
 import {
   isFaulty,
-  isProof,
+  isRestoreTest,
   matchesRestorePoint,
   readRestoreTestMarks,
 } from '../../recovery/point-selection/test-results.ts';
@@ -79,7 +79,7 @@ import { keyOfBackup } from '../../checks/restore-test/test-context.ts';
 import { checkProduction, scanServers } from './scan-servers.ts';
 
 const OLDER_EVERY_DAYS = 7;
-export const NOTHING_TO_PROVE =
+export const NOTHING_TO_TEST =
   'None of your runbooks has a backup to test. Add a system, or save a restore test (blackstart prove PATH --save).';
 
 export interface NightlyRunRequest {
@@ -115,11 +115,11 @@ function cacheSuspicions(folder: DataFolder): () => Suspicions {
 }
 
 /** Runs tests sequentially, so only one restore at a time needs disk space. A test that cannot run is `unknown`. */
-export function proveAll(folder: DataFolder, request: NightlyRunRequest): Promise<NightlyResult> {
-  return withSharedReads(folder.dataDir, (reads) => runNight(folder, request, reads));
+export function testAll(folder: DataFolder, request: NightlyRunRequest): Promise<NightlyResult> {
+  return withSharedReads(folder.dataDir, (reads) => runNightly(folder, request, reads));
 }
 
-async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: SharedReads): Promise<NightlyResult> {
+async function runNightly(folder: DataFolder, given: NightlyRunRequest, reads: SharedReads): Promise<NightlyResult> {
   // One instance serves the whole night, so the snapshot checks reuse what the restore tests found.
   const request: NightlyRun = {
     ...given,
@@ -152,7 +152,7 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
     }
   }
   for (const users of Map.groupBy(due, ({ check }) => check.at).values())
-    items.push(...(await proveLocation(folder, users, request)));
+    items.push(...(await testLocation(folder, users, request)));
   await reads.makeRoom();
   // The result must be delivered even if the audit log cannot be written.
   attempt(() => recordUntestedBackups(folder.journal, entriesBefore, items));
@@ -309,7 +309,7 @@ function markSuspect(folder: DataFolder, items: readonly NightlyItem[]): Nightly
 }
 
 function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
-  const empty = emptyNightlyResult(clock, NOTHING_TO_PROVE);
+  const empty = emptyNightlyResult(clock, NOTHING_TO_TEST);
   const worst = WORST_FIRST.find((one) => backups.some(({ outcome }) => outcome === one));
   if (worst === undefined) return empty;
   const count = (kind: NightlyItem['copy'] | 'application', one: string, many: string): string[] => {
@@ -350,7 +350,7 @@ async function startApplication(
 }
 
 /** All checks of one location test a restore point before the next is opened, so the disk only has to hold one. */
-async function proveLocation(
+async function testLocation(
   folder: DataFolder,
   users: readonly OwnBackup[],
   request: NightlyRun,
@@ -358,23 +358,23 @@ async function proveLocation(
   const results = new Map<OwnBackup, NightlyItem[]>();
   for (const own of users) {
     request.onBackup?.(own);
-    results.set(own, await proveBackup(folder, own, 'newest', request));
+    results.set(own, await testBackup(folder, own, 'newest', request));
   }
   for (const [own, items] of results)
     if (items.every(({ outcome }) => isVerified(outcome)))
-      items.push(...(await proveBackup(folder, own, 'older', request)));
+      items.push(...(await testBackup(folder, own, 'older', request)));
   return [...results.values()].flat();
 }
 
 /** Returns no item if no test is due. */
-async function proveBackup(
+async function testBackup(
   folder: DataFolder,
   own: OwnBackup,
   copy: NightlyItem['copy'],
   request: NightlyRun,
 ): Promise<NightlyItem[]> {
   const { clock } = folder.options;
-  const prove = copy === 'newest' ? proveLatest : proveOlder;
+  const prove = copy === 'newest' ? testLatest : testOlder;
   const start = clock.uptime();
   const result = request.signal.aborted
     ? unknown('cancelled', 'The restore test was cancelled.')
@@ -387,7 +387,7 @@ async function proveBackup(
 }
 
 /** Runs the test as a runbook check, so the result also updates the runbook's readiness. */
-async function proveLatest(
+async function testLatest(
   folder: DataFolder,
   { runbook, check }: OwnBackup,
   { signal, snapshots, reads }: NightlyRun,
@@ -456,7 +456,7 @@ const isReadInRotation = (folder: DataFolder, own: OwnBackup): boolean =>
   factsOf(findCheckResult(folder, own)?.evidence ?? {}).all_read_since !== undefined;
 
 /** Returns null if no test is due or there is no older backup. */
-async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRun): Promise<ProbeResult | null> {
+async function testOlder(folder: DataFolder, own: OwnBackup, request: NightlyRun): Promise<ProbeResult | null> {
   const { by, signal, reads, draws, olderEvery = OLDER_EVERY_DAYS } = request;
   if (olderEvery === 0) return null;
   // This laptop could not load an older dump either.
@@ -479,7 +479,7 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
     const alarms = marks.filter((mark) => mark.fault === 'ransomware' || (mark.check !== null && isFaulty(mark)));
     // The rotation reads its data again within a week anyway.
     const recent = isReadInRotation(folder, own)
-      ? marks.filter((mark) => mark.check === own.check.id && isProof(mark) && Date.parse(mark.at) > since)
+      ? marks.filter((mark) => mark.check === own.check.id && isRestoreTest(mark) && Date.parse(mark.at) > since)
       : [];
     const passedOver = [...alarms, ...recent];
     const place = { at: backup.source.at, check: own.check.id };
@@ -495,7 +495,7 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
     draws.set(named.at, copy.name);
     const others = listOtherBackups(folder.library.runbooks(), own.runbook);
     const scope = sharedScopeOf({ ...own.check, at: named.at }, own.runbook, others);
-    const result = await proveCopy(
+    const result = await testRestorePointByCheck(
       folder,
       own,
       { ...access, scope, backup, copy, by, choice: { by: 'chance', among } },

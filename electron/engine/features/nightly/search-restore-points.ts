@@ -1,6 +1,6 @@
 /** Bisects a backup series to find the first bad backup. An unknown result counts as neither good nor bad. */
 import { isVerified, type RestorePointSearch, type SearchedRestorePoint } from '../../../contract/nightly.ts';
-import type { BackupProof, DatedRestorePoint } from '../../../contract/restore-test.ts';
+import type { RestoreTest, DatedRestorePoint } from '../../../contract/restore-test.ts';
 import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
 
 /** This many unknown results point to a problem on this laptop, so further restores will not help. */
@@ -12,8 +12,8 @@ const REPLAYED =
 export interface SearchRequest {
   /** Latest first. */
   copies: readonly DatedRestorePoint[];
-  engine?: BackupProof['backup']['engine'];
-  prove(copy: DatedRestorePoint): Promise<Pick<BackupProof, 'id' | 'outcome' | 'summary'>>;
+  engine?: RestoreTest['backup']['engine'];
+  prove(copy: DatedRestorePoint): Promise<Pick<RestoreTest, 'id' | 'outcome' | 'summary'>>;
   /**
    * Number of extra backups to restore as a cross-check, because bisection alone cannot detect inconsistent results.
    */

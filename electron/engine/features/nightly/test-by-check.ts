@@ -4,7 +4,7 @@
  */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { BackupProof, DatedRestorePoint } from '../../../contract/restore-test.ts';
+import type { RestoreTest, DatedRestorePoint } from '../../../contract/restore-test.ts';
 import type { RestoreTestRequest } from '../../checks/restore-test/run-restore-test.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets, fillCheck, valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
@@ -60,11 +60,11 @@ export type RestorePointsRequest = Pick<
 };
 
 /** Applies the runbook's checks, if any, so that a retry cannot pass with weaker checks. */
-export async function proveWithKeptChecks(
+export async function testWithKeptChecks(
   folder: DataFolder,
   request: RestorePointsRequest,
   name: string | undefined,
-): Promise<BackupProof> {
+): Promise<RestoreTest> {
   const { copies } = request.backup;
   const own = findOwnBackup(folder, request.backup, undefined);
   const copy = copies.find((one) => name === undefined || one.name === name);
@@ -78,7 +78,7 @@ export async function proveWithKeptChecks(
   const check = isNewest ? { max_age, rpo, wal_rpo, sha256 } : {};
   const choice = forTime ?? ({ by: isNewest ? 'newest' : 'person', among: copies.length } as const);
   const proof = await withRunbookSecrets(folder, own.runbook, (secrets) =>
-    proveCopy(folder, own, { ...request, copy, choice, check, secrets }, 'lowered'),
+    testRestorePointByCheck(folder, own, { ...request, copy, choice, check, secrets }, 'lowered'),
   );
   if (copy === copies[0] && time === undefined && !isSingledOut(own, request.backup))
     updateCheck(folder, own, proof, isNewest);
@@ -89,7 +89,7 @@ export async function proveWithKeptChecks(
 function updateCheck(
   { readiness, dataDir }: DataFolder,
   { runbook, check }: OwnBackup,
-  proof: BackupProof,
+  proof: RestoreTest,
   isComplete: boolean,
 ): void {
   if (!concernsSystem(proof.evidence, check, runbook)) return;
@@ -101,7 +101,7 @@ function updateCheck(
 }
 
 /** In a repository with several series, that of another host says nothing about the one that the check follows. */
-function isOfOtherHost({ backup, evidence }: BackupProof, stays: readonly HostStay[]): boolean {
+function isOfOtherHost({ backup, evidence }: RestoreTest, stays: readonly HostStay[]): boolean {
   const { host } = factsOf(evidence);
   const current = stays.at(-1);
   if (backup.source.stanza === undefined || host === undefined || current === undefined) return false;
@@ -117,12 +117,12 @@ function isSingledOut({ check }: OwnBackup, { source, copies }: RestorePointsReq
  * @param minimums With `lowered`, an older backup may have fewer rows than the current checks require, but at least
  * one.
  */
-export function proveCopy(
+export function testRestorePointByCheck(
   folder: DataFolder,
   own: OwnBackup | null,
   request: RestoreTestRequest & { copy: DatedRestorePoint },
   minimums: 'same' | 'lowered',
-): Promise<BackupProof> {
+): Promise<RestoreTest> {
   if (own === null) return folder.proofs.prove(request);
   const { backup, copy, secrets } = request;
   const engine = own.check.engine ?? backup.engine;
@@ -189,7 +189,7 @@ function findLaterChecks(
   beforeLowering: readonly QueryAssertion[],
   own: OwnBackup,
   copy: DatedRestorePoint,
-  proofs: readonly BackupProof[],
+  proofs: readonly RestoreTest[],
 ): QueryAssertion[] {
   const made = new Date(copy.made_at);
   if (made.toISOString().slice(0, 10) > own.runbook.front.reviewed) return [];

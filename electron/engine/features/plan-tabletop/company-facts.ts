@@ -4,7 +4,7 @@ import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { z } from 'zod';
 import { isKnownGap } from '../../../contract/after-action.ts';
 import { DEMO_ID } from '../../../contract/demo.ts';
-import type { EscrowKeyView } from '../../../contract/key-register.ts';
+import type { RecoveryKeyView } from '../../../contract/key-register.ts';
 import type { SystemRow } from '../../../contract/home.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -186,7 +186,7 @@ function describePlace(at: string): string | null {
     .replace(/\/[^/]*[*?[].*$/u, '');
 }
 
-function listCustodians({ versions }: EscrowKeyView): { name: string; role: string }[] {
+function listCustodians({ versions }: RecoveryKeyView): { name: string; role: string }[] {
   const shares = versions.find(({ state }) => state === 'current')?.shares ?? [];
   return shares.flatMap(({ custody, revoked }) =>
     custody === null || revoked ? [] : [{ name: custody.custodian, role: custody.role ?? '' }],
@@ -194,7 +194,7 @@ function listCustodians({ versions }: EscrowKeyView): { name: string; role: stri
 }
 
 /** Describes the key for the system's backups, falling back to the first key that has a custodian. */
-function describeKey(keys: readonly EscrowKeyView[], backups: readonly PlacedSystemBackup[]): Facts {
+function describeKey(keys: readonly RecoveryKeyView[], backups: readonly PlacedSystemBackup[]): Facts {
   const held = keys.filter((one) => listCustodians(one).length > 0);
   const key = held.find((one) => backups.some((backup) => backup.routes.has(one.key))) ?? held[0];
   const version = key?.versions.find(({ state }) => state === 'current');
@@ -256,7 +256,7 @@ function listTasks(
 function listPeople(
   folder: DataFolderReader,
   systems: readonly OwnSystem[],
-  keys: readonly EscrowKeyView[],
+  keys: readonly RecoveryKeyView[],
   now: number,
 ): CompanyView['people'] {
   const roster = folder.people();

@@ -17,7 +17,7 @@ type Values = Record<string, string>;
 
 interface IncidentLimit extends RestoreLimit {
   /** It is the start of an outage, which a WAL archive usually does not reach. */
-  isOutage?: boolean;
+  isDeclaredIncident?: boolean;
 }
 
 /** A limit that is more recent stands for "now". */
@@ -32,7 +32,7 @@ export function findRestoreLimit(
   // The default only reflects the backups that are listed. Another one may have a later backup from before the incident.
   const isDefault = timeline.signs.length === 0 && point === proposeRestorePoint(timeline, incident);
   if (point === null || isDefault)
-    return { kind: 'until', at: Date.parse(incident.outage_at), isOutage: !incident.is_attack };
+    return { kind: 'until', at: Date.parse(incident.outage_at), isDeclaredIncident: !incident.is_attack };
   const isLatest = point === listRestorePoints(timeline).at(-1)?.at;
   return { kind: isLatest && !incident.is_attack ? 'before' : 'until', at: Date.parse(point) };
 }
@@ -66,7 +66,7 @@ export function limitUnlisted(
       continue;
     }
     // A point in time must be reached, whereas the limit in place of a backup's name lets the archive end earlier.
-    const needsCutoff = mayOverrun && limit.isOutage === true;
+    const needsCutoff = mayOverrun && limit.isDeclaredIncident === true;
     if (mayOverrun && !needsCutoff) params[RECOVERY_TIME] = iso(limit.at);
     if (!needsCutoff && !isOpen(track, limit)) continue;
     if (track.has_own_commands === true) {

@@ -18,7 +18,7 @@ import { type IncidentRecord, readIncidents } from '../../recovery/incident/read
 import { commonRestorePoint } from '../../recovery/incident/view-conduct.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { requireOpenIncident } from '../../recovery/incident/incidents.ts';
-import { findOutageToJoin } from '../../recovery/incident/join-incident.ts';
+import { findIncidentOfRun } from '../../recovery/incident/join-incident.ts';
 import { isRecovered, runsOfMember } from '../../recovery/incident/next-starts.ts';
 import { isBehind } from '../../rebuild/catch-up.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
@@ -273,6 +273,6 @@ export function findIncidentToJoin(
         ({ system, runbook }) => selected.some((one) => one.system === system) && isAwaited(incident, runbook.id),
       ),
   );
-  const [other] = selected.flatMap(({ runbook }) => findOutageToJoin(journal, { runbook, outage_at }, states) ?? []);
+  const [other] = selected.flatMap(({ runbook }) => findIncidentOfRun(journal, { runbook, outage_at }, states) ?? []);
   return own ?? other;
 }

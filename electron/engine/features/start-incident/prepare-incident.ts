@@ -16,7 +16,7 @@ import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-inci
 import { listChoices, siteKeyOf } from './select-systems.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { forecastLatency, shareLink, throughRelay, type Upload } from './share-link.ts';
-import type { CopySlot } from '../../../contract/restore-points.ts';
+import type { RestorePointSlot } from '../../../contract/restore-points.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { listServices } from './order-rebuilds.ts';
@@ -138,7 +138,7 @@ function listNodes({ runs, dataDir }: DataFolder, { mode }: IncidentRequest, pla
 function uploadOf(
   { runs }: DataFolder,
   request: IncidentRequest,
-  { system, runbook, after, slots }: PlannedSystem & { slots: readonly CopySlot[] },
+  { system, runbook, after, slots }: PlannedSystem & { slots: readonly RestorePointSlot[] },
   downtimeMs: number,
 ): Upload {
   const rto_s = optionalSeconds(runbook.front.targets?.rto);

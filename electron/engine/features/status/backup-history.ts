@@ -3,13 +3,13 @@ import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { BackupHistory, NightlyRunState } from '../../../contract/system-view.ts';
 import { DAY_MS, HOUR_MS, iso } from '../../../contract/wording.ts';
-import type { CountedCopy } from '../../comparison/previous/counts.ts';
-import { findRowsOfCopy } from '../../comparison/previous/rows-of-backup.ts';
+import type { CountedBackup } from '../../comparison/previous/counts.ts';
+import { findRowsOfBackup } from '../../comparison/previous/rows-of-backup.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
 import {
   isFaulty,
-  isProof,
+  isRestoreTest,
   madeAtOfMark,
   type RestoreTestMark,
   SAME_TIME_MS,
@@ -24,7 +24,7 @@ const madeAt = (mark: RestoreTestMark): number =>
   mark.listed_at == null ? madeAtOfMark(mark) : Date.parse(mark.listed_at);
 
 const isSuspect = (mark: RestoreTestMark, suspicions: readonly Suspicion[]): boolean =>
-  isProof(mark) && findSuspicion(suspicions, timeOfMark(mark)) !== undefined;
+  isRestoreTest(mark) && findSuspicion(suspicions, timeOfMark(mark)) !== undefined;
 
 /** A test that passed on suspect data does not show that a clean backup exists, so it counts for no figure. */
 export const withoutSuspect = (backup: SystemBackup, suspicions: readonly Suspicion[]): SystemBackup => ({
@@ -41,19 +41,19 @@ export const withoutFalseAges = (backup: SystemBackup, now: number): SystemBacku
 });
 
 /** Excludes backups that passed once but failed a later test. */
-function listProofs({ marks }: SystemBackup): RestoreTestMark[] {
+function listRecordedTests({ marks }: SystemBackup): RestoreTestMark[] {
   const last = new Map(
     marks.map((mark) => [
       `${mark.path ?? ''} ${mark.label ?? ''} ${(mark.path ?? '').endsWith(mark.snapshot ?? '') ? '' : (mark.snapshot?.slice(0, 8) ?? '')}`,
       mark,
     ]),
   );
-  return [...last.values()].filter((mark) => isProof(mark) && Number.isFinite(madeAt(mark)));
+  return [...last.values()].filter((mark) => isRestoreTest(mark) && Number.isFinite(madeAt(mark)));
 }
 
 /** Returns the creation time of the latest verified backup (Unix time in milliseconds), or null. */
 export function latestVerifiedBackup(backup: SystemBackup): number | null {
-  const times = listProofs(backup).map(madeAt);
+  const times = listRecordedTests(backup).map(madeAt);
   return times.length === 0 ? null : Math.max(...times);
 }
 
@@ -68,7 +68,7 @@ export interface RecoverablePoint {
 
 /** Returns the point in time from which data loss is measured, or null if unknown. */
 export function findRecoverablePoint(backup: SystemBackup): RecoverablePoint | null {
-  const proofs = listProofs(backup);
+  const proofs = listRecordedTests(backup);
   const partTests = proofs.filter(({ evidence }) => findOldestPart(evidence) !== undefined);
   const lastPartTest = Math.max(...partTests.map(({ at }) => Date.parse(at)));
   const points = proofs.flatMap((mark): RecoverablePoint[] => {
@@ -116,12 +116,12 @@ function stateOf(mark: RestoreTestMark | undefined, suspicions: readonly Suspici
   if (isSuspect(mark, suspicions)) return 'suspect';
   if (mark.fault === 'missing' || mark.fault === 'too-old') return 'no-copy';
   if (isFaulty(mark) || mark.isDoubted) return 'failed';
-  return isProof(mark) ? 'proven' : 'untried';
+  return isRestoreTest(mark) ? 'proven' : 'untried';
 }
 
 export function toHistory(
   backup: SystemBackup,
-  counted: readonly CountedCopy[],
+  counted: readonly CountedBackup[],
   suspicions: readonly Suspicion[],
   now: number,
 ): BackupHistory {
@@ -137,7 +137,7 @@ export function toHistory(
       day,
       state: stateOf(mark, suspicions),
       size: mark?.size ?? null,
-      rows: mark === undefined ? null : findRowsOfCopy(counted, mark.evidence),
+      rows: mark === undefined ? null : findRowsOfBackup(counted, mark.evidence),
       summary: mark?.summary ?? '',
       proof: mark?.proof ?? null,
     };

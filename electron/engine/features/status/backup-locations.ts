@@ -13,7 +13,7 @@ import { hasFallbackAddress } from '../../backups/sources/store-addresses.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
 import { parseRepositoryAddress } from '../../../contract/repository-address.ts';
 
-export interface BackupPlace {
+export interface StoredLocation {
   /** Equal names are the same place. */
   name: string;
   /** The name with its server's address, if that is known. */
@@ -28,20 +28,20 @@ export interface BackupPlace {
 export interface PlacedBackup {
   name: string;
   /** The first location and the second one, if any. Null if it cannot be told. */
-  places: (BackupPlace | null)[];
+  places: (StoredLocation | null)[];
 }
 
-const named = (name: string): BackupPlace => ({ name, isOn: () => false });
+const named = (name: string): StoredLocation => ({ name, isOn: () => false });
 
 /** A mount or an HTTP server has no SSH port to compare. A loopback address may be a tunnel to anywhere. */
-function onHost(address: string, name?: string): BackupPlace | null {
+function onHost(address: string, name?: string): StoredLocation | null {
   const host = siteOfHost(address);
   return host === null
     ? null
     : { name: name ?? host, host, isOn: (site) => hostOfSite(site) === host && !isLoopback(host) };
 }
 
-function locationOfUrl(at: string, endpoint: string): BackupPlace | null {
+function locationOfUrl(at: string, endpoint: string): StoredLocation | null {
   const { backend, host = '' } = parseRepositoryAddress(at) ?? {};
   if (backend !== undefined) return ['s3', 'rest'].includes(backend) ? onHost(host) : named(`${backend}://${host}`);
   const store = /^(?:s3|rclone):\/\/[^/]+/iu.exec(at)?.[0];
@@ -55,7 +55,7 @@ export function placeOfBackup(
   endpoint: string,
   filled: FilledRunbook,
   mounts: readonly Mount[],
-): BackupPlace | null {
+): StoredLocation | null {
   if (at === '' || `${at}${endpoint}`.includes('{{')) return null;
   const site = siteOfBackup(at);
   const hasFallback = hasFallbackAddress(at, endpoint);

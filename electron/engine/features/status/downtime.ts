@@ -1,6 +1,6 @@
 /** Finds the incident that a system is down in. No side effects. */
 import type { IncidentView } from '../../../contract/incident-view.ts';
-import { timeInOutage } from '../../../contract/incident-times.ts';
+import { timeInIncident } from '../../../contract/incident-times.ts';
 import { iso } from '../../../contract/wording.ts';
 import { findLeftDown } from '../../recovery/incident/left-down.ts';
 import { describeUnrestored } from '../../../contract/recovery-time.ts';
@@ -24,7 +24,7 @@ export function findDowntime(system: string, incidents: readonly IncidentView[],
   const { outage_at: start, closed } = incident;
   return {
     since: Date.parse(start),
-    answer: `Down since ${timeInOutage(start, iso(now))} UTC`,
+    answer: `Down since ${timeInIncident(start, iso(now))} UTC`,
     because:
       closed === null
         ? describeProgress(memberOf(incident))

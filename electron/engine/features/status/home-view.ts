@@ -7,7 +7,7 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { describeLastClean, RANSOMWARE } from '../../../contract/comparison.ts';
 import { DEMO_ID, SHOP_DEMO_ID } from '../../../contract/demo.ts';
 import { mostUrgentWork, type HomeView, type SystemRow, type UnloadedRunbooks } from '../../../contract/home.ts';
-import { type IncidentView, isOutage } from '../../../contract/incident-view.ts';
+import { type IncidentView, isDeclaredIncident } from '../../../contract/incident-view.ts';
 import { SystemVerdict } from '../../../contract/prerequisites.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -61,7 +61,7 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
   const exampleRows = examples.hidden ? [] : systemRows({ ...facts, runbooks: samples });
   const open = liveFirst(facts.runs.filter(({ state }) => state !== 'succeeded' && state !== 'aborted'));
   const incidents = liveFirst((facts.incidents ?? []).filter(({ state }) => state === 'open'));
-  const urgent = mostUrgentWork(incidents.find(isOutage), open[0]);
+  const urgent = mostUrgentWork(incidents.find(isDeclaredIncident), open[0]);
   const [report] = own.flatMap(({ front }) => facts.readiness.get(front.id) ?? []);
   const servers = facts.servers?.(own);
   const ofServers = (servers ?? []).flatMap((server) => facts.serverFindings(server));

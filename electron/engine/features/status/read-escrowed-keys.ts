@@ -1,8 +1,8 @@
 /** Reads the escrowed keys that are in use from the register. */
 import { isReplaced } from '../../keys/register/key-problems.ts';
 import {
-  type EscrowAlarm,
-  type EscrowKeyView,
+  type KeyAlarm,
+  type RecoveryKeyView,
   isUnusableShare,
   type KeyVersionView,
 } from '../../../contract/key-register.ts';
@@ -28,10 +28,10 @@ export function listEscrowedKeys(register: ReturnType<typeof readRegister>, now:
   });
 }
 
-const FAILURES: ReadonlySet<EscrowAlarm['kind']> = new Set(['silent-rotation', 'key-wrong', 'share-wrong']);
+const FAILURES: ReadonlySet<KeyAlarm['kind']> = new Set(['silent-rotation', 'key-wrong', 'share-wrong']);
 
 /** A ceremony can also fail without an alarm, because it could not test a backup. */
-function findFailure(register: ReturnType<typeof readRegister>, view: EscrowKeyView, current: KeyVersionView) {
+function findFailure(register: ReturnType<typeof readRegister>, view: RecoveryKeyView, current: KeyVersionView) {
   const alarm = view.alarms.find(({ kind, severity }) => severity === 'bad' && FAILURES.has(kind));
   const last = register.verifications.findLast(({ key, quorum }) => key === view.key && quorum !== null);
   const isOfCurrentShares = last?.version === current.version && last.generation === current.generation;
@@ -39,7 +39,7 @@ function findFailure(register: ReturnType<typeof readRegister>, view: EscrowKeyV
   return `The last ceremony ${last.is_untested === true ? 'did not verify the key' : 'failed'}. ${last.result}`;
 }
 
-function toPaperKey({ key, alarms, opens_kit: opensKit }: EscrowKeyView, version: KeyVersionView): PaperKey {
+function toPaperKey({ key, alarms, opens_kit: opensKit }: RecoveryKeyView, version: KeyVersionView): PaperKey {
   const unseen = Array.from({ length: Math.max(0, version.total - version.shares.length) }, () => ({
     person: null,
     place: null,
@@ -52,8 +52,8 @@ function toPaperKey({ key, alarms, opens_kit: opensKit }: EscrowKeyView, version
   return { key, threshold: version.threshold, shares: [...shares, ...unseen], doubt: doubtOf(version, own) };
 }
 
-function doubtOf({ version, quorum, sheets }: KeyVersionView, alarms: readonly EscrowAlarm[]): string | null {
-  const has = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity']): boolean =>
+function doubtOf({ version, quorum, sheets }: KeyVersionView, alarms: readonly KeyAlarm[]): string | null {
+  const has = (kind: KeyAlarm['kind'], severity: KeyAlarm['severity']): boolean =>
     alarms.some((one) => one.kind === kind && one.severity === severity && (one.version ?? version) === version);
   if (has('key-wrong', 'bad')) return 'its shares did not reconstruct the enrolled key';
   if (has('silent-rotation', 'bad')) return 'it does not decrypt one of the latest backups';

@@ -2,8 +2,8 @@
 import type { ServiceStatusView } from '../../../contract/service-status.ts';
 import {
   createServiceStatusView,
-  readOutageStatus,
-  saveOutageStatus,
+  readServiceStatus,
+  saveServiceStatus,
 } from '../../audit-log/service-status/service-status.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
@@ -12,11 +12,11 @@ export function viewServiceStatus({
   library,
   journal,
 }: Pick<DataFolderReader, 'library' | 'journal'>): ServiceStatusView {
-  return createServiceStatusView(library.inUse.runbooks(), readOutageStatus(journal));
+  return createServiceStatusView(library.inUse.runbooks(), readServiceStatus(journal));
 }
 
 /** Services of hidden examples can also be marked as down, because their runbooks can still run. */
-export function markOutage(folder: DataFolder, down: readonly string[], by: string): ServiceStatusView {
-  saveOutageStatus(folder.journal, folder.library.runbooks(), down, by);
+export function markServicesDown(folder: DataFolder, down: readonly string[], by: string): ServiceStatusView {
+  saveServiceStatus(folder.journal, folder.library.runbooks(), down, by);
   return viewServiceStatus(folder);
 }

@@ -2,7 +2,7 @@
 import type { SinglePointCode } from '../../../contract/single-points.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
 import { isLoopback, LAPTOP_SITE, listSitesOfSystem, type Site } from '../../runbooks/system-file/site-of.ts';
-import { type BackupPlace, placeBackups, type PlacedBackup } from './backup-locations.ts';
+import { type StoredLocation, placeBackups, type PlacedBackup } from './backup-locations.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
 import { type KnownWays, listRecoveryNeeds, THIS_LAPTOP } from './recovery-needs.ts';
 import { type Finding, worstFirst } from '../../../contract/findings.ts';
@@ -85,7 +85,7 @@ export function findSinglePoints(runbooks: readonly FilledRunbook[], known: Know
 }
 
 /** A store can be the production host under another name, or be named once by its name and once by its address. */
-function withOtherNames(place: BackupPlace, site: Site | undefined, names: HostNames): BackupPlace {
+function withOtherNames(place: StoredLocation, site: Site | undefined, names: HostNames): StoredLocation {
   const { host } = place;
   if (host === undefined || isLoopback(host)) return place;
   const address = names.storeAddresses.get(host) ?? host;
@@ -99,7 +99,7 @@ function withOtherNames(place: BackupPlace, site: Site | undefined, names: HostN
 }
 
 function judgeBackups(system: string, sites: readonly Site[], backups: readonly Backup[]): Finding[] {
-  const onlyAt = (isThere: (place: BackupPlace) => boolean): Backup[] =>
+  const onlyAt = (isThere: (place: StoredLocation) => boolean): Backup[] =>
     backups.filter(({ places }) => places.every((place) => place !== null && isThere(place)));
   const report = (code: SinglePointCode, place: string, found: readonly Backup[]): Finding[] => {
     if (found.length === 0) return [];

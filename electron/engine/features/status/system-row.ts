@@ -11,7 +11,7 @@ import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summa
 import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
-import type { ProofLevel } from '../../../contract/vocabulary.ts';
+import type { VerificationLevel } from '../../../contract/vocabulary.ts';
 import type { RestoreTestMark } from '../../recovery/point-selection/test-results.ts';
 import { listSystemBackups } from '../../recovery/point-selection/backup-series.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
@@ -322,7 +322,7 @@ function objectivesOf(
   return { rto_s: ofRun ?? all('rto')[0] ?? null, rpo_s: all('rpo')[0] ?? null };
 }
 
-function level(check: CheckResult): ProofLevel | null {
+function level(check: CheckResult): VerificationLevel | null {
   return factsOf(check.evidence).level ?? null;
 }
 

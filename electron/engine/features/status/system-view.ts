@@ -2,7 +2,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { SecretSource } from '../../../contract/front-matter.ts';
 import type { Audience, Runbook } from '../../../contract/runbook.ts';
-import type { SystemPlace, SystemView } from '../../../contract/system-view.ts';
+import type { SystemTarget, SystemView } from '../../../contract/system-view.ts';
 import { describePeriod } from './typed-period.ts';
 import { CountsStore } from '../../comparison/previous/kept-counts.ts';
 import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
@@ -112,7 +112,7 @@ function describeSource(source: SecretSource): string {
   return 'env' in source ? `environment variable ${source.env}` : 'credential store';
 }
 
-function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPlace[] {
+function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemTarget[] {
   const read = runbooks.find(({ system }) => system !== undefined) ?? runbooks[0];
   if (read === undefined) return [];
   const runbook = withExposedParams(read);
@@ -125,13 +125,13 @@ function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPla
     param in known ? [[capture, known[param] ?? ''] as const] : [],
   );
   const values = { ...Object.fromEntries(captured), ...known };
-  const fields = (names: readonly string[]): SystemPlace['fields'] =>
+  const fields = (names: readonly string[]): SystemTarget['fields'] =>
     [...new Set(names)].flatMap((name) => {
       const param = runbook.front.params?.[name];
       return param?.default === undefined ? [] : [{ name, label: param.prompt ?? name, value: String(param.default) }];
     });
   const resolver = new ResolvedTargets(runbook.system?.definition ?? null, 'check');
-  const places = Object.entries(runbook.system?.definition.places ?? {}).map(([name, place]): SystemPlace => ({
+  const places = Object.entries(runbook.system?.definition.places ?? {}).map(([name, place]): SystemTarget => ({
     name,
     title: fillForDisplay(describePlace(resolver.place(name)), { values }),
     fields: fields(valuesFilledInto(place).map((one) => (one in known ? one : (hosts.get(one) ?? one)))),

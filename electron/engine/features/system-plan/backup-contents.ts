@@ -1,6 +1,6 @@
 /** What a backup contains, collected during its restore test. It includes production data, so it is never stored. */
 import { Readable } from 'node:stream';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import type { DatabaseId } from '../../../contract/databases.ts';
 import type { FileList } from '../../backups/core/file-list.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
@@ -41,7 +41,7 @@ export interface BackupContents {
 }
 
 export interface TestedBackup extends BackupContents {
-  proof: BackupProof;
+  proof: RestoreTest;
   passphrase: Uint8Array | undefined;
   /** The secret of the existing system that the passphrase was read from. */
   ownKey: string | undefined;

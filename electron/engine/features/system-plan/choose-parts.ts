@@ -1,6 +1,6 @@
 /** Validates the user's answers against the restore test results before anything is restored or written. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import {
   answerProblem,
   isOnServer,
@@ -32,7 +32,7 @@ function replaces(later: ChosenPart, earlier: ChosenPart): boolean {
  * @returns The parts in step order, with a folder before anything that is restored into it.
  * @throws EngineError `usage`
  */
-export function chooseParts(proofs: readonly BackupProof[], answers: SystemAnswers): ChosenPart[] {
+export function chooseParts(proofs: readonly RestoreTest[], answers: SystemAnswers): ChosenPart[] {
   for (const field of ASKED) refuseProblem(SYSTEM_QUESTIONS[field].label, answerProblem(field, answers[field]));
   const offered = proofs.flatMap(offerParts);
   const ordered: ChosenPart[] = [];
@@ -55,4 +55,4 @@ export function chooseParts(proofs: readonly BackupProof[], answers: SystemAnswe
   return ordered;
 }
 
-export const isPartOf = ({ id }: Pick<ChosenPart, 'id'>, proof: BackupProof): boolean => id.startsWith(`${proof.id}/`);
+export const isPartOf = ({ id }: Pick<ChosenPart, 'id'>, proof: RestoreTest): boolean => id.startsWith(`${proof.id}/`);

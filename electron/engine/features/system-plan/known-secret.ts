@@ -3,18 +3,18 @@ import { hash } from 'node:crypto';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
-import { type BackupProof, unitsOf } from '../../../contract/restore-test.ts';
+import { type RestoreTest, unitsOf } from '../../../contract/restore-test.ts';
 import type { KeyChildOptions } from '../../keys/child/call-key-child.ts';
-import { proveKnownAnswer, toSample } from '../../keys/verify/known-answer.ts';
+import { testKnownAnswer, toSample } from '../../keys/verify/known-answer.ts';
 import { likelyCiphers } from '../../snapshots/checks/master-key/likely-ciphers.ts';
 import type { AppKey } from './app-key.ts';
 
 export const APP_SECRET = 'app_key';
 const MAX_VALUES = 20;
 
-const isFiles = ({ backup }: BackupProof): boolean => unitsOf(backup).item === 'file';
+const isFiles = ({ backup }: RestoreTest): boolean => unitsOf(backup).item === 'file';
 
-function findColumn({ backup, tables }: BackupProof, place: string): { from: string; column: string } {
+function findColumn({ backup, tables }: RestoreTest, place: string): { from: string; column: string } {
   const [table] = tables
     .filter(({ name }) => place.startsWith(`${name}.`))
     .toSorted((a, b) => b.name.length - a.name.length);
@@ -27,7 +27,7 @@ function findColumn({ backup, tables }: BackupProof, place: string): { from: str
   return { from, column: `${quote}${place.slice(table.name.length + 1).replaceAll(quote, quote + quote)}${quote}` };
 }
 
-export function canaryRowAssertion(proof: BackupProof, place: string, value: string): QueryAssertion {
+export function canaryRowAssertion(proof: RestoreTest, place: string, value: string): QueryAssertion {
   const title = `Canary value exists in ${place}`;
   if (isFiles(proof)) return { title, query: `read ${place}`, stdout: { contains: value } };
   const { from, column } = findColumn(proof, place);
@@ -35,7 +35,7 @@ export function canaryRowAssertion(proof: BackupProof, place: string, value: str
   return { title, query: `SELECT count(*) FROM ${from} t WHERE t.${column} = '${text}'`, number: { min: 1 } };
 }
 
-export function storedSecretQuery(proof: BackupProof, place: string): string {
+export function storedSecretQuery(proof: RestoreTest, place: string): string {
   if (isFiles(proof)) return `read ${place}`;
   const { from, column } = findColumn(proof, place);
   return `SELECT t.${column} FROM ${from} t WHERE length(t.${column}) > 0 LIMIT ${MAX_VALUES}`;
@@ -54,7 +54,7 @@ export async function detectCipher(
   const samples = values.map((one) => toSample(Buffer.from(one)));
   for (const one of keys) {
     const tryOn = (answer: unknown) =>
-      proveKnownAnswer({ answer: KnownAnswer.parse(answer), secret: one.key, samples, now }, options);
+      testKnownAnswer({ answer: KnownAnswer.parse(answer), secret: one.key, samples, now }, options);
     for (const answer of likelyCiphers(values[0] ?? '', one.key)) {
       if ((await tryOn(answer)).verdict !== 'opens') continue;
       if (value === undefined || (await tryOn({ ...answer, plain_sha256: hash('sha256', value) })).opened > 0)

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { RestoreTestNode } from '../../../contract/restore-test-tree.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import { isSharedFolder, type SystemPart } from '../../../contract/system-answers.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { type DatabaseId, ADDRESSING } from '../../../contract/databases.ts';
@@ -19,11 +19,11 @@ type Offer = Omit<SystemPart, 'id'>;
 /** Names that a temporary server gives a database when the dump does not specify one. */
 export const UNNAMED = /^(?:restored|blackstart_scratch|postgres)$/u;
 
-export const listIn = ({ evidence }: BackupProof, field: string): string[] =>
+export const listIn = ({ evidence }: RestoreTest, field: string): string[] =>
   [evidence[field]].flat().filter((one) => typeof one === 'string');
 
 /** Detects a dump of roles or maintenance databases that is stored next to the application's dumps. */
-export const isServersOwn = ({ backup, tables }: BackupProof): boolean =>
+export const isServersOwn = ({ backup, tables }: RestoreTest): boolean =>
   hasSystemDumpName(backup.name) && (tables.every(({ rows }) => rows === 0) || hasOnlySystemData(tables, backup.name));
 
 /** Returns null unless the format holds an SQL database. */
@@ -34,14 +34,14 @@ function databaseKindOf(format: BackupEngine): DatabaseId | null {
 
 const toDatabaseName = (name: string): string => name.replace(/\W+/gu, '_').slice(0, 60) || 'restored';
 
-export function offerParts(proof: BackupProof): SystemPart[] {
+export function offerParts(proof: RestoreTest): SystemPart[] {
   const { engine } = proof.backup;
   if (engine === null || engine === 'velero' || !isVerified(proof.outcome)) return [];
   const offers = FORMATS[engine].content === FILES ? offerFiles(proof) : offerDatabases(proof, engine);
   return offers.map((offer, index) => ({ ...offer, id: `${proof.id}/${index + 1}` }));
 }
 
-function offerDatabases(proof: BackupProof, engine: BackupEngine): Offer[] {
+function offerDatabases(proof: RestoreTest, engine: BackupEngine): Offer[] {
   const { name } = proof.backup;
   const whole = { title: `${name} (${proof.tree?.title ?? engine})`, ticked: !isServersOwn(proof) };
   const kind = databaseKindOf(engine);
@@ -62,7 +62,7 @@ function offerDatabases(proof: BackupProof, engine: BackupEngine): Offer[] {
 export const isDataFolder = (engine: BackupEngine | null): boolean =>
   engine !== null && FORMATS[engine].isRestoredFirst === true && FORMATS[engine].content.dialect?.client !== undefined;
 
-function offerOnServer(proof: BackupProof, whole: Omit<Offer, 'usual_place'>): Offer[] {
+function offerOnServer(proof: RestoreTest, whole: Omit<Offer, 'usual_place'>): Offer[] {
   const { name, source } = proof.backup;
   const { kind } = whole;
   const several = listIn(proof, 'databases').filter((one, index) => index === 0 || !hasSystemDumpName(one));
@@ -97,7 +97,7 @@ export function patternOfPart(name: string, siblings: readonly RestoreTestNode[]
   return [withoutTags(toOnly(name)), withoutVersions(toOnly(name))].find(isDistinct) ?? toOnly(name);
 }
 
-function offerFiles(proof: BackupProof): Offer[] {
+function offerFiles(proof: RestoreTest): Offer[] {
   const { name } = proof.backup;
   const roots = listIn(proof, 'roots');
   const inner = offerInner(proof.tree?.parts ?? [], '', roots, name);
@@ -156,7 +156,7 @@ function offerInner(
 }
 
 /** Returns the common prefix, for example "shop" for shop-db and shop-uploads. */
-export function proposeSystemName(proofs: readonly BackupProof[]): string {
+export function proposeSystemName(proofs: readonly RestoreTest[]): string {
   const [first = [], ...others] = proofs.map(({ backup }) => backup.name.split(/(?=[-_. ])/u));
   const differs = first.findIndex((word, index) => others.some((other) => other[index] !== word));
   return (differs > 0 ? first.slice(0, differs) : first).join('');

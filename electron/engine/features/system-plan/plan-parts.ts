@@ -2,7 +2,7 @@
 import { homedir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
 import type { Param } from '../../../contract/front-matter.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import {
   isOnServer,
   type PartAnswer,
@@ -54,7 +54,7 @@ const NEW_FOLDER = {
 } as const;
 
 /** A backup that is too large for this laptop has no measured restore time, so assume a slow disk (10 MB/s). */
-function budgetOf({ evidence }: BackupProof): string {
+function budgetOf({ evidence }: RestoreTest): string {
   const expectedMs = Number(evidence['projected_ms'] ?? Number(evidence['size'] ?? 0) / 10_000);
   return `${Math.max(5, Math.ceil((2 * expectedMs) / 60_000))}m`;
 }
@@ -156,7 +156,7 @@ function addCopyValue(plan: SystemPlan, { name, proof: { backup, copy } }: Plann
 }
 
 /** A multi-database dump is restored in one step, including the server's roles or users. */
-function isWholeServer(proof: BackupProof): boolean {
+function isWholeServer(proof: RestoreTest): boolean {
   const format = proof.backup.engine === null ? null : FORMATS[proof.backup.engine];
   if (format?.stockDump === undefined || format.content.dialect === undefined) return false;
   return format.isWholeServer === true || listIn(proof, 'databases').length > 0;
@@ -224,7 +224,7 @@ export function addWholeBackup(plan: SystemPlan, backup: PlannedBackup): void {
  * Writes the part of a restore step's text that explains point-in-time recovery, with and without Blackstart.
  * Returns paragraphs to append, or an empty string if the backup has no WAL archive.
  */
-function describePointInTime({ backup, evidence }: BackupProof): string {
+function describePointInTime({ backup, evidence }: RestoreTest): string {
   const { engine, source, pattern, cipher } = backup;
   if (engine === null || !hasWalArchive(engine, source.wal)) return '';
   const facts = { endpoint: factsOf(evidence).endpoint ?? null, target_time: 'YYYY-MM-DD HH:MM:SS+00' };

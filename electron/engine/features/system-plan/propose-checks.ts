@@ -5,7 +5,7 @@
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { describeCheck, type ProposedCheck } from '../../../contract/proposed-check.ts';
-import { unitsOf, type BackupProof, type CountedTable, ownTables } from '../../../contract/restore-test.ts';
+import { unitsOf, type RestoreTest, type CountedTable, ownTables } from '../../../contract/restore-test.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
 import { isTransientTable } from '../../backups/names/transient-data.ts';
@@ -19,19 +19,19 @@ const MAX_UNTICKED = 3;
 /** Excludes tables that are routinely emptied, or that have rows even in an otherwise empty database. */
 const MIGRATIONS = /(?<![a-z])migrations?$/iu;
 
-export function proposeRowCount({ backup }: BackupProof, { name, rows }: CountedTable, limit: number): ProposedCheck {
+export function proposeRowCount({ backup }: RestoreTest, { name, rows }: CountedTable, limit: number): ProposedCheck {
   const unit = unitsOf(backup).item;
   return { id: `rows:${name}`, kind: 'rows', table: name, unit, limit, found: rows, ticked: true };
 }
 
 /** Skips a check if its table, column or folder name cannot be written to a system file. */
-export function proposeChecks(proof: BackupProof): ProposedCheck[] {
+export function proposeChecks(proof: RestoreTest): ProposedCheck[] {
   return listCandidates(proof).filter((check) =>
     toAssertions(proof, [check]).every(({ title = '', query }) => isWritable(title) && isWritable(query)),
   );
 }
 
-function listCandidates(proof: BackupProof): ProposedCheck[] {
+function listCandidates(proof: RestoreTest): ProposedCheck[] {
   const { engine } = proof.backup;
   const tables = ownTables(proof).toSorted((a, b) => b.rows - a.rows);
   if (engine === null || tables.length === 0) return [];
@@ -97,7 +97,7 @@ function proposeEntryAge(tables: readonly CountedTable[], madeMs: number): Propo
  * Assumes a nightly or weekly job. An older backup is not a good reference, so the check is then offered but not
  * preselected.
  */
-function proposeBackupAge({ backup, copy, ended_at }: BackupProof): ProposedCheck {
+function proposeBackupAge({ backup, copy, ended_at }: RestoreTest): ProposedCheck {
   const found = Math.max(0, (Date.parse(ended_at) - Date.parse(copy.made_at)) / HOUR_MS);
   // With a WAL archive, base backups are usually weekly.
   const limit = (found <= 36 && !hasWalArchive(backup.engine, backup.source.wal) ? 2 : 8) * 24;
@@ -109,7 +109,7 @@ export function formatHours(hours: number): string {
 }
 
 /** Queries always come from the restore test, never from the caller. The backup age check has no query. */
-export function toAssertions({ backup, tables }: BackupProof, checks: readonly ProposedCheck[]): QueryAssertion[] {
+export function toAssertions({ backup, tables }: RestoreTest, checks: readonly ProposedCheck[]): QueryAssertion[] {
   return checks.flatMap((check) => {
     if (check.kind === 'copy-age') return [];
     const table = ownTables({ tables }).find(({ name }) => name === check.table);

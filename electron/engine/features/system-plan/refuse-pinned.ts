@@ -1,11 +1,11 @@
 /** A date in the stanza or in a check would pin the runbook to a single restic snapshot. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import { isDated } from '../../backups/names/series.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';
 
 export function refusePinnedSnapshot(
-  { backup, evidence }: BackupProof,
+  { backup, evidence }: RestoreTest,
   { assert = [], key }: Pick<BackupSpec, 'assert' | 'key'>,
 ): void {
   if (backup.engine !== 'restic') return;

@@ -1,6 +1,6 @@
 /** Rehearses a newly saved runbook, to learn which of its steps work and how long they take. */
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import { isOnServer } from '../../../contract/system-answers.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { canIsolateRehearsal } from '../../recovery/run/manager/sandbox-resources.ts';
@@ -23,8 +23,8 @@ interface RehearsalRequest {
 export const notRehearsed = (untried: string): Rehearsed => ({ rehearsal: null, untried, worked: new Map() });
 
 /** Returns true if rehearsing these backups would run a database server without isolation. */
-export function isRehearsalUnisolated({ options }: DataFolder, proofs: readonly BackupProof[]): boolean {
-  const needsServer = (proof: BackupProof): boolean => offerParts(proof).some(isOnServer);
+export function isRehearsalUnisolated({ options }: DataFolder, proofs: readonly RestoreTest[]): boolean {
+  const needsServer = (proof: RestoreTest): boolean => offerParts(proof).some(isOnServer);
   return proofs.some(needsServer) && !canIsolateRehearsal(options.env, options.dataDir);
 }
 

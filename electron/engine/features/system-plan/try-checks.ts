@@ -1,7 +1,7 @@
 /** Runs the selected checks against the latest backup, located the same way as in the runbook. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { KnownSecret, ProposedCheck } from '../../../contract/proposed-check.ts';
-import type { BackupProof } from '../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../contract/restore-test.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { RestoreTestRequest } from '../../checks/restore-test/run-restore-test.ts';
@@ -21,7 +21,7 @@ import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import type { PartRestore } from '../../../contract/check.ts';
 
 export interface BackupToKeep extends Pick<RestoreTestRequest, 'passphrase'> {
-  proof: BackupProof;
+  proof: RestoreTest;
   /** Checks that are not ticked are ignored. */
   checks: readonly ProposedCheck[];
   knownSecret?: KnownSecret | undefined;
@@ -32,7 +32,7 @@ export type Progress = Pick<RestoreTestRequest, 'signal' | 'onProgress'>;
 /** `proof` is the restore test that included the checks, and `checks` contains only the ticked ones. */
 export interface TriedBackup extends BackupToKeep {
   /** The original restore test that the user saw. */
-  asked: BackupProof;
+  asked: RestoreTest;
   /** Name of the tested database, if the dump creates it. */
   database: string | null;
   appKey: AppKeySource | undefined;
@@ -114,7 +114,7 @@ export async function tryChecks(
   }
 }
 
-async function askDatabaseName({ engine }: BackupProof['backup'], query: RestoredQuery): Promise<string | null> {
+async function askDatabaseName({ engine }: RestoreTest['backup'], query: RestoredQuery): Promise<string | null> {
   const catalog = engine === null ? undefined : engineOfFormat(engine)?.sql?.catalog;
   // A pg_dump archive can be restored under any name.
   if (catalog === undefined || engine === 'postgres-custom') return null;
@@ -130,11 +130,11 @@ function ageBelowRpo(checks: readonly ProposedCheck[], rpo: string | null): stri
     : formatHours(hours);
 }
 
-function notRestored({ summary }: BackupProof): EngineError {
+function notRestored({ summary }: RestoreTest): EngineError {
   return new EngineError('bad', `Nothing was saved. ${summary}`, { hint: 'Test the latest backup again, then save.' });
 }
 
-function plantedRow(proof: BackupProof, secret: KnownSecret | undefined): NonNullable<BackupSpec['assert']> {
+function plantedRow(proof: RestoreTest, secret: KnownSecret | undefined): NonNullable<BackupSpec['assert']> {
   if (secret === undefined || secret.key_file !== undefined) return [];
   if (secret.value !== undefined) return [canaryRowAssertion(proof, secret.place, secret.value)];
   throw new EngineError('usage', `No expected value was provided for ${secret.place}.`, {
@@ -149,7 +149,7 @@ function plantedRow(proof: BackupProof, secret: KnownSecret | undefined): NonNul
 async function findKey(
   proofs: DataFolder['proofs'],
   request: RestoreTestRequest,
-  first: BackupProof,
+  first: RestoreTest,
   secret: KnownSecret | undefined,
 ): Promise<{ key?: BackupSpec['key']; appKey?: AppKeySource }> {
   if (secret?.key_file === undefined) return {};

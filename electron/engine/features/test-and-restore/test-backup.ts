@@ -1,20 +1,20 @@
 /** Tests a backup and bisects its older restore points. Every restore is recorded as a restore test. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { RestorePointSearch } from '../../../contract/nightly.ts';
-import type { BackupProof, BackupSource, CountedTable, RecognisedBackup } from '../../../contract/restore-test.ts';
+import type { RestoreTest, BackupSource, CountedTable, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { judgeAge } from '../../backups/core/age.ts';
 import type { Inventory } from '../../restore/consistency/inventory.ts';
 import type { VerifiedSystem } from '../../checks/restore-test/verified-system.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
-import { proveAuditorPick, type AuditorPick, type PickRequest } from '../nightly/auditor-pick.ts';
+import { testAuditorPick, type AuditorPick, type PickRequest } from '../nightly/auditor-pick.ts';
 import { findOwnBackup } from '../nightly/own-backups.ts';
-import { proveCopy, proveWithKeptChecks, type RestorePointsRequest } from '../nightly/test-by-check.ts';
+import { testRestorePointByCheck, testWithKeptChecks, type RestorePointsRequest } from '../nightly/test-by-check.ts';
 import { searchRestorePoints, type SearchRequest } from '../nightly/search-restore-points.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import { warnOfSuspicion } from './warn-of-suspicion.ts';
 
-export interface ProveRequest extends Omit<PickRequest, 'words'> {
+export interface BackupTestRequest extends Omit<PickRequest, 'words'> {
   /** The auditor's seed, which selects the restore point. If omitted, `copy` is used, and then the latest. */
   words?: string | undefined;
   copy?: string | undefined;
@@ -22,12 +22,12 @@ export interface ProveRequest extends Omit<PickRequest, 'words'> {
   system?: VerifiedSystem | undefined;
 }
 
-export async function proveBackup(folder: DataFolder, { system, ...request }: ProveRequest): Promise<AuditorPick> {
+export async function testBackup(folder: DataFolder, { system, ...request }: BackupTestRequest): Promise<AuditorPick> {
   // Older restore points of different backups may be from different days, so they cannot be evaluated together.
   if (system === undefined || (request.words ?? request.copy ?? request.time) !== undefined)
-    return proveChosenRestorePoint(folder, request);
+    return testChosenRestorePoint(folder, request);
   const taken: Inventory[] = [];
-  const result = await proveChosenRestorePoint(folder, {
+  const result = await testChosenRestorePoint(folder, {
     ...request,
     isBesideData: system.hasDataLike(request.backup),
     onInventory: (inventory) => taken.push(inventory),
@@ -36,30 +36,30 @@ export async function proveBackup(folder: DataFolder, { system, ...request }: Pr
   return result;
 }
 
-async function proveChosenRestorePoint(
+async function testChosenRestorePoint(
   folder: DataFolder,
-  { words, copy, ...given }: ProveRequest,
+  { words, copy, ...given }: BackupTestRequest,
 ): Promise<AuditorPick> {
   const request: typeof given = { ...given, warnOf: (tested) => warnOfSuspicion(folder, given, tested) };
-  if (words !== undefined) return proveAuditorPick(folder, { ...request, words });
+  if (words !== undefined) return testAuditorPick(folder, { ...request, words });
   const { time } = request;
   const name = time === undefined ? copy : (await folder.proofs.selectForTime({ ...request, copy }, time)).name;
-  return { proof: await proveWithKeptChecks(folder, request, name), rows: [], earlier: [] };
+  return { proof: await testWithKeptChecks(folder, request, name), rows: [], earlier: [] };
 }
 
 /**
  * Tests two backups and compares the later one with the earlier one. They can be from different series.
  * @returns Both results. The later one has no `comparison` unless both were verified.
  */
-export async function compareTwoCopies(
+export async function compareTwoRestorePoints(
   folder: DataFolder,
   earlier: RestorePointsRequest & { copy: string | undefined },
   later: RestorePointsRequest & { copy: string | undefined },
-): Promise<[BackupProof, BackupProof]> {
+): Promise<[RestoreTest, RestoreTest]> {
   let against: RestorePointsRequest['against'] = 'nothing';
   const onCounted: RestorePointsRequest['onCounted'] = (counted) => void (against = counted);
-  const first = await proveWithKeptChecks(folder, { ...earlier, onCounted, hasReference: true }, earlier.copy);
-  return [first, await proveWithKeptChecks(folder, { ...later, against }, later.copy)];
+  const first = await testWithKeptChecks(folder, { ...earlier, onCounted, hasReference: true }, earlier.copy);
+  return [first, await testWithKeptChecks(folder, { ...later, against }, later.copy)];
 }
 
 /** Returns the other backups at the location of a recognised one, apart from those already known. */
@@ -74,7 +74,7 @@ export function otherSources(
   ].filter(({ at, stanza }) => !known.some((one) => one.at === at && one.stanza === stanza));
 }
 
-export function requireTable({ tables }: BackupProof, name: string): CountedTable {
+export function requireTable({ tables }: RestoreTest, name: string): CountedTable {
   const table = tables.find((one) => one.name === name);
   if (table !== undefined) return table;
   throw new EngineError('usage', `Table ${name} was not found in the backup.`, {
@@ -102,7 +102,7 @@ export async function findSinceWhen(
       ...request,
       copies,
       engine,
-      prove: (copy) => proveCopy(folder, own, { ...request, copy, choice, secrets, assert }, 'same'),
+      prove: (copy) => testRestorePointByCheck(folder, own, { ...request, copy, choice, secrets, assert }, 'same'),
     }),
   );
   const found = { ...search, runbook: own?.runbook.front.id ?? null };

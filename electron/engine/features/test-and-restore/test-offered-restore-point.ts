@@ -1,7 +1,7 @@
 /** Tests a restore point at the start of a recovery, before the run depends on it. */
 import { EngineError } from '../../../contract/errors.ts';
 import {
-  type BackupProof,
+  type RestoreTest,
   type DatedRestorePoint,
   locationOf,
   type RecognisedBackup,
@@ -10,12 +10,12 @@ import type { SecretStore } from '../../base/secrets/secret.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { backupsOf, type OwnBackup } from '../nightly/own-backups.ts';
-import { proveCopy } from '../nightly/test-by-check.ts';
+import { testRestorePointByCheck } from '../nightly/test-by-check.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 import { selectableLocationsOf } from '../../detection/recognise/backup-locations.ts';
 import type { NamedBackup } from '../../detection/recognise/recognise-named.ts';
 import { laptopOf, recogniseOwnBackup } from '../../data-folder/open/list-restore-points.ts';
-import type { CopyToTest } from '../../../contract/restore-timeline.ts';
+import type { RestorePointToTest } from '../../../contract/restore-timeline.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import { keyOfBackup } from '../../checks/restore-test/test-context.ts';
 
@@ -27,15 +27,15 @@ export interface OpenRestorePoint {
 }
 
 /** Applies the runbook's checks. */
-export function proveOfferedRestorePoint(
+export function testOfferedRestorePoint(
   folder: DataFolder,
-  { by, ...offered }: CopyToTest & { by: string },
+  { by, ...offered }: RestorePointToTest & { by: string },
   signal?: AbortSignal,
-): Promise<BackupProof> {
+): Promise<RestoreTest> {
   return withOfferedRestorePoint(folder, offered, ({ own, backup, copy, secrets }) => {
     const forSystem = own.runbook.system?.definition.system;
     const choice = { by: 'person', among: backup.copies.length } as const;
-    return proveCopy(
+    return testRestorePointByCheck(
       folder,
       own,
       { backup, copy, forSystem, choice, by, secrets, ...(signal && { signal }) },
@@ -47,7 +47,7 @@ export function proveOfferedRestorePoint(
 /** @throws EngineError if the restore point is not found */
 export async function withOfferedRestorePoint<Result>(
   folder: DataFolder,
-  { id, check, copy, location }: CopyToTest,
+  { id, check, copy, location }: RestorePointToTest,
   work: (point: OpenRestorePoint) => Promise<Result>,
 ): Promise<Result> {
   const { runbook } = folder.library.find(id);

@@ -1,5 +1,5 @@
 /** Checks the snapshot and the target of a rebuild before its run starts. Changes nothing. */
-import { type CopySlot, timeOfData } from '../../../contract/restore-points.ts';
+import { type RestorePointSlot, timeOfData } from '../../../contract/restore-points.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { RebuildCheck } from '../../../contract/rebuild.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -43,7 +43,7 @@ type Neighbours = Pick<CheckRequest, 'provided' | 'hasTenants' | 'otherSystems'>
 interface Planned {
   runbook: Runbook;
   values: Values;
-  slots: readonly CopySlot[];
+  slots: readonly RestorePointSlot[];
   neighbours: Neighbours;
 }
 

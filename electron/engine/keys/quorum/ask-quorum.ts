@@ -6,7 +6,7 @@ import {
   type CommitmentMethod,
   type EnrolledKey,
   type EnrolledShares,
-  type EscrowVerdict,
+  type KeyTestVerdict,
   type ShareCommitment,
   type ShareScheme,
   type ShareVerdict,
@@ -17,7 +17,7 @@ import { readAt, withFile } from '../../base/files/file-access.ts';
 import { type KeyChildOptions, callKeyChild } from '../child/call-key-child.ts';
 import { readPicture } from '../sheet/read-picture.ts';
 import { MAX_SHEET_BYTES } from '../sheet/read-sheet.ts';
-import { type EscrowRequest, type KeyCheckMessage, type KeySource, EscrowReply } from './protocol.ts';
+import { type QuorumRequest, type KeyCheckMessage, type KeySource, QuorumReply } from './protocol.ts';
 import type { KeyCheckRequest, KeyReleaseOptions, ShareSet, WholeKey } from './quorum.ts';
 import { withHomebrew } from '../../base/tool/environment.ts';
 import { withGfsplitNumber } from '../../../contract/gfsplit-name.ts';
@@ -83,11 +83,11 @@ export async function verifyShares(
 /**
  * Verifies shares (L1 to L4) or an unsplit key (L3 and L4), up to the highest level that the request has inputs for.
  */
-export async function proveKey(
+export async function testKey(
   source: ShareSet | WholeKey,
   question: KeyCheckRequest,
   options: KeyChildOptions = {},
-): Promise<EscrowVerdict> {
+): Promise<KeyTestVerdict> {
   return (await examine(source, question, { to: 'nobody', path: '', acceptUnproven: false }, options)).verdict;
 }
 
@@ -101,7 +101,7 @@ export async function obtainKey(
   question: KeyCheckRequest,
   release: KeyReleaseOptions = {},
   options: KeyChildOptions = {},
-): Promise<{ verdict: EscrowVerdict; key: Uint8Array | null }> {
+): Promise<{ verdict: KeyTestVerdict; key: Uint8Array | null }> {
   const { verdict, released, payload } = await examine(
     source,
     question,
@@ -121,7 +121,7 @@ export async function combineToFile(
   question: KeyCheckRequest,
   target: KeyReleaseOptions & { path: string },
   options: KeyChildOptions = {},
-): Promise<{ verdict: EscrowVerdict; written: { path: string; bytes: number } | null }> {
+): Promise<{ verdict: KeyTestVerdict; written: { path: string; bytes: number } | null }> {
   const { verdict, released, bytes, writeFault } = await examine(
     source,
     question,
@@ -227,9 +227,9 @@ function openShare(path: string): number {
 async function examine(
   source: ShareSet | WholeKey,
   asked: KeyCheckRequest,
-  release: Extract<EscrowRequest, { do: 'examine' }>['release'],
+  release: Extract<QuorumRequest, { do: 'examine' }>['release'],
   options: KeyChildOptions,
-): Promise<Extract<EscrowReply, { do: 'examined' }> & { payload: Buffer }> {
+): Promise<Extract<QuorumReply, { do: 'examined' }> & { payload: Buffer }> {
   const trials = asked.trials ?? [];
   const question: KeyCheckMessage = {
     shareCommitments: [...(asked.shareCommitments ?? [])],
@@ -256,12 +256,12 @@ async function examine(
 }
 
 async function ask(
-  request: EscrowRequest,
+  request: QuorumRequest,
   payloads: readonly Uint8Array[],
   options: KeyChildOptions,
-): Promise<{ header: EscrowReply; payload: Buffer }> {
+): Promise<{ header: QuorumReply; payload: Buffer }> {
   const { header, payload } = await callKeyChild(CHILD, request, payloads, { timeoutMs: TIMEOUT_MS, ...options });
-  return { header: EscrowReply.parse(header), payload };
+  return { header: QuorumReply.parse(header), payload };
 }
 
 function sourceOf(source: ShareSet | WholeKey): KeySource {

@@ -6,17 +6,17 @@ import { openKey } from '../key/open-key.ts';
 import type { ShareSchemeReader, Share } from '../share/share.ts';
 import { commitKey, commitShare, MIN_GENERATED_KEY_BYTES, commitmentMethodFor } from './commitment.ts';
 import { type UsableShares, type ShareSource, selectUsableShares, sharesOf } from './examine.ts';
-import type { EscrowReply } from './protocol.ts';
+import type { QuorumReply } from './protocol.ts';
 import { withScheme } from './read-shares.ts';
 import { capitalize } from '../../../contract/wording.ts';
 import { isBorgPaperKey } from '../key/borg-key.ts';
 import { describeLockedFile } from '../key/locked-file.ts';
 
-const refuse = (detail: string, index: number | null = null): EscrowReply => ({ do: 'refused', index, detail });
+const refuse = (detail: string, index: number | null = null): QuorumReply => ({ do: 'refused', index, detail });
 
 /** Every share must be valid and consistent with the others, because a bad enrollment would be trusted for years. */
-export function commitShares(source: ShareSource, asked: CommitmentMethod | null): Promise<EscrowReply> {
-  return withScheme(source, async (scheme): Promise<EscrowReply> => {
+export function commitShares(source: ShareSource, asked: CommitmentMethod | null): Promise<QuorumReply> {
+  return withScheme(source, async (scheme): Promise<QuorumReply> => {
     const selected = selectUsableShares(scheme, source, []);
     const problem = problemOf(scheme, selected, source.threshold);
     if (problem !== null) return problem;
@@ -63,7 +63,7 @@ function problemOf<S extends Share>(
   scheme: ShareSchemeReader<S>,
   selected: UsableShares<S>,
   asked: number | null,
-): EscrowReply | null {
+): QuorumReply | null {
   const faulty = selected.entries.find((entry) => entry.verdict.fault !== null);
   if (faulty !== undefined) return refuse(faulty.verdict.fault?.detail ?? '', faulty.verdict.index);
   const shares = selected.usable.map(({ share }) => share);
@@ -83,7 +83,7 @@ function problemOf<S extends Share>(
 }
 
 /** A Borg paper key is parsed even if the format is `raw`. Otherwise a typo in it would be enrolled unnoticed. */
-export async function commitWholeKey(asked: KeyFormat, input: KeyInput): Promise<EscrowReply> {
+export async function commitWholeKey(asked: KeyFormat, input: KeyInput): Promise<QuorumReply> {
   const format = asked === 'raw' && isBorgPaperKey(input.bytes) ? 'borg' : asked;
   const opened = await openKey(format, input);
   if (typeof opened === 'string') return refuse(opened);

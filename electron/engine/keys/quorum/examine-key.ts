@@ -5,7 +5,7 @@ import { isBorgPaperKey } from '../key/borg-key.ts';
 import type { KeyInput, OpenedKey } from '../key/key.ts';
 import { openKey } from '../key/open-key.ts';
 import { keyMatches } from './commitment.ts';
-import { type ExaminedKey, summariseVerdict, acceptSampleProof, tryKey } from './examine.ts';
+import { type ExaminedKey, summariseVerdict, acceptSampleTest, tryKey } from './examine.ts';
 import type { KeyCheckMessage, LoadedKeyCheck } from './protocol.ts';
 import { isShareFault } from '../share/share.ts';
 import { readSheet } from '../sheet/read-sheet.ts';
@@ -26,7 +26,7 @@ export async function examineKey(format: KeyFormat, input: KeyInput, asked: Load
       secret: null,
     };
   const proofs = await tryKey(opened.secret, asked, input);
-  const key = acceptSampleProof(judge(opened, asked.keyCommitment), proofs);
+  const key = acceptSampleTest(judge(opened, asked.keyCommitment), proofs);
   opened.material.fill(0);
   return { verdict: summariseVerdict({ ...nothing, key, proofs }, asked.trials.length), secret: opened.secret };
 }

@@ -4,8 +4,8 @@
  */
 import type {
   ShareAgreement,
-  EscrowLevel,
-  EscrowVerdict,
+  KeyTestLevel,
+  KeyTestVerdict,
   KeyVerdict,
   NamedRestoreTest,
   ShareCommitment,
@@ -14,8 +14,8 @@ import type {
   KeyCommitment,
 } from '../../../contract/recovery-keys.ts';
 import { passphraseVariants } from '../../base/files/typed-secret.ts';
-import { type ProofContext, sampleDigest } from '../verify/sample.ts';
-import { proveSamples } from '../verify/test-samples.ts';
+import { type KeyTestContext, sampleDigest } from '../verify/sample.ts';
+import { testSamples } from '../verify/test-samples.ts';
 import { combinations } from '../share/agreement.ts';
 import type { ShareComparison, ShareSchemeReader, Share } from '../share/share.ts';
 import { keyMatches } from './commitment.ts';
@@ -43,7 +43,7 @@ export interface ShareSource {
 }
 
 export interface ExaminedKey {
-  verdict: EscrowVerdict;
+  verdict: KeyTestVerdict;
   /** The reconstructed secret, even if verification failed. The caller must zero it. */
   secret: Buffer | null;
 }
@@ -64,7 +64,7 @@ export function examineShares(source: ShareSource, asked: LoadedKeyCheck): Promi
       rebuilt.secret === null
         ? []
         : await tryKey(rebuilt.secret, asked, { passphrase: null, programs: asked.programs });
-    const key = acceptSampleProof(rebuilt.key, proofs);
+    const key = acceptSampleTest(rebuilt.key, proofs);
     const agreement = agreementOf(selected, rebuilt.bad);
     const shares = selected.entries.map((entry) => entry.verdict);
     const verdict = summariseVerdict(
@@ -255,7 +255,7 @@ function agreementOf<S extends Share>(selected: UsableShares<S>, named: readonly
 }
 
 /** A key that decrypts an authenticated sample is the right key for that sample, even without a commitment. */
-export function acceptSampleProof(key: KeyVerdict, proofs: readonly NamedRestoreTest[]): KeyVerdict {
+export function acceptSampleTest(key: KeyVerdict, proofs: readonly NamedRestoreTest[]): KeyVerdict {
   if (key.state !== 'unproven' || proofs.length === 0) return key;
   const proven =
     proofs.every(({ proof }) => proof.verdict === 'opens') &&
@@ -266,7 +266,10 @@ export function acceptSampleProof(key: KeyVerdict, proofs: readonly NamedRestore
 }
 
 /** @param asked number of sample tests requested */
-export function summariseVerdict(found: Omit<EscrowVerdict, 'ok' | 'level' | 'detail'>, asked: number): EscrowVerdict {
+export function summariseVerdict(
+  found: Omit<KeyTestVerdict, 'ok' | 'level' | 'detail'>,
+  asked: number,
+): KeyTestVerdict {
   const opens = found.proofs.length > 0 && found.proofs.every(({ proof }) => proof.verdict === 'opens');
   const sharesHold = found.shares.every((share) => holds(share, found.key));
   const keyHolds =
@@ -282,14 +285,14 @@ const holds = (share: ShareVerdict, key: KeyVerdict): boolean =>
     share.commitment === 'unchecked' ||
     (share.commitment === 'not-enrolled' && key.state === 'match'));
 
-function levelOf(found: Omit<EscrowVerdict, 'ok' | 'level' | 'detail'>, opens: boolean): EscrowLevel | null {
+function levelOf(found: Omit<KeyTestVerdict, 'ok' | 'level' | 'detail'>, opens: boolean): KeyTestLevel | null {
   if (opens && found.key.state !== 'mismatch') return 'L4';
   if (found.key.state === 'match') return 'L3';
   if (found.agreement?.state === 'agree') return 'L2';
   return found.shares.length > 0 && found.shares.every((share) => share.commitment === 'match') ? 'L1' : null;
 }
 
-function sentence(found: Omit<EscrowVerdict, 'ok' | 'level' | 'detail'>, opens: boolean, ok: boolean): string {
+function sentence(found: Omit<KeyTestVerdict, 'ok' | 'level' | 'detail'>, opens: boolean, ok: boolean): string {
   const altered = found.shares.filter((share) => share.fault !== null || share.commitment === 'mismatch').length;
   const bad = found.agreement?.bad.length ?? 0;
   const parts = [
@@ -311,14 +314,14 @@ function sentence(found: Omit<EscrowVerdict, 'ok' | 'level' | 'detail'>, opens: 
 export async function tryKey(
   secret: Buffer,
   asked: LoadedKeyCheck,
-  context: ProofContext,
+  context: KeyTestContext,
 ): Promise<NamedRestoreTest[]> {
   const proofs: NamedRestoreTest[] = [];
   const hex = hexOfBinaryKey(secret);
   for (const { id, answer, samples } of asked.trials) {
-    const asBytes = await proveSamples(answer, secret, samples, asked.now, context);
+    const asBytes = await testSamples(answer, secret, samples, asked.now, context);
     const asHex =
-      asBytes.verdict === 'opens' || hex === null ? null : await proveSamples(answer, hex, samples, asked.now, context);
+      asBytes.verdict === 'opens' || hex === null ? null : await testSamples(answer, hex, samples, asked.now, context);
     const proof =
       asHex?.verdict === 'opens' ? { ...asHex, detail: `${asHex.detail} (using the hex-encoded key)` } : asBytes;
     proofs.push({ id, proof: { ...proof, sample_sha256: samples[0] === undefined ? null : sampleDigest(samples[0]) } });

@@ -6,7 +6,7 @@ import {
   CommitmentMethod,
   EnrolledKey,
   EnrolledShares,
-  EscrowVerdict,
+  KeyTestVerdict,
   KeyCommitment,
   KeyFormat,
   ShareCommitment,
@@ -56,7 +56,7 @@ export const KeyCheckMessage = z.object({
 });
 export type KeyCheckMessage = z.infer<typeof KeyCheckMessage>;
 
-export const EscrowRequest = z.discriminatedUnion('do', [
+export const QuorumRequest = z.discriminatedUnion('do', [
   z.object({ do: z.literal('enroll'), source: KeySource, method: CommitmentMethod.nullable() }),
   z.object({ do: z.literal('verify-shares'), source: Shares, commitments: z.array(ShareCommitment) }),
   z.object({
@@ -67,9 +67,9 @@ export const EscrowRequest = z.discriminatedUnion('do', [
     release: z.object({ to: z.enum(['nobody', 'engine', 'file']), path: z.string(), acceptUnproven: z.boolean() }),
   }),
 ]);
-export type EscrowRequest = z.infer<typeof EscrowRequest>;
+export type QuorumRequest = z.infer<typeof QuorumRequest>;
 
-export const EscrowReply = z.discriminatedUnion('do', [
+export const QuorumReply = z.discriminatedUnion('do', [
   /** The input is invalid. `index` identifies the share. */
   z.object({ do: z.literal('refused'), index: z.int().nullable(), detail: z.string() }),
   z.object({ do: z.literal('enrolled-shares'), enrolled: EnrolledShares }),
@@ -77,13 +77,13 @@ export const EscrowReply = z.discriminatedUnion('do', [
   z.object({ do: z.literal('shares'), shares: z.array(ShareVerdict) }),
   z.object({
     do: z.literal('examined'),
-    verdict: EscrowVerdict,
+    verdict: KeyTestVerdict,
     released: z.boolean(),
     bytes: z.int(),
     writeFault: z.string().nullable(),
   }),
 ]);
-export type EscrowReply = z.infer<typeof EscrowReply>;
+export type QuorumReply = z.infer<typeof QuorumReply>;
 
 /** The request with its sample bytes attached. */
 export interface LoadedKeyCheck extends Omit<KeyCheckMessage, 'trials'> {

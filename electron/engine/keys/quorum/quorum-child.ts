@@ -7,10 +7,10 @@ import { commitWholeKey, commitShares } from './enroll.ts';
 import { type ExaminedKey, type ShareSource, examineShares } from './examine.ts';
 import { examineKey } from './examine-key.ts';
 import {
-  type EscrowReply,
+  type QuorumReply,
   type KeyCheckMessage,
   type KeySource,
-  EscrowRequest,
+  QuorumRequest,
   type LoadedKeyCheck,
 } from './protocol.ts';
 import { parseShares, withScheme } from './read-shares.ts';
@@ -20,7 +20,7 @@ import { errorCode } from '../../base/platform/attempt.ts';
 type Take = DecodedFrame['take'];
 
 async function work({ header, take }: DecodedFrame): Promise<ChildResponse> {
-  const request = EscrowRequest.parse(header);
+  const request = QuorumRequest.parse(header);
   switch (request.do) {
     case 'enroll':
       return {
@@ -33,7 +33,7 @@ async function work({ header, take }: DecodedFrame): Promise<ChildResponse> {
       const verdicts = withScheme(source, (scheme) =>
         parseShares(scheme, source.scheme, source.shares, request.commitments).map((entry) => entry.verdict),
       );
-      return { header: { do: 'shares', shares: verdicts } satisfies EscrowReply };
+      return { header: { do: 'shares', shares: verdicts } satisfies QuorumReply };
     }
     case 'examine':
       return release(await examine(request.source, request.question, take), request.release);
@@ -76,13 +76,13 @@ function withSamples(question: KeyCheckMessage, take: Take): LoadedKeyCheck {
 /** A key that failed verification is never released. An unverified key is released only if the caller opts in. */
 function release(
   { verdict, secret }: ExaminedKey,
-  releaseOptions: Extract<EscrowRequest, { do: 'examine' }>['release'],
+  releaseOptions: Extract<QuorumRequest, { do: 'examine' }>['release'],
 ): ChildResponse {
   const { state } = verdict.key;
   const may =
     secret !== null &&
     (state === 'match' || state === 'self-proven' || (state === 'unproven' && releaseOptions.acceptUnproven));
-  const reply = (released: boolean, writeFault: string | null = null): EscrowReply => ({
+  const reply = (released: boolean, writeFault: string | null = null): QuorumReply => ({
     do: 'examined',
     verdict,
     released,

@@ -1,10 +1,10 @@
 /** The register's interface to backups. The implementation is in a higher layer and is injected. */
 import type { VaultSecretName } from '../../../contract/vault.ts';
-import type { ChainStep, BackupsInSet, BackupLocationOptions, SampleProof } from '../../../contract/key-register.ts';
+import type { ChainStep, BackupsInSet, BackupLocationOptions, SampleTest } from '../../../contract/key-register.ts';
 import type { RegisteredBackupSet } from './events.ts';
 import type { SampleTrial } from './trials.ts';
 
-export interface BackupPlace extends BackupLocationOptions {
+export interface StoredLocation extends BackupLocationOptions {
   /** A file, pattern, folder, repository or URL. */
   at: string;
   /** Treats all files as one backup series, regardless of their names. */
@@ -12,7 +12,7 @@ export interface BackupPlace extends BackupLocationOptions {
 }
 
 export type CopyPosition = 'oldest' | 'newest';
-export type TriedRestorePoint = Omit<SampleProof, 'set' | 'sample_sha256'>;
+export type TriedRestorePoint = Omit<SampleTest, 'set' | 'sample_sha256'>;
 
 export interface KeyToTry {
   secret: Uint8Array;
@@ -57,20 +57,20 @@ export interface BackupAccess {
   /** Lists the canaries that runbooks keep for an escrowed key, if their files are on this laptop. */
   listCanaries(key: string): SampleTrial[];
   /** Lists backups without decrypting them. Unreachable locations are reported in `lacks`. */
-  findBackups(place: BackupPlace): Promise<BackupsInSet>;
+  findBackups(place: StoredLocation): Promise<BackupsInSet>;
   /**
    * Returns at least one result per position, with `cannot-tell` for unreachable backups. `warnings` are full
    * sentences.
    */
-  tryKey(place: BackupPlace, positions: readonly CopyPosition[], key: KeyToTry): Promise<TriedKey>;
+  tryKey(place: StoredLocation, positions: readonly CopyPosition[], key: KeyToTry): Promise<TriedKey>;
   /** Returns the latest first, and nothing if they cannot be listed. */
-  listRestorePoints(place: BackupPlace): Promise<{ made_at: string }[]>;
+  listRestorePoints(place: StoredLocation): Promise<{ made_at: string }[]>;
   /** Opens the recovery kit with the key, and tests a system's backup with only the secrets in it. */
-  tryThroughKit(place: BackupPlace, positions: readonly CopyPosition[], key: KeyToTry): Promise<TriedKey>;
+  tryThroughKit(place: StoredLocation, positions: readonly CopyPosition[], key: KeyToTry): Promise<TriedKey>;
   /**
    * Returns the latest first, and nothing if the location has other backups.
    * @param mayUseKit A copy in the recovery kit stands in if the location cannot be reached.
    * @throws EngineError if it cannot be reached
    */
-  listVaultSnapshots(place: BackupPlace, mayUseKit: boolean): Promise<VaultSnapshot[]>;
+  listVaultSnapshots(place: StoredLocation, mayUseKit: boolean): Promise<VaultSnapshot[]>;
 }

@@ -1,13 +1,16 @@
 /** Resolves the locations of the backups in a set. */
 import { posix } from 'node:path';
 import type { BackupsInSet } from '../../../contract/key-register.ts';
-import type { BackupAccess, BackupPlace, CopyPosition } from './backup-access.ts';
+import type { BackupAccess, StoredLocation, CopyPosition } from './backup-access.ts';
 import type { RegisteredBackupSet } from './events.ts';
 
-type SetPlace = Omit<RegisteredBackupSet, 'id' | 'title' | 'answer'>;
+type SetLocation = Omit<RegisteredBackupSet, 'id' | 'title' | 'answer'>;
 
 /** Returns the locations to search for the oldest and latest backups of a set. */
-export function placesOfSet(set: SetPlace, isOneBackup: boolean): { place: BackupPlace; positions: CopyPosition[] }[] {
+export function locationsOfSet(
+  set: SetLocation,
+  isOneBackup: boolean,
+): { place: StoredLocation; positions: CopyPosition[] }[] {
   const { endpoint, region, credentials, ca, stanza, system } = set;
   const byPlace = Map.groupBy(['oldest', 'newest'] as const, (which) => set[which] ?? set.samples);
   return [...byPlace].flatMap(([at, positions]) =>
@@ -17,10 +20,10 @@ export function placesOfSet(set: SetPlace, isOneBackup: boolean): { place: Backu
 
 export async function findBackupsOfSet(
   backups: BackupAccess,
-  set: SetPlace,
+  set: SetLocation,
   isOneBackup: boolean,
 ): Promise<BackupsInSet> {
-  const found = await Promise.all(placesOfSet(set, isOneBackup).map(({ place }) => backups.findBackups(place)));
+  const found = await Promise.all(locationsOfSet(set, isOneBackup).map(({ place }) => backups.findBackups(place)));
   return { backups: found.flatMap((one) => one.backups), obstacles: found.flatMap((one) => one.obstacles) };
 }
 

@@ -3,8 +3,8 @@ import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { KeyRoute, SystemBackup } from './backup-access.ts';
 import { RegisteredBackupSet } from './events.ts';
-import type { EscrowRegisterState, RegisteredKey } from './register-state.ts';
-import { type EscrowRegisterHost, requireKey, toEscrowEvent } from './register.ts';
+import type { KeyRegisterState, RegisteredKey } from './register-state.ts';
+import { type KeyRegisterHost, requireKey, toKeyEvent } from './register.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
 import { findFreeName } from '../../base/platform/free-name.ts';
 
@@ -19,13 +19,13 @@ export type NewBackupSet = Omit<Partial<RegisteredBackupSet>, 'id' | 'title' | '
  * @throws EngineError `usage` if the set is invalid or has no backup location
  */
 export function defineBackupSet(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   key: string,
   set: NewBackupSet,
   by: string,
 ): RegisteredBackupSet {
   const checked = checkBackupSet(set, requireKey(host.registerState(), key).sets);
-  host.journal.append(toEscrowEvent('escrow.set', { key, set: checked, by }));
+  host.journal.append(toKeyEvent('escrow.set', { key, set: checked, by }));
   return checked;
 }
 
@@ -69,14 +69,14 @@ function idForPlace({ samples, newest, stanza }: NewBackupSet, sets: RegisteredK
  * Also removes sets that only appear in past results.
  * @throws EngineError `not-found` if the key has no such set
  */
-export function removeBackupSet(host: EscrowRegisterHost, key: string, set: string, reason: string, by: string): void {
+export function removeBackupSet(host: KeyRegisterHost, key: string, set: string, reason: string, by: string): void {
   const { sets, versions } = requireKey(host.registerState(), key);
   if (!sets.has(set) && !versions.some(({ tried }) => tried.has(set)))
     throw new EngineError('not-found', `Key ${key} has no backup "${set}".`, {
       hint:
         sets.size === 0 ? 'No backups are registered.' : `Available backups: ${[...sets.keys()].sort().join(', ')}.`,
     });
-  host.journal.append(toEscrowEvent('escrow.set-removed', { key, set, reason, by }));
+  host.journal.append(toKeyEvent('escrow.set-removed', { key, set, reason, by }));
 }
 
 export const isSameSet = (own: RegisteredBackupSet, ofSystem: RegisteredBackupSet): boolean =>
@@ -88,9 +88,9 @@ export function routeTo({ routes, needsKit }: SystemBackup, { key, opensKit }: R
 
 /** Returns a copy of the register in which each key also has the backups of the systems that declare it. */
 export function withSystemSets(
-  register: EscrowRegisterState,
+  register: KeyRegisterState,
   listSystemBackups: () => readonly SystemBackup[],
-): EscrowRegisterState {
+): KeyRegisterState {
   if (register.keys.size === 0) return register;
   const backups = listSystemBackups();
   const keys = [...register.keys].map(([id, key]): [string, RegisteredKey] => {
@@ -103,7 +103,7 @@ export function withSystemSets(
 }
 
 /** Returns the key's own sets and those of the systems. An own set that is a system's backup is reached like that. */
-export function listRoutedSets(host: EscrowRegisterHost, id: string): { set: RegisteredBackupSet; route: KeyRoute }[] {
+export function listRoutedSets(host: KeyRegisterHost, id: string): { set: RegisteredBackupSet; route: KeyRoute }[] {
   const ofSystems = host.backups.listSystemBackups();
   const key = requireKey(
     withSystemSets(host.registerState(), () => ofSystems),

@@ -4,8 +4,8 @@
  */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
-import { type EscrowKeyView, type KeyVersionView, type ShareRow, usesBags } from '../../../contract/key-register.ts';
-import { ESCROW_FORMAT_LABELS, isWholeKeyFormat } from '../../../contract/recovery-keys.ts';
+import { type RecoveryKeyView, type KeyVersionView, type ShareRow, usesBags } from '../../../contract/key-register.ts';
+import { SHARE_FORMAT_LABELS, isWholeKeyFormat } from '../../../contract/recovery-keys.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
@@ -22,7 +22,7 @@ const CSS = `
 
 /** Returns a single document with one page per share. */
 export function custodianCards(
-  key: EscrowKeyView,
+  key: RecoveryKeyView,
   version: KeyVersionView,
   shares: readonly ShareRow[],
   boxes: number | null,
@@ -31,7 +31,7 @@ export function custodianCards(
   return { title, css: CSS, body: shares.map((share) => card(key, version, share, boxes)) };
 }
 
-function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxes: number | null): Element {
+function card(key: RecoveryKeyView, version: KeyVersionView, share: ShareRow, boxes: number | null): Element {
   const { custody } = share;
   const hasBags = usesBags(version.shares);
   const bag: [string, string][] = [
@@ -53,7 +53,7 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
       ...(hasBags ? bag : []),
       ['Role accepted', custody?.acknowledged_on ?? ''],
       ['Key re-split', share.generation === 1 ? 'never' : pluralize(share.generation - 1, 'time', 'times')],
-      ['Format', ESCROW_FORMAT_LABELS[version.scheme]],
+      ['Format', SHARE_FORMAT_LABELS[version.scheme]],
       ['Next check due', share.next_due?.slice(0, 10) ?? 'not set'],
     ]),
     h('h2', 'Your key material'),
@@ -86,7 +86,7 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
   ]);
 }
 
-function check(key: EscrowKeyView, version: KeyVersionView, share: ShareRow): Element[] {
+function check(key: RecoveryKeyView, version: KeyVersionView, share: ShareRow): Element[] {
   if (isWholeKeyFormat(version.scheme)) {
     return [
       h('h2', 'Verify the key'),

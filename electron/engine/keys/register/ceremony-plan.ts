@@ -6,19 +6,19 @@ import { listRoutedSets } from './backup-sets.ts';
 import { dueVerifications } from './due-verifications.ts';
 import { hasTooFewLeft, quorumView, shareRows } from './quorum-view.ts';
 import { currentGeneration, currentVersion } from './register-state.ts';
-import { type EscrowRegisterHost, requireKey, requireKeyVersion } from './register.ts';
+import { type KeyRegisterHost, requireKey, requireKeyVersion } from './register.ts';
 import type { SampleTrial } from './trials.ts';
 
 const MAX_NAMES = 3;
 
 /** A canary only stands in for backups, and only the current version of the key must decrypt it. */
-export function listStandInCanaries(host: EscrowRegisterHost, id: string, version: number): SampleTrial[] {
+export function listStandInCanaries(host: KeyRegisterHost, id: string, version: number): SampleTrial[] {
   const isCurrent = currentVersion(requireKey(host.registerState(), id)).version === version;
   return isCurrent && listRoutedSets(host, id).length === 0 ? host.backups.listCanaries(id) : [];
 }
 
 /** @throws EngineError `not-found` */
-export function planCeremony(host: EscrowRegisterHost, id: string, number: number): CeremonyPlan {
+export function planCeremony(host: KeyRegisterHost, id: string, number: number): CeremonyPlan {
   const { scheme, threshold } = currentGeneration(
     requireKeyVersion(requireKey(host.registerState(), id), number),
   ).enrolled;
@@ -43,7 +43,7 @@ export function planCeremony(host: EscrowRegisterHost, id: string, number: numbe
 }
 
 /** Returns null if there is nothing to decrypt. */
-function describeCiphertext(host: EscrowRegisterHost, id: string, version: number): string | null {
+function describeCiphertext(host: KeyRegisterHost, id: string, version: number): string | null {
   const backups = listRoutedSets(host, id).map(({ set }) => set.title);
   if (backups.length > 0) return `the oldest and latest restore points of ${listNames(backups, 'backups')}`;
   const canaries = listStandInCanaries(host, id, version).map(({ name }) => name);
@@ -56,7 +56,7 @@ function listNames(names: readonly string[], plural: string): string {
   return names.length > MAX_NAMES ? `${names.length} ${plural}` : joinWithAnd(names.map((name) => `“${name}”`));
 }
 
-function findStrongestGoal(host: EscrowRegisterHost, id: string, number: number): CeremonyGoal {
+function findStrongestGoal(host: KeyRegisterHost, id: string, number: number): CeremonyGoal {
   const register = host.registerState();
   const now = host.clock.now();
   const key = requireKey(register, id);

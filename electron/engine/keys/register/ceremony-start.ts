@@ -3,16 +3,16 @@ import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import type { CeremonyRequest } from './ceremony-view.ts';
 import { withoutAddresses } from './network.ts';
 import { currentGeneration, type KeyVersion } from './register-state.ts';
-import { type EscrowRegisterHost, toEscrowEvent } from './register.ts';
+import { type KeyRegisterHost, toKeyEvent } from './register.ts';
 
 /** Bringing several shares together counts as a ceremony. Its start is recorded before the first share is checked. */
 export function recordCeremonyStart(
-  { journal }: EscrowRegisterHost,
+  { journal }: KeyRegisterHost,
   version: KeyVersion,
   { id, key, purpose, goal, witnesses, operator, network }: CeremonyRequest & { id: string; network: NetworkStatus },
   before: readonly NewEvent[] = [],
 ): void {
-  const started = toEscrowEvent('escrow.ceremony', {
+  const started = toKeyEvent('escrow.ceremony', {
     id,
     key,
     version: version.version,

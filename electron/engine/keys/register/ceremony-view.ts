@@ -12,7 +12,7 @@ import { pluralize } from '../../../contract/wording.ts';
 import { slotOf, type ShareStep } from './ceremony-share.ts';
 import { shareRows } from './quorum-view.ts';
 import type { VerificationFindings } from './record-verification.ts';
-import { type EscrowRegisterState, type KeyVersion, type RegisteredKey, currentGeneration } from './register-state.ts';
+import { type KeyRegisterState, type KeyVersion, type RegisteredKey, currentGeneration } from './register-state.ts';
 import { expectedShareLength, optionalCharacters, shareEncodings } from './share-length.ts';
 
 export interface CeremonyRequest {
@@ -37,7 +37,7 @@ export interface CeremonyFacts extends Pick<CeremonyView, 'id' | 'network' | 'st
   delivered: readonly string[];
 }
 
-export function viewCeremony(facts: CeremonyFacts, registerState: EscrowRegisterState, now: number): CeremonyView {
+export function viewCeremony(facts: CeremonyFacts, registerState: KeyRegisterState, now: number): CeremonyView {
   const { id, request, key, version, network, state, entered, witnesses, findings } = facts;
   const { enrolled, generation } = currentGeneration(version);
   const rows = new Map(shareRows(registerState, version, now).map((row) => [row.x, row]));

@@ -32,12 +32,12 @@ import { recordCeremonyStart } from './ceremony-start.ts';
 import { listStandInCanaries } from './ceremony-plan.ts';
 import type { VerificationRequest } from './verified-shares.ts';
 import { type CeremonyRequest, viewCeremony } from './ceremony-view.ts';
-import { newEscrowRecordId } from './enroll.ts';
+import { newVerificationId } from './enroll.ts';
 import { type RegisteredKey, type KeyVersion, currentGeneration } from './register-state.ts';
 import { inspectNetwork } from './network.ts';
 import { requireDualControl } from './require-people.ts';
 import { recordVerification, signVerification, type VerificationFindings } from './record-verification.ts';
-import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
+import { toKeyEvent, requireKey, requireKeyVersion, type KeyRegisterHost } from './register.ts';
 import { examineEnrolledKey, requireVerifiableOffline, toShareSet, wholeKeyResult } from './verify.ts';
 import { isWholeKeyFormat } from '../../../contract/recovery-keys.ts';
 
@@ -52,7 +52,7 @@ const GONE_DETAILS: Readonly<Record<GoneShareState, string>> = {
 
 export class Ceremony {
   readonly id: string;
-  readonly #host: EscrowRegisterHost;
+  readonly #host: KeyRegisterHost;
   readonly #request: CeremonyRequest;
   readonly #version: KeyVersion;
   readonly #key: RegisteredKey;
@@ -76,7 +76,7 @@ export class Ceremony {
    * @throws EngineError `not-found`, or `refused` if the key's policy is not met
    */
   constructor(
-    host: EscrowRegisterHost,
+    host: KeyRegisterHost,
     request: CeremonyRequest,
     look: () => NetworkStatus = () => inspectNetwork(host.clock.now()),
   ) {
@@ -95,11 +95,11 @@ export class Ceremony {
         `Key ${request.key} was not split (${generation.enrolled.scheme}), so it has no shares to verify individually.`,
         { hint: 'Verify the key itself, or also test it against backups.' },
       );
-    this.id = newEscrowRecordId(host.clock.now());
+    this.id = newVerificationId(host.clock.now());
     this.#network = look();
     this.#beganAt = new Date(host.clock.now()).toISOString();
     const interrupted = [...host.registerState().openCeremonies.keys()].map((id) =>
-      toEscrowEvent('escrow.ceremony-ended', {
+      toKeyEvent('escrow.ceremony-ended', {
         id,
         how: 'interrupted',
         reason: 'Blackstart exited before the ceremony finished',
@@ -234,7 +234,7 @@ export class Ceremony {
    * Runs L2 to L4.
    * @throws EngineError `refused` if too few shares have been entered
    */
-  async proveKey(): Promise<void> {
+  async testKey(): Promise<void> {
     await this.#exclusively(async () => {
       this.#requireOpen();
       if (this.#whole)
@@ -295,7 +295,7 @@ export class Ceremony {
     const isExplained = this.#deviations.some((text) => text.startsWith(ONLINE_BECAUSE));
     if (!this.#network.off && !isExplained) this.#deviate('The laptop was not offline');
     recordVerification(this.#host, this.#allFindings(), [
-      toEscrowEvent('escrow.ceremony-ended', { id: this.id, how: 'finished', reason: 'recorded' }),
+      toKeyEvent('escrow.ceremony-ended', { id: this.id, how: 'finished', reason: 'recorded' }),
     ]);
     this.#state = 'signing';
     this.#finishWhenSigned();
@@ -409,7 +409,7 @@ export class Ceremony {
       const used = this.#findings?.quorum?.used ?? [];
       try {
         this.#host.journal.append(
-          toEscrowEvent(
+          toKeyEvent(
             'escrow.obtained',
             { id: this.id, key: this.#key.key, version: this.#version.version, generation, secret, for: to, used },
             'engine',
@@ -429,7 +429,7 @@ export class Ceremony {
   abort(reason: string): void {
     if (this.#state !== 'finished' && this.#state !== 'signing' && this.#state !== 'aborted') {
       this.#host.journal.append(
-        toEscrowEvent('escrow.ceremony-ended', { id: this.id, how: 'aborted', reason: reason.slice(0, 500) }),
+        toKeyEvent('escrow.ceremony-ended', { id: this.id, how: 'aborted', reason: reason.slice(0, 500) }),
       );
     }
     this.#wipe();
@@ -530,7 +530,7 @@ export class Ceremony {
     { result, seal, bag, photo }: Partial<Pick<ShareStep, 'result' | 'seal' | 'photo'>> & { bag?: string | null },
   ): void {
     this.#host.journal.append(
-      toEscrowEvent('escrow.ceremony-step', {
+      toKeyEvent('escrow.ceremony-step', {
         id: this.id,
         x,
         did,

@@ -1,6 +1,6 @@
 /** Adds the links between a key and a backup to the results of its test. */
-import type { ChainStep, SampleProof } from '../../../contract/key-register.ts';
-import type { BackupPlace, CopyPosition, TriedKey } from './backup-access.ts';
+import type { ChainStep, SampleTest } from '../../../contract/key-register.ts';
+import type { StoredLocation, CopyPosition, TriedKey } from './backup-access.ts';
 import type { KeyVersion, RegisteredKey } from './register-state.ts';
 import { hasSharesOf } from './replaced-keys.ts';
 
@@ -9,7 +9,7 @@ export function afterSteps(steps: readonly ChainStep[], { copies, warnings }: Tr
 }
 
 /** The last step has failed, so the backup was not reached. */
-export function endOfChain(via: ChainStep[], { at }: BackupPlace, positions: readonly CopyPosition[]): TriedKey {
+export function endOfChain(via: ChainStep[], { at }: StoredLocation, positions: readonly CopyPosition[]): TriedKey {
   const { name = '', verdict = 'cannot-tell', detail = '' } = via.at(-1) ?? {};
   const result = { name: at, kind: 'none', verdict, strength: 'none', detail: `${name}: ${detail}`, via } as const;
   return { copies: positions.map((which) => ({ ...result, which })), warnings: [] };
@@ -19,10 +19,10 @@ export function endOfChain(via: ChainStep[], { at }: BackupPlace, positions: rea
 export function withoutOlderSeals(
   { versions }: RegisteredKey,
   { version }: KeyVersion,
-  proofs: readonly SampleProof[],
-): { proofs: SampleProof[]; warnings: string[] } {
+  proofs: readonly SampleTest[],
+): { proofs: SampleTest[]; warnings: string[] } {
   const kept = versions.filter((one) => one.version < version && one.retired === null);
-  const openerOf = ({ which, seal }: SampleProof): KeyVersion | undefined =>
+  const openerOf = ({ which, seal }: SampleTest): KeyVersion | undefined =>
     which === 'oldest' ? kept.find((one) => seal !== undefined && hasSharesOf(one, seal)) : undefined;
   return {
     proofs: proofs.filter((proof) => openerOf(proof) === undefined),

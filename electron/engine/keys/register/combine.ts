@@ -2,12 +2,12 @@
 import { capitalize } from '../../../contract/wording.ts';
 import { existsSync } from 'node:fs';
 import { EngineError } from '../../../contract/errors.ts';
-import type { EscrowVerdict, ShareScheme, ShareCommitment } from '../../../contract/recovery-keys.ts';
+import type { KeyTestVerdict, ShareScheme, ShareCommitment } from '../../../contract/recovery-keys.ts';
 import { combineToFile, verifyShares } from '../quorum/ask-quorum.ts';
 import type { ShareInput, ShareSet } from '../quorum/quorum.ts';
-import { newEscrowRecordId } from './enroll.ts';
+import { newVerificationId } from './enroll.ts';
 import { type RegisteredKey, type KeyVersion, currentGeneration } from './register-state.ts';
-import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
+import { toKeyEvent, requireKey, requireKeyVersion, type KeyRegisterHost } from './register.ts';
 import { knownCommitments, toShareCommitments, toShareSet } from './verify.ts';
 import type { KnownCommitment } from './verified-shares.ts';
 
@@ -45,16 +45,16 @@ export interface CombinedKey {
  * @throws EngineError `refused` if a share is unreadable or the file exists, `bad` if the shares do not reconstruct the
  * enrolled key, or `not-found` if the key is not enrolled
  */
-export async function combineKeyToFile(host: EscrowRegisterHost, request: CombineRequest): Promise<CombinedKey> {
+export async function combineKeyToFile(host: KeyRegisterHost, request: CombineRequest): Promise<CombinedKey> {
   if (existsSync(request.out))
     throw new EngineError('refused', `${request.out} already exists and will not be overwritten with the key.`, {
       hint: 'Specify a different file with --output.',
     });
   const found = await ownerOf(host, request);
-  const id = newEscrowRecordId(host.clock.now());
+  const id = newVerificationId(host.clock.now());
   const { key, version } = found;
   host.journal.append(
-    toEscrowEvent('escrow.combining', {
+    toKeyEvent('escrow.combining', {
       id,
       key: key?.key ?? null,
       version: version?.version ?? null,
@@ -66,7 +66,7 @@ export async function combineKeyToFile(host: EscrowRegisterHost, request: Combin
     }),
   );
   const ended = (ok: boolean, detail: string, bytes: number): void =>
-    void host.journal.append(toEscrowEvent('escrow.combined', { id, ok, detail: detail.slice(0, 500), bytes }));
+    void host.journal.append(toKeyEvent('escrow.combined', { id, ok, detail: detail.slice(0, 500), bytes }));
   try {
     const { verdict, written } = await combineToFile(
       setOf(request, version, found.shares),
@@ -94,12 +94,12 @@ export async function combineKeyToFile(host: EscrowRegisterHost, request: Combin
   }
 }
 
-function verifiedBy({ key }: EscrowVerdict): CombinedKey['proven'] {
+function verifiedBy({ key }: KeyTestVerdict): CombinedKey['proven'] {
   return key.state === 'match' ? 'commitment' : key.state === 'self-proven' ? 'scheme' : 'nothing';
 }
 
 function notWritten(
-  verdict: EscrowVerdict,
+  verdict: KeyTestVerdict,
   key: RegisteredKey | null,
   { scheme, shares, threshold }: CombineRequest,
 ): EngineError {
@@ -131,7 +131,7 @@ interface Owner {
 }
 
 /** Finds the enrolled key that the shares belong to, and drops the shares that do not match it. */
-async function ownerOf(host: EscrowRegisterHost, request: CombineRequest): Promise<Owner> {
+async function ownerOf(host: KeyRegisterHost, request: CombineRequest): Promise<Owner> {
   const registerState = host.registerState();
   if (request.key !== undefined) return matching(host, request, requireKey(registerState, request.key));
   for (const key of registerState.keys.values()) {
@@ -141,7 +141,7 @@ async function ownerOf(host: EscrowRegisterHost, request: CombineRequest): Promi
   return { key: null, version: null, shares: request.shares, leftOut: [] };
 }
 
-async function matching(host: EscrowRegisterHost, request: CombineRequest, key: RegisteredKey): Promise<Owner> {
+async function matching(host: KeyRegisterHost, request: CombineRequest, key: RegisteredKey): Promise<Owner> {
   const known = knownCommitments(key, request.scheme);
   const named = request.key !== undefined;
   if (known.length === 0) {

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { KeyCommitment, ShareCommitment, ShareScheme } from '../../../contract/recovery-keys.ts';
-import { EscrowKeyId } from '../../../contract/key-register.ts';
+import { RecoveryKeyId } from '../../../contract/key-register.ts';
 import { formatSizeLimit, SIZE_LIMITS } from '../../../contract/limits.ts';
 import { canonicalJson } from '../../audit-log/journal/canonical.ts';
 import { openNote, type Verifier } from '../../base/signed-note/note.ts';
@@ -15,7 +15,7 @@ import { type RegisteredKey, type KeyVersion, currentGeneration } from './regist
 const HEADER = 'blackstart/escrow-commitments/v1';
 
 export const CommitmentsFile = z.object({
-  key: EscrowKeyId,
+  key: RecoveryKeyId,
   title: z.string(),
   version: z.int(),
   generation: z.int(),

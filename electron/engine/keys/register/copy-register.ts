@@ -9,7 +9,7 @@ import { parseJson } from '../../base/platform/attempt.ts';
 import type { JournalEvent, JournalReader, NewEvent } from '../../audit-log/journal/journal.ts';
 import { CopiedFact, type RegisteredBackupSet } from './events.ts';
 import {
-  type EscrowRegisterState,
+  type KeyRegisterState,
   type KeyVersion,
   type RegisteredKey,
   type ShareGeneration,
@@ -18,7 +18,7 @@ import {
   isUnchecked,
 } from './register-state.ts';
 import { reduceRegisterEvents } from './reduce-register.ts';
-import { readRegister, toEscrowEvent } from './register.ts';
+import { readRegister, toKeyEvent } from './register.ts';
 
 /** `public_keys` has the OpenPGP public keys that enrollments refer to. */
 const RegisterCopy = z.object({ facts: z.array(CopiedFact), public_keys: z.array(z.base64()) });
@@ -51,7 +51,7 @@ export function parseRegisterCopy(text: string): RegisterCopy {
 const publicKeysOf = (facts: readonly CopiedFact[]): string[] =>
   facts.flatMap((fact) => (fact.type === 'escrow.enrolled' ? (fact.data.public_key?.sha256 ?? []) : []));
 
-function listFacts(register: EscrowRegisterState): CopiedFact[] {
+function listFacts(register: KeyRegisterState): CopiedFact[] {
   const ofKeys = [...register.keys.values()].flatMap(factsOfKey);
   const custodians = new Set(ofKeys.flatMap(({ data }) => ('custody' in data ? data.custody.custodian : [])));
   return [
@@ -143,7 +143,7 @@ export function planRegisterCopy(
       CopiedFact.parse({ ...fact, data: 'key' in data ? { ...data, key: ids.get(data.key) } : data }),
     )
     .filter(isNew)
-    .map((fact) => toEscrowEvent('escrow.copied', fact));
+    .map((fact) => toKeyEvent('escrow.copied', fact));
   return { events, ids };
 }
 
@@ -169,7 +169,7 @@ function subjectOf({ type, data }: CopiedFact): string {
 }
 
 /** A different key with the same id, or the same key that was split again here, must not be overwritten. */
-function chooseId(register: EscrowRegisterState, key: string, facts: readonly CopiedFact[]): string {
+function chooseId(register: KeyRegisterState, key: string, facts: readonly CopiedFact[]): string {
   const ofKey = facts.filter(({ data }) => 'key' in data && data.key === key);
   for (let count = 0; ; count += 1) {
     const id = count === 0 ? key : `${key.slice(0, 56)}-kit${count === 1 ? '' : count}`;
@@ -180,7 +180,7 @@ function chooseId(register: EscrowRegisterState, key: string, facts: readonly Co
 }
 
 /** Returns whether each fingerprint in the fact equals the one that this laptop has, if it has one. */
-function compareWithOwn(register: EscrowRegisterState, id: string, fact: CopiedFact): boolean[] {
+function compareWithOwn(register: KeyRegisterState, id: string, fact: CopiedFact): boolean[] {
   if (fact.type !== 'escrow.enrolled' && fact.type !== 'escrow.shares') return [];
   const own = findGeneration(register, id, fact.data.version, fact.data.generation);
   if (own === null) return [];

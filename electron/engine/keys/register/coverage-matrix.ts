@@ -5,7 +5,7 @@
 import { isRekeyed } from './replaced-keys.ts';
 import { basename } from 'node:path';
 import { stringify } from 'yaml';
-import type { BackupSetView, EscrowAlarm, CoverageCell } from '../../../contract/key-register.ts';
+import type { BackupSetView, KeyAlarm, CoverageCell } from '../../../contract/key-register.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import {
   type RegisteredKey,
@@ -99,7 +99,7 @@ export function listOtherKeyUses(key: RegisteredKey): { set: BackupSetView; used
   });
 }
 
-export function otherKeyAlarms(key: RegisteredKey): EscrowAlarm[] {
+export function otherKeyAlarms(key: RegisteredKey): KeyAlarm[] {
   const { version } = currentVersion(key);
   return listOtherKeyUses(key).map(({ set: { id, title }, usedAt }) => {
     const words = `On ${usedAt.slice(0, 10)}, a restore test decrypted the latest backup of “${title}” with a key that is not in escrow. The key may have been changed. Verify the escrowed key against the backups, and rotate it if that fails`;
@@ -205,16 +205,16 @@ function latestOf(times: readonly string[]): string | null {
  * Raises an alarm if the latest backups are encrypted with a key that is not in escrow, or with a different key than
  * the oldest.
  */
-export function rotationAlarms(key: RegisteredKey): EscrowAlarm[] {
+export function rotationAlarms(key: RegisteredKey): KeyAlarm[] {
   const sets = backupSetsOf(key).filter(({ id }) => !isRekeyed(key, id));
   return [...sets.flatMap(({ id, title }) => rotationOf(key, id, title)), ...fingerprintAlarms(key)];
 }
 
-function rotationAlarm(set: string, severity: EscrowAlarm['severity'], words: string): EscrowAlarm {
+function rotationAlarm(set: string, severity: KeyAlarm['severity'], words: string): KeyAlarm {
   return { kind: 'silent-rotation', severity, version: null, set, words };
 }
 
-function rotationOf(key: RegisteredKey, set: string, title: string): EscrowAlarm[] {
+function rotationOf(key: RegisteredKey, set: string, title: string): KeyAlarm[] {
   const found = key.versions
     .filter(({ retired }) => retired === null)
     .flatMap((version) =>
@@ -282,14 +282,14 @@ function findUnopenedLatest(
  * Warns about sets whose latest backup is stale or has not been decrypted with the current version. Decryption failures
  * have their own alarm.
  */
-export function unprovenSetAlarms(key: RegisteredKey): EscrowAlarm[] {
+export function unverifiedSetAlarms(key: RegisteredKey): KeyAlarm[] {
   const version = currentVersion(key);
   if (version.retired !== null) return [];
   const isProvenElsewhere = hasOpenedBackup(version);
   return [...key.sets.values()].flatMap(({ id, title }) => {
     const newest = version.tried.get(id)?.get('newest');
     const isUsed = usesOf(key, version, id).some(({ opens, usedAt }) => opens && usedAt > (newest?.at ?? ''));
-    const warn = (words: string): EscrowAlarm => ({
+    const warn = (words: string): KeyAlarm => ({
       kind: 'unverifiable',
       severity: 'warning',
       version: version.version,
@@ -311,11 +311,11 @@ export function unprovenSetAlarms(key: RegisteredKey): EscrowAlarm[] {
   });
 }
 
-function fingerprintAlarms(key: RegisteredKey): EscrowAlarm[] {
+function fingerprintAlarms(key: RegisteredKey): KeyAlarm[] {
   const escrowed = key.versions
     .filter(({ retired }) => retired === null)
     .flatMap((version) => currentGeneration(version).enrolled.fingerprint ?? []);
-  return [...key.fingerprints].flatMap(([set, { fingerprint }]): EscrowAlarm[] => {
+  return [...key.fingerprints].flatMap(([set, { fingerprint }]): KeyAlarm[] => {
     if (escrowed.length === 0 || escrowed.some((one) => sameFingerprint(one, fingerprint))) return [];
     return [
       rotationAlarm(

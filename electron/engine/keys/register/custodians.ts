@@ -7,12 +7,12 @@ import {
   type KeyVersion,
   type ShareGeneration,
   type RegisteredShare,
-  type EscrowRegisterState,
+  type KeyRegisterState,
   currentGeneration,
   isOutstanding,
   nameShares,
 } from './register-state.ts';
-import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
+import { toKeyEvent, requireKey, requireKeyVersion, type KeyRegisterHost } from './register.ts';
 
 /** A partial update of a share's custody. Omitted fields are unchanged. */
 export type CustodyChange = { [K in keyof Custody]?: Custody[K] | undefined };
@@ -28,7 +28,7 @@ export interface ShareReference {
  * missing
  */
 export function setCustody(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { key, version, x }: ShareReference,
   change: CustodyChange,
   by: string,
@@ -53,7 +53,7 @@ export function setCustody(
       { hint: 'Specify the custodian with --name.' },
     );
   host.journal.append(
-    toEscrowEvent('escrow.custody', {
+    toKeyEvent('escrow.custody', {
       key,
       version: found.version,
       generation: generation.generation,
@@ -75,7 +75,7 @@ function shareOf(generation: ShareGeneration, x: number): RegisteredShare {
 
 /** @param until the last day of absence, or null for an open-ended absence */
 export function setCustodianAway(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   custodian: string,
   { away, until, by }: { away: boolean; until: string | null; by: string },
 ): void {
@@ -84,20 +84,20 @@ export function setCustodianAway(
     throw new EngineError('usage', `Invalid date "${until}".`, {
       hint: 'Use the format YYYY-MM-DD, for example 2026-04-25.',
     });
-  host.journal.append(toEscrowEvent('escrow.away', { custodian, away, until, by }));
+  host.journal.append(toKeyEvent('escrow.away', { custodian, away, until, by }));
 }
 
 /**
  * The custodian's shares stop counting towards the quorum. They must still be destroyed, and the key must be re-split.
  */
 export function revokeCustodian(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   custodian: string,
   reason: string,
   by: string,
 ): { key: string; version: number; x: number }[] {
   requireCustodian(host.registerState(), custodian);
-  host.journal.append(toEscrowEvent('escrow.custodian-revoked', { custodian, reason, by }));
+  host.journal.append(toKeyEvent('escrow.custodian-revoked', { custodian, reason, by }));
   return sharesOfCustodian(host.registerState(), custodian);
 }
 
@@ -106,7 +106,7 @@ export function revokeCustodian(
  * @throws EngineError `not-found`, or `refused` if the share is already recorded as lost or destroyed
  */
 export function recordShareLost(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { key, version, generation, x }: ShareReference & { generation?: number | undefined },
   said: { reason: string; by: string },
 ): { version: number; generation: number } {
@@ -122,7 +122,7 @@ export function recordShareLost(
   if (!ShareLostEvent.shape.reason.safeParse(said.reason).success)
     throw new EngineError('usage', 'The reason is too long.', { hint: 'Use at most 500 characters.' });
   const place = { version: found.version, generation: shares.generation };
-  host.journal.append(toEscrowEvent('escrow.lost', { key, ...place, x, ...said }));
+  host.journal.append(toKeyEvent('escrow.lost', { key, ...place, x, ...said }));
   return place;
 }
 
@@ -135,7 +135,7 @@ function requireGeneration(key: string, { version, generations }: KeyVersion, ge
 }
 
 export function sharesOfCustodian(
-  register: EscrowRegisterState,
+  register: KeyRegisterState,
   custodian: string,
 ): { key: string; version: number; x: number }[] {
   return [...register.keys.values()].flatMap(({ key, versions }) =>
@@ -149,7 +149,7 @@ export function sharesOfCustodian(
   );
 }
 
-function requireCustodian(register: EscrowRegisterState, custodian: string): void {
+function requireCustodian(register: KeyRegisterState, custodian: string): void {
   const known = [
     ...new Set(
       [...register.keys.values()].flatMap(({ versions }) =>
@@ -173,7 +173,7 @@ function requireCustodian(register: EscrowRegisterState, custodian: string): voi
  * re-split.
  */
 export function recordSharesDestroyed(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   {
     key,
     version,
@@ -194,13 +194,13 @@ export function recordSharesDestroyed(
     );
   for (const x of shares) shareOf(old, x);
   host.journal.append(
-    toEscrowEvent('escrow.destroyed', { key, version: found.version, generation, shares: [...shares], ...proof }),
+    toKeyEvent('escrow.destroyed', { key, version: found.version, generation, shares: [...shares], ...proof }),
   );
 }
 
 /** @throws EngineError `refused` if the version is already retired */
 export function retireKeyVersion(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   key: string,
   version: number,
   reason: string,
@@ -211,23 +211,23 @@ export function retireKeyVersion(
     throw new EngineError('refused', `Version ${version} of ${key} was already retired at ${found.retired.at}.`, {
       hint: 'Choose a version that is still in use.',
     });
-  host.journal.append(toEscrowEvent('escrow.retired', { key, version, reason, by }));
+  host.journal.append(toKeyEvent('escrow.retired', { key, version, reason, by }));
 }
 
 /** Records the key ID, recipient or fingerprint found in the latest backup of a set. */
 export function recordKeyFingerprint(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   key: string,
   set: string,
   fingerprint: string,
   by: string,
 ): void {
   requireKey(host.registerState(), key);
-  host.journal.append(toEscrowEvent('escrow.fingerprint', { key, set, fingerprint, by }));
+  host.journal.append(toKeyEvent('escrow.fingerprint', { key, set, fingerprint, by }));
 }
 
 /** @param folder an absolute path, or null to clear the setting */
-export function setShareFolder(host: EscrowRegisterHost, key: string, folder: string | null, by: string): void {
+export function setShareFolder(host: KeyRegisterHost, key: string, folder: string | null, by: string): void {
   requireKey(host.registerState(), key);
-  host.journal.append(toEscrowEvent('escrow.place', { key, folder, by }));
+  host.journal.append(toKeyEvent('escrow.place', { key, folder, by }));
 }

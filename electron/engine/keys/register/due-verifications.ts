@@ -7,7 +7,7 @@ import {
   type RegisteredKey,
   type RegisteredShare,
   type KeyVersion,
-  type EscrowRegisterState,
+  type KeyRegisterState,
   currentVersion,
   currentGeneration,
   hasCommitment,
@@ -26,7 +26,7 @@ const OTHER_KEY_DAYS = 7;
 type Item = Pick<DueVerification, 'version' | 'x' | 'level' | 'what'> & { at: Date };
 
 /** Covers every version that is not retired, sorted by due date. */
-export function dueVerifications(register: EscrowRegisterState, key: RegisteredKey, now: number): DueVerification[] {
+export function dueVerifications(register: KeyRegisterState, key: RegisteredKey, now: number): DueVerification[] {
   const items = key.versions
     .filter(({ retired }) => retired === null)
     .flatMap((version) =>
@@ -52,7 +52,7 @@ export function compareByDueTime(a: DueVerification, b: DueVerification): number
 }
 
 /** Returns null if the share has no commitment, is lost, or its custodian has left. */
-export function shareDueDate(register: EscrowRegisterState, version: KeyVersion, share: RegisteredShare): Date | null {
+export function shareDueDate(register: KeyRegisterState, version: KeyVersion, share: RegisteredShare): Date | null {
   const generation = currentGeneration(version);
   const { enrolled, enrolledAt, copiedAt } = generation;
   if (!hasCommitment(generation, share) || share.destroyed !== null || isCustodianRevoked(register, share)) return null;
@@ -62,7 +62,7 @@ export function shareDueDate(register: EscrowRegisterState, version: KeyVersion,
   return addPeriod(new Date(share.last?.at ?? copiedAt ?? enrolledAt), enrolled.periods.share);
 }
 
-export function isCustodianRevoked(register: EscrowRegisterState, { custody }: RegisteredShare): boolean {
+export function isCustodianRevoked(register: KeyRegisterState, { custody }: RegisteredShare): boolean {
   return custody !== null && register.revoked.has(custody.custodian);
 }
 
@@ -78,7 +78,7 @@ function firstCheckDue(version: KeyVersion): Item {
   };
 }
 
-function sharesDue(register: EscrowRegisterState, version: KeyVersion): Item[] {
+function sharesDue(register: KeyRegisterState, version: KeyVersion): Item[] {
   return [...currentGeneration(version).shares.values()].flatMap((share): Item[] => {
     const at = shareDueDate(register, version, share);
     const who = share.custody === null ? '' : `, ${share.custody.custodian}`;

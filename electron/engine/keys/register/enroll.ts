@@ -2,16 +2,16 @@
 import { randomUUID } from 'node:crypto';
 import { basename } from 'node:path';
 import type {
-  EscrowFormat,
+  ShareFormat,
   KeyCommitment,
   KmsKeyRecord,
   ShareCommitment,
   CommitmentMethod,
 } from '../../../contract/recovery-keys.ts';
-import { EscrowKeyId, NOT_STATED } from '../../../contract/key-register.ts';
+import { RecoveryKeyId, NOT_STATED } from '../../../contract/key-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { NewEvent } from '../../audit-log/journal/journal.ts';
-import { enrollKey, enrollShares, proveKey, describeKmsKey } from '../quorum/ask-quorum.ts';
+import { enrollKey, enrollShares, testKey, describeKmsKey } from '../quorum/ask-quorum.ts';
 import type { ShareSet, WholeKey } from '../quorum/quorum.ts';
 import { DEFAULT_VERIFICATION_PERIODS, type KeyEnrolledEvent, type VerificationPeriods } from './events.ts';
 import { inChunks } from '../../base/platform/in-chunks.ts';
@@ -23,7 +23,7 @@ import {
   hasOpenedBackup,
   isUnchecked,
 } from './register-state.ts';
-import { toEscrowEvent, type EscrowRegisterHost } from './register.ts';
+import { toKeyEvent, type KeyRegisterHost } from './register.ts';
 
 /** Key metadata supplied at enrollment. Omitted fields are inherited from the previous version. */
 export interface EnrolmentDetails {
@@ -51,7 +51,7 @@ export interface EnrolmentResult {
   key: string;
   version: number;
   generation: number;
-  scheme: EscrowFormat;
+  scheme: ShareFormat;
   threshold: number;
   total: number;
   shares: { x: number; slot: string; file: string; commitment: ShareCommitment }[];
@@ -72,7 +72,7 @@ const NOT_SPLIT = { threshold: 1, total: 1, diffusion: null, secret_bytes: null,
  * if a count is invalid
  */
 export async function enrollFromShares(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   details: EnrolmentDetails,
   { set, total, method }: { set: ShareSet; total: number; method: CommitmentMethod | null },
 ): Promise<EnrolmentResult> {
@@ -117,7 +117,7 @@ export async function enrollFromShares(
 
 /** @throws EngineError in the same cases as `enrollFromShares` */
 export async function enrollWholeKey(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   details: EnrolmentDetails,
   key: WholeKey,
 ): Promise<EnrolmentResult> {
@@ -140,14 +140,14 @@ export async function enrollWholeKey(
 }
 
 /** Returns the stored OpenPGP public key, which is needed to restore a paperkey printout. */
-export function keptPublicKey({ journal }: EscrowRegisterHost, version: KeyVersion): Uint8Array | undefined {
+export function keptPublicKey({ journal }: KeyRegisterHost, version: KeyVersion): Uint8Array | undefined {
   const { public_key: blob } = currentGeneration(version).enrolled;
   return blob === undefined ? undefined : journal.blobs.read(blob.sha256);
 }
 
 /** A KMS-wrapped key cannot be verified offline, so only its metadata is recorded. */
 export function enrollKmsKey(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   details: EnrolmentDetails,
   blob: Uint8Array,
   facts: { arn: string; keyVersion: string; lastUnwrappedAt: string | null },
@@ -183,15 +183,12 @@ interface EnrollmentTarget {
 }
 
 /** @throws EngineError if the ID is invalid, is already taken, or does not exist when updating a key */
-export function requireEnrollable(host: EscrowRegisterHost, details: EnrolmentDetails): void {
+export function requireEnrollable(host: KeyRegisterHost, details: EnrolmentDetails): void {
   resolveEnrollmentTarget(host, details);
 }
 
-function resolveEnrollmentTarget(
-  { registerState }: EscrowRegisterHost,
-  { key, as }: EnrolmentDetails,
-): EnrollmentTarget {
-  const named = EscrowKeyId.safeParse(key);
+function resolveEnrollmentTarget({ registerState }: KeyRegisterHost, { key, as }: EnrolmentDetails): EnrollmentTarget {
+  const named = RecoveryKeyId.safeParse(key);
   if (!named.success)
     throw new EngineError('usage', `Invalid key ID "${key}": ${named.error.issues[0]?.message ?? ''}.`, {
       hint: 'Use only a-z, 0-9 and "-", for example ampora-master.',
@@ -223,7 +220,7 @@ function resolveEnrollmentTarget(
  * while the enrollment is unconfirmed.
  */
 async function requireRightKey(
-  { nodePath }: EscrowRegisterHost,
+  { nodePath }: KeyRegisterHost,
   { key, as, sheets }: EnrolmentDetails,
   before: RegisteredKey | null,
   given: ShareSet | WholeKey,
@@ -237,7 +234,7 @@ async function requireRightKey(
     (total === 1 ? !hasOpenedBackup(current) && current.generations.length === 1 : isUnchecked(current))
   )
     return;
-  const same = (await proveKey(given, { keyCommitment: commitment }, { nodePath })).key.state === 'match';
+  const same = (await testKey(given, { keyCommitment: commitment }, { nodePath })).key.state === 'match';
   if (as === 'correct' && (total > 1 || 'shares' in given || !same))
     throw new EngineError(
       'refused',
@@ -272,7 +269,7 @@ interface Facts extends Pick<
 }
 
 function write(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   details: EnrolmentDetails,
   { version, generation, why, before }: EnrollmentTarget,
   { facts, shares, typed = [], ...what }: Facts,
@@ -295,9 +292,9 @@ function write(
     by: details.by,
   };
   const events: NewEvent[] = [
-    toEscrowEvent('escrow.enrolled', enrolled),
+    toKeyEvent('escrow.enrolled', enrolled),
     ...inChunks(shares, SHARES_AN_EVENT).map((some) =>
-      toEscrowEvent('escrow.shares', {
+      toKeyEvent('escrow.shares', {
         ...at,
         shares: some.map(({ slot, commitment, file }) => ({
           slot,
@@ -323,6 +320,6 @@ function write(
 }
 
 /** Returns a unique, time-sortable ID for a verification, ceremony or emergency reconstruction. */
-export function newEscrowRecordId(now: number): string {
+export function newVerificationId(now: number): string {
   return `${new Date(now).toISOString().slice(0, 19).replace(/[-:]/gu, '').toLowerCase()}-${randomUUID().slice(0, 6)}`;
 }

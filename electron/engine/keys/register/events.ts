@@ -5,8 +5,8 @@
 import { z } from 'zod';
 import { VaultSeal, VaultSecretName } from '../../../contract/vault.ts';
 import {
-  EscrowFormat,
-  EscrowLevel,
+  ShareFormat,
+  KeyTestLevel,
   KeyCommitment,
   KmsKeyRecord,
   ShareCommitment,
@@ -14,13 +14,13 @@ import {
 } from '../../../contract/recovery-keys.ts';
 import {
   Custody,
-  EscrowKeyId,
+  RecoveryKeyId,
   BackupLocationOptions,
   SealState,
   ShareResult,
   VerificationPurpose,
 } from '../../../contract/key-register.ts';
-import { KnownAnswer, ProofStrength } from '../../../contract/known-answer.ts';
+import { KnownAnswer, KeyTestStrength } from '../../../contract/known-answer.ts';
 import { Day, Id, Period } from '../../../contract/scalars.ts';
 import { SheetLayout, SheetTarget } from '../../../contract/share-sheets.ts';
 
@@ -28,7 +28,7 @@ const Blob = z.object({ sha256: z.string(), size: z.int() });
 const Said = z.string().max(500);
 const Name = z.string().min(1).max(200);
 /** Identifies one generation of a key's shares. */
-const generation = { key: EscrowKeyId, version: z.int().min(1), generation: z.int().min(1) };
+const generation = { key: RecoveryKeyId, version: z.int().min(1), generation: z.int().min(1) };
 
 /** Intervals between share checks (L1) and between quorum checks (L3 and L4). */
 export const VerificationPeriods = z.object({ share: Period, quorum: Period });
@@ -60,7 +60,7 @@ export const KeyEnrolledEvent = z.object({
   title: Name,
   purpose: Name,
   algorithm: z.string().max(100),
-  scheme: EscrowFormat,
+  scheme: ShareFormat,
   threshold: z.int(),
   total: z.int(),
   diffusion: z.boolean().nullable(), // ssss only.
@@ -85,7 +85,7 @@ export const SharesCommittedEvent = z.object({
 });
 /** Journaled before the sheets are printed or saved. `place` is the printer or folder. */
 export const SheetsPrintingEvent = z.object({
-  key: EscrowKeyId,
+  key: RecoveryKeyId,
   sheets: z.array(z.int()),
   to: SheetTarget,
   place: z.string().nullable(),
@@ -103,23 +103,28 @@ export const SharesDestroyedEvent = z.object({
   by: Name,
   witness: Name.nullable(),
 });
-export const VersionRetiredEvent = z.object({ key: EscrowKeyId, version: z.int(), reason: Said, by: Name });
-export const BackupSetDefinedEvent = z.object({ key: EscrowKeyId, set: RegisteredBackupSet, by: Name });
+export const VersionRetiredEvent = z.object({ key: RecoveryKeyId, version: z.int(), reason: Said, by: Name });
+export const BackupSetDefinedEvent = z.object({ key: RecoveryKeyId, set: RegisteredBackupSet, by: Name });
 /** The set's results no longer count after this event. Verification records that mention it are kept. */
-export const BackupSetRemovedEvent = z.object({ key: EscrowKeyId, set: z.string(), reason: Said, by: Name });
+export const BackupSetRemovedEvent = z.object({ key: RecoveryKeyId, set: z.string(), reason: Said, by: Name });
 /**
  * Sets the folder to search for share files when none are entered, such as the custodians' USB drive or the demo's
  * simulated safes. Null clears the setting.
  */
-export const ShareFolderSetEvent = z.object({ key: EscrowKeyId, folder: z.string().max(1000).nullable(), by: Name });
-export const FingerprintSeenEvent = z.object({ key: EscrowKeyId, set: Id, fingerprint: z.string().max(500), by: Name });
+export const ShareFolderSetEvent = z.object({ key: RecoveryKeyId, folder: z.string().max(1000).nullable(), by: Name });
+export const FingerprintSeenEvent = z.object({
+  key: RecoveryKeyId,
+  set: Id,
+  fingerprint: z.string().max(500),
+  by: Name,
+});
 
 /** The full verification record is stored as a blob. This event holds only the fields needed for the register state. */
 export const KeyVerifiedEvent = z.object({
   id: z.string(),
   ...generation,
   purpose: VerificationPurpose,
-  level: EscrowLevel.nullable(),
+  level: KeyTestLevel.nullable(),
   ok: z.boolean(),
   result: Said,
   /** Whether a quorum reconstructed the committed key, or null if no quorum was tested. */
@@ -144,7 +149,7 @@ export const SharesVerifiedEvent = z.object({
       x: z.int(),
       generation: z.int(),
       result: ShareResult,
-      level: EscrowLevel.nullable(),
+      level: KeyTestLevel.nullable(),
       seal: SealState,
       bag: z.string().nullable(),
       new_bag: z.string().nullable(),
@@ -155,7 +160,7 @@ export const SharesVerifiedEvent = z.object({
 /** `set` is null for a single sample that belongs to no registered set. */
 export const SamplesTriedEvent = z.object({
   id: z.string(),
-  key: EscrowKeyId,
+  key: RecoveryKeyId,
   version: z.int(),
   samples: z.array(
     z.object({
@@ -163,7 +168,7 @@ export const SamplesTriedEvent = z.object({
       which: z.enum(['oldest', 'newest', 'given']),
       name: z.string().max(300),
       verdict: z.enum(['opens', 'refused', 'cannot-tell']),
-      strength: ProofStrength,
+      strength: KeyTestStrength,
       sample_sha256: z.string().nullable(),
       kind: z.string().optional(),
       size: z.int().optional(),
@@ -181,7 +186,7 @@ export const SamplesTriedEvent = z.object({
  * series, and `at` is the backup that was tested.
  */
 export const KeyUsedEvent = z.object({
-  key: EscrowKeyId,
+  key: RecoveryKeyId,
   version: z.int(),
   backup: z.string().max(1000),
   at: z.string().max(1000),
@@ -193,10 +198,10 @@ export const KeyUsedEvent = z.object({
 /** A restore test decrypted the latest backup of a series with a key that is not enrolled. */
 export const OtherKeyUsedEvent = KeyUsedEvent.pick({ backup: true, at: true, name: true });
 /** The key opens the recovery kit, so its backups are those of the systems. */
-export const KitKeyEvent = z.object({ key: EscrowKeyId });
+export const KitKeyEvent = z.object({ key: RecoveryKeyId });
 
 /** This key version has opened a Vault snapshot with this seal. It is only stated in a copied register. */
-const SealOpenedEvent = z.object({ key: EscrowKeyId, version: z.int(), seal: z.string().max(64) });
+const SealOpenedEvent = z.object({ key: RecoveryKeyId, version: z.int(), seal: z.string().max(64) });
 
 /** The backups that were made before a key was replaced, and still need the old one. */
 export const KeptBackups = z.object({ set: Name, count: z.int(), oldest: z.string(), latest: z.string() });
@@ -204,7 +209,7 @@ export type KeptBackups = z.infer<typeof KeptBackups>;
 
 /** The seal of the latest Vault snapshot of a set, which is read without any share. */
 export const SealSeenEvent = z.object({
-  key: EscrowKeyId,
+  key: RecoveryKeyId,
   set: z.string(),
   seal: VaultSeal,
   /** The time of the first snapshot with this seal, if an earlier one has another. */
@@ -214,14 +219,14 @@ export const SealSeenEvent = z.object({
 
 /** A command that prints the key's current value, such as from a secret manager. Null removes it. */
 export const KeySourceSetEvent = z.object({
-  key: EscrowKeyId,
+  key: RecoveryKeyId,
   run: z.array(z.string().max(1000)).min(1).max(50).nullable(),
   by: Name,
 });
 
 /** The result of comparing that value with the fingerprints. Neither the value nor a digest of it is recorded. */
 export const KeyComparedEvent = z.object({
-  key: EscrowKeyId,
+  key: RecoveryKeyId,
   result: z.enum(['same', 'different', 'not-checked']),
   detail: Said,
   older: z.array(KeptBackups).max(10),
@@ -239,7 +244,7 @@ export const CeremonyBegunEvent = z.object({
   id: z.string(),
   ...generation,
   purpose: VerificationPurpose,
-  goal: EscrowLevel,
+  goal: KeyTestLevel,
   witnesses: z.array(z.string()),
   by: Name,
   network: z.object({ off: z.boolean(), words: z.string().max(2000) }),
@@ -266,9 +271,9 @@ export const CeremonyEndedEvent = z.object({
  */
 export const KeyCombineStartedEvent = z.object({
   id: z.string(),
-  key: EscrowKeyId.nullable(),
+  key: RecoveryKeyId.nullable(),
   version: z.int().nullable(),
-  scheme: EscrowFormat,
+  scheme: ShareFormat,
   shares: z.int(),
   out: z.string().max(1000),
   by: Name,
@@ -280,7 +285,7 @@ export const KeyCombinedEvent = z.object({ id: z.string(), ok: z.boolean(), deta
 /** The key was passed to a run or check in memory. */
 export const KeyObtainedEvent = z.object({
   id: z.string(),
-  key: EscrowKeyId,
+  key: RecoveryKeyId,
   version: z.int(),
   generation: z.int(),
   secret: z.string(),
@@ -311,7 +316,7 @@ export const CopiedFact = z.discriminatedUnion('type', [
 export type CopiedFact = z.infer<typeof CopiedFact>;
 
 /** Maps each event type to its data schema. */
-export const ESCROW_EVENTS = {
+export const KEY_EVENTS = {
   'escrow.printing': SheetsPrintingEvent,
   'escrow.enrolled': KeyEnrolledEvent,
   'escrow.shares': SharesCommittedEvent,
@@ -344,7 +349,7 @@ export const ESCROW_EVENTS = {
   'escrow.obtained': KeyObtainedEvent,
   'escrow.copied': CopiedFact,
 } as const;
-export type EscrowEventType = keyof typeof ESCROW_EVENTS;
+export type KeyEventType = keyof typeof KEY_EVENTS;
 /** The register also consumes this event, because a finished run that used a key is an end-to-end test of it. */
 export const RUN_FINISHED = 'run.finished';
-export const ESCROW_EVENT_TYPES: readonly string[] = [...Object.keys(ESCROW_EVENTS), RUN_FINISHED];
+export const KEY_EVENT_TYPES: readonly string[] = [...Object.keys(KEY_EVENTS), RUN_FINISHED];

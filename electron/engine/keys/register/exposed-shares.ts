@@ -1,9 +1,9 @@
 /** Raises alarms for shares that an outsider may know: lost shares, and those of custodians who have left. */
-import type { EscrowAlarm } from '../../../contract/key-register.ts';
+import type { KeyAlarm } from '../../../contract/key-register.ts';
 import { capitalize, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { backupSetsOf, isFresh } from './coverage-matrix.ts';
 import {
-  type EscrowRegisterState,
+  type KeyRegisterState,
   type KeyVersion,
   type RegisteredKey,
   type RegisteredShare,
@@ -14,11 +14,11 @@ import {
   nameShares,
 } from './register-state.ts';
 
-interface Response extends Pick<EscrowAlarm, 'severity' | 'remedy'> {
+interface Response extends Pick<KeyAlarm, 'severity' | 'remedy'> {
   advice: string;
 }
 
-export function exposureAlarms(register: EscrowRegisterState, key: RegisteredKey, now: number): EscrowAlarm[] {
+export function exposureAlarms(register: KeyRegisterState, key: RegisteredKey, now: number): KeyAlarm[] {
   return key.versions.toReversed().flatMap((version) =>
     version.generations.flatMap((generation) => {
       const exposed = listExposedShares(register, generation);
@@ -29,7 +29,7 @@ export function exposureAlarms(register: EscrowRegisterState, key: RegisteredKey
       const conclusion = `At present, ${countExposedShares(exposed.length, generation)}: ${advice}`;
       const of = `of version ${version.version}${generation.supersededAt === null ? '' : ` (${nameShares(generation)})`}`;
       // One conclusion covers both causes, so only the first alarm states it.
-      return listCauses(register, exposed, of).map(({ kind, words }, index): EscrowAlarm => {
+      return listCauses(register, exposed, of).map(({ kind, words }, index): KeyAlarm => {
         const alarm = { kind, severity, version: version.version, set: null, words };
         return index > 0 ? alarm : { ...alarm, words: `${words}. ${conclusion}`, ...(remedy && { remedy }) };
       });
@@ -37,7 +37,7 @@ export function exposureAlarms(register: EscrowRegisterState, key: RegisteredKey
   );
 }
 
-export function listExposedShares(register: EscrowRegisterState, { shares }: ShareGeneration): RegisteredShare[] {
+export function listExposedShares(register: KeyRegisterState, { shares }: ShareGeneration): RegisteredShare[] {
   return [...shares.values()].filter(
     (share) => share.destroyed === null && (share.lostAt !== undefined || formerHolder(register, share) !== undefined),
   );
@@ -53,13 +53,13 @@ export function countExposedShares(count: number, { enrolled: { threshold, total
 }
 
 function listCauses(
-  register: EscrowRegisterState,
+  register: KeyRegisterState,
   exposed: readonly RegisteredShare[],
   of: string,
-): Pick<EscrowAlarm, 'kind' | 'words'>[] {
+): Pick<KeyAlarm, 'kind' | 'words'>[] {
   const holders = exposed.flatMap((share) => formerHolder(register, share) ?? []);
   const lost = exposed.filter(({ lostAt }) => lostAt !== undefined).map(({ slot }) => slot);
-  const causes: Pick<EscrowAlarm, 'kind' | 'words'>[] = [];
+  const causes: Pick<KeyAlarm, 'kind' | 'words'>[] = [];
   if (holders.length > 0) {
     const held = pluralize(holders.length, 'share', 'shares');
     causes.push({
@@ -75,7 +75,7 @@ function listCauses(
   return causes;
 }
 
-function formerHolder({ revoked }: EscrowRegisterState, { custody, knownTo }: RegisteredShare): string | undefined {
+function formerHolder({ revoked }: KeyRegisterState, { custody, knownTo }: RegisteredShare): string | undefined {
   return custody !== null && revoked.has(custody.custodian) ? custody.custodian : knownTo;
 }
 

@@ -9,8 +9,8 @@ import {
   requireKey,
   readVerificationRecord,
   requireKeyVersion,
-  viewEscrowRegister,
-  type EscrowRegisterHost,
+  viewKeyRegister,
+  type KeyRegisterHost,
 } from './register.ts';
 import { expectedShareLength } from './share-length.ts';
 import { keyView } from './view-register.ts';
@@ -30,8 +30,8 @@ interface DocumentSelection {
  * @param toHtml renders and signs a page
  * @throws EngineError `not-found`, or `usage` if a required ID is missing
  */
-export function renderEscrowDocument(
-  host: EscrowRegisterHost,
+export function renderKeyDocument(
+  host: KeyRegisterHost,
   what: 'card' | 'commitments' | 'record' | 'report',
   which: DocumentSelection,
   toHtml: (paper: Paper) => string,
@@ -61,13 +61,13 @@ function needed(value: string | undefined, what: string): string {
   return value;
 }
 
-export function verificationPaper(host: EscrowRegisterHost, id: string): Paper {
+export function verificationPaper(host: KeyRegisterHost, id: string): Paper {
   return verificationReportPaper(...readSignedRecord(host, id));
 }
 
-function readSignedRecord(host: EscrowRegisterHost, id: string): [VerificationRecord, VerificationRow['signatures']] {
+function readSignedRecord(host: KeyRegisterHost, id: string): [VerificationRecord, VerificationRow['signatures']] {
   const record = readVerificationRecord(host.registerState(), host.journal, id);
-  const row = viewEscrowRegister(host.registerState(), host.journal, host.clock.now()).history.find(
+  const row = viewKeyRegister(host.registerState(), host.journal, host.clock.now()).history.find(
     (one) => one.id === record.id,
   );
   return [record, row?.signatures ?? []];
@@ -75,7 +75,7 @@ function readSignedRecord(host: EscrowRegisterHost, id: string): [VerificationRe
 
 /** Renders the card for one share, or for every share that has a commitment. */
 export function custodianCardsPaper(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { key: id, version: number, x }: { key: string; version?: number | undefined; x?: number | undefined },
 ): Paper {
   const registerState = host.registerState();

@@ -1,14 +1,14 @@
 /** The alarms of escrowed keys, for reports outside the Keys screen. */
-import type { EscrowAlarm, EscrowKeyView } from '../../../contract/key-register.ts';
+import type { KeyAlarm, RecoveryKeyView } from '../../../contract/key-register.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { formatRegisterForDisplay } from './view-register.ts';
 
-export interface KeyProblem extends Pick<EscrowAlarm, 'kind' | 'severity'> {
+export interface KeyProblem extends Pick<KeyAlarm, 'kind' | 'severity'> {
   key: string;
   text: string;
 }
 
-export function listKeyProblems(keys: EscrowKeyView[]): KeyProblem[] {
+export function listKeyProblems(keys: RecoveryKeyView[]): KeyProblem[] {
   return formatRegisterForDisplay({ keys, detail: '' }).keys.flatMap(({ key, alarms }) =>
     alarms
       // This warning only advises keeping the previous version after a rotation.

@@ -6,11 +6,11 @@ import { normalizeSecret } from '../../base/files/typed-secret.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { DISCARD } from '../../base/tool/run-quietly.ts';
 import { listRoutedSets } from './backup-sets.ts';
-import { placesOfSet } from './backup-locations.ts';
+import { locationsOfSet } from './backup-locations.ts';
 import { type KeptBackups, KeySourceSetEvent } from './events.ts';
 import { findEnrolledVersion } from './match-key.ts';
 import type { RegisteredKey } from './register-state.ts';
-import { type EscrowRegisterHost, requireKey, toEscrowEvent } from './register.ts';
+import { type KeyRegisterHost, requireKey, toKeyEvent } from './register.ts';
 
 const TIMEOUT_MS = 60_000;
 const MAX_SETS = 10;
@@ -32,7 +32,7 @@ export function describeKept(set: string, copies: readonly { made_at: string }[]
 
 /** Neither output is quoted, because either may have the value. */
 async function compare(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   key: RegisteredKey,
   run: readonly string[],
   { env, signal }: SourceSetting,
@@ -66,13 +66,13 @@ async function compare(
 }
 
 /** The rotation was at some time before it was first noticed, so every backup up to then may need the old key. */
-async function listKept(host: EscrowRegisterHost, { key, compared }: RegisteredKey): Promise<KeptBackups[]> {
+async function listKept(host: KeyRegisterHost, { key, compared }: RegisteredKey): Promise<KeptBackups[]> {
   if (compared?.result === 'different') return compared.older;
   const ofSystems = host.backups.listSystemBackups().filter(({ dataKeys }) => dataKeys.includes(key));
   const sets = new Map([...listRoutedSets(host, key), ...ofSystems].map(({ set }) => [set.samples ?? set.id, set]));
   const kept: KeptBackups[] = [];
   for (const set of [...sets.values()].slice(0, MAX_SETS)) {
-    const place = placesOfSet(set, false).at(-1)?.place;
+    const place = locationsOfSet(set, false).at(-1)?.place;
     const copies = place === undefined ? [] : await host.backups.listRestorePoints(place);
     kept.push(...[describeKept(set.title, copies) ?? []].flat());
   }
@@ -80,14 +80,14 @@ async function listKept(host: EscrowRegisterHost, { key, compared }: RegisteredK
 }
 
 export async function compareWithSource(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   key: RegisteredKey,
   run: readonly string[],
   setting: SourceSetting,
 ): Promise<void> {
   const comparison = await compare(host, key, run, setting);
   const older = comparison.result === 'different' ? await listKept(host, key) : [];
-  host.journal.append(toEscrowEvent('escrow.compared', { key: key.key, detail: '', ...comparison, older }));
+  host.journal.append(toKeyEvent('escrow.compared', { key: key.key, detail: '', ...comparison, older }));
 }
 
 /**
@@ -96,14 +96,14 @@ export async function compareWithSource(
  * @throws EngineError `bad`
  */
 export async function setKeySource(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { key, run, by }: { key: string; run: string[] | null; by: string },
   setting: SourceSetting,
 ): Promise<void> {
   const registered = requireKey(host.registerState(), key);
   if (!KeySourceSetEvent.shape.run.safeParse(run).success)
     throw new EngineError('usage', 'The command is too long.', { hint: 'Put it into a script.' });
-  const set = toEscrowEvent('escrow.source', { key, run, by });
+  const set = toKeyEvent('escrow.source', { key, run, by });
   if (run === null) return void host.journal.append(set);
   const comparison = await compare(host, registered, run, setting);
   if (comparison.result === 'not-checked')
@@ -114,5 +114,5 @@ export async function setKeySource(
     throw new EngineError('bad', `The command does not print the enrolled key ${key}.`, {
       hint: 'It must print only the value. If it does, the key was rotated: escrow the new value first.',
     });
-  host.journal.appendAll([set, toEscrowEvent('escrow.compared', { key, result: 'same', detail: '', older: [] })]);
+  host.journal.appendAll([set, toKeyEvent('escrow.compared', { key, result: 'same', detail: '', older: [] })]);
 }

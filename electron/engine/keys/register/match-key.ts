@@ -1,5 +1,5 @@
 /** Identifies the enrolled version of a key that was not obtained from its custodians. */
-import { proveKey } from '../quorum/ask-quorum.ts';
+import { testKey } from '../quorum/ask-quorum.ts';
 import type { KeyToTry } from './backup-access.ts';
 import { type RegisteredKey, currentGeneration } from './register-state.ts';
 import { wholeFormat } from './verify.ts';
@@ -18,7 +18,7 @@ export async function findEnrolledVersion(
         const format = wholeFormat(scheme);
         const ways = format === 'raw' ? spellings.filter((one) => length === null || one.length === length) : [secret];
         for (const bytes of commitment === null ? [] : ways) {
-          const verdict = await proveKey({ format, bytes, passphrase }, { keyCommitment: commitment }, options);
+          const verdict = await testKey({ format, bytes, passphrase }, { keyCommitment: commitment }, options);
           if (verdict.key.state === 'match') return { key, version: version.version };
         }
       }

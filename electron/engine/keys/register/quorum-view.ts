@@ -1,11 +1,11 @@
 /** Pure functions that compute which shares count and whether the available custodians form a quorum. */
 import {
-  type EscrowAlarm,
+  type KeyAlarm,
   GoneShareState,
   type QuorumView,
   type ShareRow,
   type ShareState,
-  type EscrowKeyView,
+  type RecoveryKeyView,
 } from '../../../contract/key-register.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
@@ -13,19 +13,19 @@ import { isCustodianRevoked, shareDueDate } from './due-verifications.ts';
 import {
   type RegisteredShare,
   type KeyVersion,
-  type EscrowRegisterState,
+  type KeyRegisterState,
   currentGeneration,
   hasCommitment,
   isUnchecked,
 } from './register-state.ts';
 
-export function shareRows(register: EscrowRegisterState, version: KeyVersion, now: number): ShareRow[] {
+export function shareRows(register: KeyRegisterState, version: KeyVersion, now: number): ShareRow[] {
   return [...currentGeneration(version).shares.values()]
     .sort((a, b) => a.x - b.x)
     .map((share) => shareRow(register, version, share, now));
 }
 
-function shareRow(register: EscrowRegisterState, version: KeyVersion, share: RegisteredShare, now: number): ShareRow {
+function shareRow(register: KeyRegisterState, version: KeyVersion, share: RegisteredShare, now: number): ShareRow {
   const due = shareDueDate(register, version, share);
   const { x, slot, custody, commitment, seen } = share;
   const last = isUnchecked(version) && share.last?.result === 'match' ? null : share.last;
@@ -46,7 +46,7 @@ function shareRow(register: EscrowRegisterState, version: KeyVersion, share: Reg
 }
 
 function stateOf(
-  register: EscrowRegisterState,
+  register: KeyRegisterState,
   version: KeyVersion,
   share: RegisteredShare,
   due: Date | null,
@@ -64,7 +64,7 @@ function stateOf(
 }
 
 /** `until` is inclusive, so the custodian is back on the following day. */
-export function isCustodianAway(register: EscrowRegisterState, { custody }: RegisteredShare, now: number): boolean {
+export function isCustodianAway(register: KeyRegisterState, { custody }: RegisteredShare, now: number): boolean {
   const entry = custody === null ? undefined : register.away.get(custody.custodian);
   return entry !== undefined && (entry.until === null || Date.parse(`${entry.until}T23:59:59.999Z`) >= now);
 }
@@ -150,7 +150,7 @@ export function describeUnchecked(threshold: number, total: number, available = 
 }
 
 /** Returns the alarm text for display. Quorum alarms use full sentences instead of the terse JSON `words`. */
-export function describeAlarm({ kind, version, words }: EscrowAlarm, { versions }: EscrowKeyView): string {
+export function describeAlarm({ kind, version, words }: KeyAlarm, { versions }: RecoveryKeyView): string {
   const quorum = versions.find((one) => one.version === version)?.quorum;
   const isOfQuorum = kind === 'too-few' || kind === 'exactly-enough';
   return isOfQuorum && quorum !== undefined ? `Version ${version}: ${quorumSentences(quorum)}` : words;

@@ -13,7 +13,7 @@ import { isShareFault } from '../share/share.ts';
 import { readUnnumberedSheet } from '../sheet/read-sheet.ts';
 import { inspectNetwork } from './network.ts';
 import { type ShareGeneration, currentGeneration, currentVersion } from './register-state.ts';
-import { type EscrowRegisterHost, requireKey } from './register.ts';
+import { type KeyRegisterHost, requireKey } from './register.ts';
 import { sheetProgress } from './sheet-progress.ts';
 import { verifyKey, wholeKeyResult } from './verify.ts';
 
@@ -26,7 +26,7 @@ export interface SheetReading {
 
 export class SheetReadBack {
   readonly key: string;
-  readonly #host: EscrowRegisterHost;
+  readonly #host: KeyRegisterHost;
   readonly #by: string | null;
   readonly #held = new Map<number, ShareInput>();
 
@@ -34,7 +34,7 @@ export class SheetReadBack {
    * @param by the operator's name, if known
    * @throws EngineError `not-found`, or `refused` if the shares were not created by Blackstart
    */
-  constructor(host: EscrowRegisterHost, key: string, by: string | null = null) {
+  constructor(host: KeyRegisterHost, key: string, by: string | null = null) {
     this.#by = by;
     this.#host = host;
     this.key = key;
@@ -122,7 +122,7 @@ export class SheetReadBack {
 }
 
 /** Verifies and records one sheet. Zeroes it, and keeps no copy. */
-export async function verifySheet(host: EscrowRegisterHost, key: string, sheet: ShareInput): Promise<SheetReading> {
+export async function verifySheet(host: KeyRegisterHost, key: string, sheet: ShareInput): Promise<SheetReading> {
   const readBack = new SheetReadBack(host, key);
   return readBack.read(sheet).finally(() => readBack.forget());
 }

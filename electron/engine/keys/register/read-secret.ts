@@ -7,7 +7,7 @@ import { capitalize } from '../../../contract/wording.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
 import type { ShareInput } from '../quorum/quorum.ts';
 import { inspectNetwork } from './network.ts';
-import { type EscrowRegisterHost, toEscrowEvent } from './register.ts';
+import { type KeyRegisterHost, toKeyEvent } from './register.ts';
 import { readVaultSecret } from './vault-snapshots.ts';
 import { obtainVerifiedKey } from './verify.ts';
 
@@ -26,7 +26,7 @@ export interface SecretReading {
 
 /** @throws EngineError `refused` if the file exists, `bad` or `not-found` */
 export async function writeVaultSecret(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { key, version, shares, secret, file, out, by }: SecretReading,
 ): Promise<{ id: string; source: string; bytes: number }> {
   if (existsSync(out))
@@ -55,10 +55,10 @@ export async function writeVaultSecret(
   const { id, scheme } = record;
   const intent = { id, key, version: record.version, scheme, shares: shares.length, out, by, vault_secret: secret };
   const end = (ok: boolean, detail: string, bytes: number): void =>
-    void host.journal.append(toEscrowEvent('escrow.combined', { id, ok, detail: detail.slice(0, 500), bytes }));
+    void host.journal.append(toKeyEvent('escrow.combined', { id, ok, detail: detail.slice(0, 500), bytes }));
   let value: Buffer | undefined;
   try {
-    host.journal.append(toEscrowEvent('escrow.combining', { ...intent, proven_by: 'commitment' }));
+    host.journal.append(toKeyEvent('escrow.combining', { ...intent, proven_by: 'commitment' }));
     const read = await readVaultSecret(host, { key, unsealKey, secret, file });
     value = read.value;
     withDiskErrors(`writing ${out}`, () => writeFileSync(out, read.value, { mode: 0o600, flag: 'wx', flush: true }));

@@ -2,11 +2,11 @@
 import { basename } from 'node:path';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import type { Probe } from '../../../contract/check.ts';
-import { ProofStrength } from '../../../contract/known-answer.ts';
+import { KeyTestStrength } from '../../../contract/known-answer.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import type { RegisteredKey, SamplePosition } from './register-state.ts';
-import { toEscrowEvent, readRegister } from './register.ts';
+import { toKeyEvent, readRegister } from './register.ts';
 
 /** Does nothing for other kinds of check, or if the secret was not obtained from escrow in this run. */
 export function recordRestoreTestOfRun(
@@ -31,16 +31,11 @@ export function recordRestoreTestOfRun(
     which,
     name: basename(path).slice(0, 300),
     verdict: proven ? ('opens' as const) : ('refused' as const),
-    strength: ProofStrength.safeParse(evidence['strength']).data ?? 'authenticated',
+    strength: KeyTestStrength.safeParse(evidence['strength']).data ?? 'authenticated',
     sample_sha256: typeof sha256 === 'string' ? sha256 : null,
   }));
   journal.append(
-    toEscrowEvent(
-      'escrow.samples',
-      { id: obtained.id, key: key.key, version: obtained.version, samples },
-      'engine',
-      run,
-    ),
+    toKeyEvent('escrow.samples', { id: obtained.id, key: key.key, version: obtained.version, samples }, 'engine', run),
   );
 }
 

@@ -15,7 +15,7 @@ import { isAboutDecryption, listKeyProblems } from './key-problems.ts';
 import { withoutAddresses } from './network.ts';
 import { findGeneration, findVersion, isUnchecked } from './register-state.ts';
 import { reduceRegisterEvents } from './reduce-register.ts';
-import { toEscrowEvent, requireKey, requireVerification, type EscrowRegisterHost } from './register.ts';
+import { toKeyEvent, requireKey, requireVerification, type KeyRegisterHost } from './register.ts';
 import { signRecord } from './sign-record.ts';
 import { keyView } from './view-register.ts';
 
@@ -38,7 +38,7 @@ const Json = z.record(z.string(), z.json());
  * @param more additional events for the same transaction
  */
 export function recordVerification(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   findings: VerificationFindings,
   more: readonly NewEvent[] = [],
 ): { record: VerificationRecord; sha256: string } {
@@ -54,7 +54,7 @@ export function recordVerification(
 }
 
 function eventsOf(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   findings: VerificationFindings & { in_doubt?: boolean },
   record: { sha256: string; size: number },
 ): NewEvent[] {
@@ -76,7 +76,7 @@ function eventsOf(
   const is_untested = findings.ok || hasFault(findings) ? undefined : true;
   // Each event's schema strips the fields that it does not define.
   return [
-    toEscrowEvent('escrow.verified', {
+    toKeyEvent('escrow.verified', {
       ...findings,
       ...doubt,
       is_untested,
@@ -84,15 +84,15 @@ function eventsOf(
       quorum: proven,
       record,
     }),
-    ...inChunks(numbered, 25).map((shares) => toEscrowEvent('escrow.verified-shares', { id, shares })),
-    ...inChunks(tried, 20).map((samples) => toEscrowEvent('escrow.samples', { id, key, version, samples })),
+    ...inChunks(numbered, 25).map((shares) => toKeyEvent('escrow.verified-shares', { id, shares })),
+    ...inChunks(tried, 20).map((samples) => toKeyEvent('escrow.samples', { id, key, version, samples })),
   ].map((event) => ({ ...event, run }));
 }
 
 type StateAfterwards = Pick<VerificationRecord, 'next_due' | 'doubts'>;
 
 /** Computes the next due dates and the remaining doubts by applying the results to a copy of the register. */
-function stateAfterwards(host: EscrowRegisterHost, findings: VerificationFindings): StateAfterwards {
+function stateAfterwards(host: KeyRegisterHost, findings: VerificationFindings): StateAfterwards {
   const now = host.clock.now();
   const wall = new Date(now).toISOString();
   const events = eventsOf(host, findings, { sha256: '', size: 0 }).map((event) => ({
@@ -115,7 +115,7 @@ function stateAfterwards(host: EscrowRegisterHost, findings: VerificationFinding
 }
 
 function buildRecord(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   findings: VerificationFindings,
   afterwards: StateAfterwards,
 ): VerificationRecord {
@@ -156,7 +156,7 @@ function buildRecord(
  * the person has already signed
  */
 export async function signVerification(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   verification: string,
   who: { person: string; passphrase: string; role: 'operator' | 'witness' },
 ): Promise<void> {
@@ -168,6 +168,6 @@ export async function signVerification(
   const signer = await host.people.unlock(who.person, who.passphrase);
   const note = signRecord({ id: found.id, person: who.person, role: who.role, record: found.record.sha256 }, signer);
   host.journal.append(
-    toEscrowEvent('escrow.signed', { id: found.id, person: who.person, role: who.role, note }, `person/${who.person}`),
+    toKeyEvent('escrow.signed', { id: found.id, person: who.person, role: who.role, note }, `person/${who.person}`),
   );
 }

@@ -9,24 +9,28 @@ import { basename, join } from 'node:path';
 import { EngineError, describeError } from '../../../contract/errors.ts';
 import { ShareScheme } from '../../../contract/recovery-keys.ts';
 import { toSentence, capitalize } from '../../../contract/wording.ts';
-import type { EscrowAccess, EscrowKeyRequest, FoundSecret } from '../../audit-log/credentials/recovery-key-access.ts';
+import type {
+  RecoveryKeyAccess,
+  RecoveryKeyRequest,
+  FoundSecret,
+} from '../../audit-log/credentials/recovery-key-access.ts';
 import type { SecretSourceResult } from '../../audit-log/credentials/read-source.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { readShareFile } from '../quorum/ask-quorum.ts';
 import type { ShareInput } from '../quorum/quorum.ts';
 import { type RegisteredKey, currentGeneration, currentVersion } from './register-state.ts';
 import { inspectNetwork } from './network.ts';
-import { type EscrowRegisterHost, toEscrowEvent } from './register.ts';
+import { type KeyRegisterHost, toKeyEvent } from './register.ts';
 import { obtainVerifiedKey, type VerificationOutcome } from './verify.ts';
 import { joinPages } from '../../../contract/join-pages.ts';
 
-export function createEscrowAccess(host: EscrowRegisterHost): EscrowAccess {
+export function createRecoveryKeyAccess(host: KeyRegisterHost): RecoveryKeyAccess {
   const held = new HeldKeys();
 
   const readFromKey = async (
     key: string,
     found: FoundSecret,
-    secret: EscrowKeyRequest['vault'],
+    secret: RecoveryKeyRequest['vault'],
   ): Promise<FoundSecret> => {
     if (secret === undefined) return found;
     try {
@@ -36,11 +40,11 @@ export function createEscrowAccess(host: EscrowRegisterHost): EscrowAccess {
       found.bytes.fill(0);
     }
   };
-  const resolve: EscrowAccess['resolve'] = (key, found, { run, vault }) => {
+  const resolve: RecoveryKeyAccess['resolve'] = (key, found, { run, vault }) => {
     if (run !== null && (vault !== undefined || isUnsealKey(host, key))) held.put(key, found);
     return readFromKey(key, found, vault);
   };
-  const find = async (key: string, request: EscrowKeyRequest): Promise<SecretSourceResult> => {
+  const find = async (key: string, request: RecoveryKeyRequest): Promise<SecretSourceResult> => {
     const kept = request.run === null || request.files !== undefined ? undefined : held.get(key);
     if (kept === undefined) {
       const found = await obtain(host, key, request);
@@ -58,14 +62,14 @@ export function createEscrowAccess(host: EscrowRegisterHost): EscrowAccess {
   };
 }
 
-function isUnsealKey(host: EscrowRegisterHost, key: string): boolean {
+function isUnsealKey(host: KeyRegisterHost, key: string): boolean {
   return (host.registerState().keys.get(key)?.versions ?? []).some(({ openedSeals }) => openedSeals.size > 0);
 }
 
-function recordReuse(host: EscrowRegisterHost, key: string, { secret, for: purpose, run }: EscrowKeyRequest): void {
+function recordReuse(host: KeyRegisterHost, key: string, { secret, for: purpose, run }: RecoveryKeyRequest): void {
   const first = host.registerState().obtained.findLast((one) => one.key === key);
   if (first !== undefined)
-    host.journal.append(toEscrowEvent('escrow.obtained', { ...first, secret, for: purpose }, 'engine', run));
+    host.journal.append(toKeyEvent('escrow.obtained', { ...first, secret, for: purpose }, 'engine', run));
 }
 
 async function orReason(key: string, asked: Promise<SecretSourceResult>): Promise<SecretSourceResult> {
@@ -78,11 +82,7 @@ async function orReason(key: string, asked: Promise<SecretSourceResult>): Promis
   }
 }
 
-async function obtain(
-  host: EscrowRegisterHost,
-  key: string,
-  keyRequest: EscrowKeyRequest,
-): Promise<SecretSourceResult> {
+async function obtain(host: KeyRegisterHost, key: string, keyRequest: RecoveryKeyRequest): Promise<SecretSourceResult> {
   const absent = (why: string): SecretSourceResult => ({ kind: 'absent', source: `escrow ${key}`, why });
   const found = host.registerState().keys.get(key);
   if (found === undefined) return absent('the key is not enrolled on this laptop');

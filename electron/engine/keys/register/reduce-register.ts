@@ -4,11 +4,11 @@ import { idsOfSeal } from '../../../contract/vault.ts';
 import type { z } from 'zod';
 import type { JournalEvent } from '../../audit-log/journal/journal.ts';
 import {
-  ESCROW_EVENTS,
+  KEY_EVENTS,
   RUN_FINISHED,
   type CopiedFact,
   type KeyEnrolledEvent,
-  type EscrowEventType,
+  type KeyEventType,
   type RegisteredBackupSet,
   type KeyComparedEvent,
   type SealSeenEvent,
@@ -21,14 +21,14 @@ import {
   type SampleAttempt,
   type KeyVersion,
   type RegisteredKey,
-  type EscrowRegisterState,
+  type KeyRegisterState,
   findVersion,
   findGeneration,
   isUnchecked,
   currentGeneration,
 } from './register-state.ts';
 
-export function emptyRegisterState(): EscrowRegisterState {
+export function emptyRegisterState(): KeyRegisterState {
   return {
     keys: new Map(),
     organisations: new Map(),
@@ -46,20 +46,20 @@ export function emptyRegisterState(): EscrowRegisterState {
 export function reduceRegisterEvents(
   events: Iterable<JournalEvent>,
   registerState = emptyRegisterState(),
-): EscrowRegisterState {
+): KeyRegisterState {
   for (const event of events) {
-    if (isEscrowEvent(event.type)) take(registerState, event.type, event);
+    if (isKeyEvent(event.type)) take(registerState, event.type, event);
     else if (event.type === RUN_FINISHED) takeFinishedRun(registerState, event);
   }
   return registerState;
 }
 
-function isEscrowEvent(type: string): type is EscrowEventType {
-  return Object.hasOwn(ESCROW_EVENTS, type);
+function isKeyEvent(type: string): type is KeyEventType {
+  return Object.hasOwn(KEY_EVENTS, type);
 }
 
 /** A successful rehearsal or recovery counts as L5 for the sets whose backups the key decrypted during the run. */
-function takeFinishedRun(register: EscrowRegisterState, { run, wall, data }: JournalEvent): void {
+function takeFinishedRun(register: KeyRegisterState, { run, wall, data }: JournalEvent): void {
   if (run === null || data['state'] !== 'succeeded') return;
   for (const { key, version, set } of register.openedInRuns.get(run) ?? [])
     findVersion(register, key, version)?.rehearsed.set(set, { at: wall, run });
@@ -67,21 +67,16 @@ function takeFinishedRun(register: EscrowRegisterState, { run, wall, data }: Jou
 }
 
 type EventReducers = {
-  [T in EscrowEventType]: (
-    register: EscrowRegisterState,
-    data: z.infer<(typeof ESCROW_EVENTS)[T]>,
-    event: JournalEvent,
-  ) => void;
+  [T in KeyEventType]: (register: KeyRegisterState, data: z.infer<(typeof KEY_EVENTS)[T]>, event: JournalEvent) => void;
 };
 
-function take<T extends EscrowEventType>(
-  register: EscrowRegisterState,
+function take<T extends KeyEventType>(
+  register: KeyRegisterState,
   type: T,
   event: JournalEvent,
   data: unknown = event.data,
 ): void {
-  const schemas: { [K in EscrowEventType]: { parse(data: unknown): z.infer<(typeof ESCROW_EVENTS)[K]> } } =
-    ESCROW_EVENTS;
+  const schemas: { [K in KeyEventType]: { parse(data: unknown): z.infer<(typeof KEY_EVENTS)[K]> } } = KEY_EVENTS;
   const taker: EventReducers[T] = TAKERS[type];
   taker(register, schemas[type].parse(data), event);
 }
@@ -201,13 +196,13 @@ const TAKERS: EventReducers = {
 /** Earlier releases registered this file as the backup of the kit's key. */
 const KEY_SAMPLE = 'key-sample.tar.age';
 
-function markKitKey(register: EscrowRegisterState, { key }: { key: string }): void {
+function markKitKey(register: KeyRegisterState, { key }: { key: string }): void {
   const found = register.keys.get(key);
   if (found !== undefined) found.opensKit = true;
 }
 
 /** A ceremony of an earlier release has only recorded the seal's first id. */
-function takeSeenSeal(registerState: EscrowRegisterState, seen: z.infer<typeof SealSeenEvent>): void {
+function takeSeenSeal(registerState: KeyRegisterState, seen: z.infer<typeof SealSeenEvent>): void {
   const found = registerState.keys.get(seen.key);
   found?.seals.set(seen.set, seen);
   for (const { openedSeals } of found?.versions ?? [])
@@ -215,7 +210,7 @@ function takeSeenSeal(registerState: EscrowRegisterState, seen: z.infer<typeof S
 }
 
 function takeCompared(
-  register: EscrowRegisterState,
+  register: KeyRegisterState,
   compared: z.infer<typeof KeyComparedEvent>,
   { wall }: JournalEvent,
 ): void {
@@ -235,7 +230,7 @@ function forgetResults(key: RegisteredKey | undefined, set: string): void {
 }
 
 function takeEnrolled(
-  register: EscrowRegisterState,
+  register: KeyRegisterState,
   enrolled: z.infer<typeof KeyEnrolledEvent>,
   { wall }: JournalEvent,
 ): void {
@@ -315,7 +310,7 @@ function takeCorrection(version: KeyVersion, generation: ShareGeneration): void 
 }
 
 /** An enrollment counts as a verification only on the laptop that saw the shares. */
-function takeCopied(register: EscrowRegisterState, fact: CopiedFact, event: JournalEvent): void {
+function takeCopied(register: KeyRegisterState, fact: CopiedFact, event: JournalEvent): void {
   const { data } = fact;
   const version = (): KeyVersion | null => ('version' in data ? findVersion(register, data.key, data.version) : null);
   const quorumAt = version()?.quorumAt ?? null;
@@ -338,8 +333,8 @@ function takeCopied(register: EscrowRegisterState, fact: CopiedFact, event: Jour
 
 /** The first assignment of a share does not count as a change of custodian. */
 function takeCustody(
-  register: EscrowRegisterState,
-  { key, version, generation, x, custody }: z.infer<(typeof ESCROW_EVENTS)['escrow.custody']>,
+  register: KeyRegisterState,
+  { key, version, generation, x, custody }: z.infer<(typeof KEY_EVENTS)['escrow.custody']>,
   { wall }: JournalEvent,
 ): void {
   const found = findGeneration(register, key, version, generation);
@@ -355,7 +350,7 @@ function takeCustody(
 }
 
 function takeVerified(
-  register: EscrowRegisterState,
+  register: KeyRegisterState,
   verified: z.infer<typeof KeyVerifiedEvent>,
   { wall }: JournalEvent,
 ): void {
@@ -379,7 +374,7 @@ function takeVerified(
 
 /** The sheets of the kit's key are printed before there is a kit, so their fingerprint has to do. */
 function takeReading(
-  register: EscrowRegisterState,
+  register: KeyRegisterState,
   generation: ShareGeneration,
   share: RegisteredShare,
   { key, level, quorum }: z.infer<typeof KeyVerifiedEvent>,
@@ -392,8 +387,8 @@ function takeReading(
 }
 
 function takeVerifiedShares(
-  register: EscrowRegisterState,
-  { id, shares }: z.infer<(typeof ESCROW_EVENTS)['escrow.verified-shares']>,
+  register: KeyRegisterState,
+  { id, shares }: z.infer<(typeof KEY_EVENTS)['escrow.verified-shares']>,
   { wall }: JournalEvent,
 ): void {
   const verification = register.verifications.find((one) => one.id === id);
@@ -414,8 +409,8 @@ function takeVerifiedShares(
 }
 
 function takeSamples(
-  register: EscrowRegisterState,
-  { id, key, version, samples }: z.infer<(typeof ESCROW_EVENTS)['escrow.samples']>,
+  register: KeyRegisterState,
+  { id, key, version, samples }: z.infer<(typeof KEY_EVENTS)['escrow.samples']>,
   { wall, run }: JournalEvent,
 ): void {
   const found = findVersion(register, key, version);
@@ -439,7 +434,7 @@ function takeSamples(
     register.openedInRuns.set(run, [...(register.openedInRuns.get(run) ?? []), ...opened]);
 }
 
-type Sample = z.infer<(typeof ESCROW_EVENTS)['escrow.samples']>['samples'][number];
+type Sample = z.infer<(typeof KEY_EVENTS)['escrow.samples']>['samples'][number];
 
 function takeAttempt(found: KeyVersion, sample: Sample, id: string, wall: string): void {
   const { set, which, name, verdict, strength, sample_sha256, seal: _, is_indirect, is_detour, ...copy } = sample;
@@ -456,7 +451,7 @@ function takeAttempt(found: KeyVersion, sample: Sample, id: string, wall: string
 }
 
 /** What the nightly run has found out about the same seal stays. */
-function noteSeal(register: EscrowRegisterState, seen: Omit<z.infer<typeof SealSeenEvent>, 'since' | 'older'>): void {
+function noteSeal(register: KeyRegisterState, seen: Omit<z.infer<typeof SealSeenEvent>, 'since' | 'older'>): void {
   const seals = register.keys.get(seen.key)?.seals;
   if (seals?.get(seen.set)?.seal.id !== seen.seal.id) seals?.set(seen.set, { ...seen, since: null, older: null });
 }
@@ -476,7 +471,7 @@ function unseenShare(x: number): RegisteredShare {
   return { x, slot: `share ${x}`, commitment: null, custody: null, last: null, seen: null, destroyed: null };
 }
 
-function heldBy(register: EscrowRegisterState, custodian: string): KeyVersion[] {
+function heldBy(register: KeyRegisterState, custodian: string): KeyVersion[] {
   return [...register.keys.values()]
     .flatMap(({ versions }) => versions)
     .filter((version) =>

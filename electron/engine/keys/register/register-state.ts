@@ -1,12 +1,12 @@
 /** The state of escrowed keys, shares and custodians, from which all views derive, and the questions that it answers. */
 import {
-  type EscrowLevel,
+  type KeyTestLevel,
   type ShareCommitment,
   cannotCheckEachOther,
   isWholeKeyFormat,
 } from '../../../contract/recovery-keys.ts';
 import type { Custody, SealState, ShareResult } from '../../../contract/key-register.ts';
-import type { ProofStrength } from '../../../contract/known-answer.ts';
+import type { KeyTestStrength } from '../../../contract/known-answer.ts';
 import type { z } from 'zod';
 import type {
   KeyCombinedEvent,
@@ -28,7 +28,7 @@ export interface RegisteredShare {
   commitment: ShareCommitment | null; // Null if the share was not provided at enrollment.
   custody: Custody | null;
   /** The latest check, whether it passed or failed. */
-  last: { at: string; level: EscrowLevel; result: ShareResult } | null;
+  last: { at: string; level: KeyTestLevel; result: ShareResult } | null;
   /** Set once the share has matched in a verification. */
   wasRead?: true;
   seen: { at: string; seal: SealState; bag: string | null } | null;
@@ -63,7 +63,7 @@ export interface SampleAttempt {
   which: SamplePosition;
   name: string;
   opens: boolean | null;
-  strength: ProofStrength;
+  strength: KeyTestStrength;
   sampleSha256: string | null;
   /** The verification ID. */
   id?: string;
@@ -128,7 +128,7 @@ export interface RegisteredVerification extends z.infer<typeof KeyVerifiedEvent>
   signatures: { person: string; role: 'operator' | 'witness'; note: string; at: string }[];
 }
 
-export interface EscrowRegisterState {
+export interface KeyRegisterState {
   keys: Map<string, RegisteredKey>;
   /** The organisation on the latest share sheets, keyed by key. Sheets are printed before their key is enrolled. */
   organisations: Map<string, string | undefined>;
@@ -146,12 +146,12 @@ export interface EscrowRegisterState {
   obtained: (z.infer<typeof KeyObtainedEvent> & { at: string; run: string | null })[];
 }
 
-export function findVersion(register: EscrowRegisterState, key: string, version: number): KeyVersion | null {
+export function findVersion(register: KeyRegisterState, key: string, version: number): KeyVersion | null {
   return register.keys.get(key)?.versions.find((one) => one.version === version) ?? null;
 }
 
 export function findGeneration(
-  register: EscrowRegisterState,
+  register: KeyRegisterState,
   key: string,
   version: number,
   generation: number,

@@ -4,8 +4,8 @@
  */
 import { z } from 'zod';
 import {
-  type EscrowKeyView,
-  type EscrowView,
+  type RecoveryKeyView,
+  type KeysView,
   type VerificationRow,
   VerificationRecord,
 } from '../../../contract/key-register.ts';
@@ -14,15 +14,15 @@ import type { Clock } from '../../base/platform/clock.ts';
 import type { Journal, JournalReader, NewEvent } from '../../audit-log/journal/journal.ts';
 import { type EnrolledPerson, type People, readPeople } from '../../audit-log/people/people.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
-import { ESCROW_EVENT_TYPES, ESCROW_EVENTS, type EscrowEventType } from './events.ts';
-import { type RegisteredKey, type KeyVersion, type EscrowRegisterState, currentVersion } from './register-state.ts';
+import { KEY_EVENT_TYPES, KEY_EVENTS, type KeyEventType } from './events.ts';
+import { type RegisteredKey, type KeyVersion, type KeyRegisterState, currentVersion } from './register-state.ts';
 import { emptyRegisterState, reduceRegisterEvents } from './reduce-register.ts';
 import { verifyRecordSignature } from './sign-record.ts';
-import { escrowView, keyView } from './view-register.ts';
+import { keysView, keyView } from './view-register.ts';
 import type { BackupAccess } from './backup-access.ts';
 
 /** Dependencies of the register operations. */
-export interface EscrowRegisterHost {
+export interface KeyRegisterHost {
   journal: Journal;
   people: People;
   clock: Clock;
@@ -32,37 +32,37 @@ export interface EscrowRegisterHost {
   env: Readonly<Record<string, string>>;
   backups: BackupAccess;
   /** Returns the state as of the latest event. */
-  registerState(): EscrowRegisterState;
+  registerState(): KeyRegisterState;
 }
 
 /** Returns an incremental reader that resumes from the last entry it processed. */
-export function createRegisterReader(journal: Pick<JournalReader, 'events' | 'head'>): () => EscrowRegisterState {
+export function createRegisterReader(journal: Pick<JournalReader, 'events' | 'head'>): () => KeyRegisterState {
   const registerState = emptyRegisterState();
   let seen = 0;
   return () => {
     const { size } = journal.head;
-    if (size > seen) reduceRegisterEvents(journal.events({ after: seen, types: ESCROW_EVENT_TYPES }), registerState);
+    if (size > seen) reduceRegisterEvents(journal.events({ after: seen, types: KEY_EVENT_TYPES }), registerState);
     seen = size;
     return registerState;
   };
 }
 
-export function readRegister(journal: Pick<JournalReader, 'events'>, asOf = Infinity): EscrowRegisterState {
-  const events = [...journal.events({ types: ESCROW_EVENT_TYPES })];
+export function readRegister(journal: Pick<JournalReader, 'events'>, asOf = Infinity): KeyRegisterState {
+  const events = [...journal.events({ types: KEY_EVENT_TYPES })];
   // The clock may have been set back, so the log is cut at one entry instead of being filtered.
   return reduceRegisterEvents(events.slice(0, events.findLastIndex(({ wall }) => Date.parse(wall) <= asOf) + 1));
 }
 
-export function viewEscrowRegister(
-  register: EscrowRegisterState,
+export function viewKeyRegister(
+  register: KeyRegisterState,
   journal: Pick<JournalReader, 'events' | 'blobs'>,
   now: number,
-): Omit<EscrowView, 'ceremony'> {
-  return escrowView(register, now, historyOf(register, readPeople(journal)));
+): Omit<KeysView, 'ceremony'> {
+  return keysView(register, now, historyOf(register, readPeople(journal)));
 }
 
 /** Returns the verifications, latest first. A signature is valid if that person made it over exactly that record. */
-function historyOf(register: EscrowRegisterState, people: ReadonlyMap<string, EnrolledPerson>): VerificationRow[] {
+function historyOf(register: KeyRegisterState, people: ReadonlyMap<string, EnrolledPerson>): VerificationRow[] {
   return register.verifications
     .toReversed()
     .map(
@@ -100,9 +100,9 @@ function historyOf(register: EscrowRegisterState, people: ReadonlyMap<string, En
  * @throws EngineError `not-found`
  */
 export function requireVerification(
-  register: EscrowRegisterState,
+  register: KeyRegisterState,
   wanted: string,
-): EscrowRegisterState['verifications'][number] {
+): KeyRegisterState['verifications'][number] {
   const found =
     wanted === 'last' ? register.verifications.at(-1) : register.verifications.find(({ id }) => id === wanted);
   if (found === undefined)
@@ -116,7 +116,7 @@ export function requireVerification(
 
 /** @throws EngineError `not-found` if the verification is unknown or its record is missing */
 export function readVerificationRecord(
-  register: EscrowRegisterState,
+  register: KeyRegisterState,
   journal: Pick<JournalReader, 'blobs'>,
   wanted: string,
 ): VerificationRecord {
@@ -125,7 +125,11 @@ export function readVerificationRecord(
 }
 
 /** Returns the view of one key, or null if the ID is unknown. */
-export function viewEscrowKey(journal: Pick<JournalReader, 'events'>, key: string, now: number): EscrowKeyView | null {
+export function viewRecoveryKey(
+  journal: Pick<JournalReader, 'events'>,
+  key: string,
+  now: number,
+): RecoveryKeyView | null {
   const registerState = readRegister(journal);
   const found = registerState.keys.get(key);
   return found === undefined ? null : keyView(registerState, found, now);
@@ -138,7 +142,7 @@ export function isSealOpened(journal: Pick<JournalReader, 'events'>, seal: strin
 }
 
 /** @throws EngineError `not-found` */
-export function requireKey(register: EscrowRegisterState, key: string): RegisteredKey {
+export function requireKey(register: KeyRegisterState, key: string): RegisteredKey {
   const found = register.keys.get(key);
   if (found !== undefined) return found;
   const known = [...register.keys.keys()].sort().join(', ');
@@ -161,13 +165,13 @@ export function requireKeyVersion(key: RegisteredKey, version: number | undefine
 }
 
 /** Builds a journal event, parsing `data` with the schema for its type. */
-export function toEscrowEvent<T extends EscrowEventType>(
+export function toKeyEvent<T extends KeyEventType>(
   type: T,
-  data: z.input<(typeof ESCROW_EVENTS)[T]>,
+  data: z.input<(typeof KEY_EVENTS)[T]>,
   actor = 'engine',
   run: string | null = null,
 ): NewEvent {
-  return { type, run, actor, data: Json.parse(JSON.parse(JSON.stringify(ESCROW_EVENTS[type].parse(data)))) };
+  return { type, run, actor, data: Json.parse(JSON.parse(JSON.stringify(KEY_EVENTS[type].parse(data)))) };
 }
 
 /** `undefined` values are omitted. */

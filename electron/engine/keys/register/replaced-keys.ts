@@ -1,5 +1,5 @@
 /** Raises the alarms for a key that was replaced without a word: a rekeyed Vault, or another value in a secret manager. */
-import type { EscrowAlarm } from '../../../contract/key-register.ts';
+import type { KeyAlarm } from '../../../contract/key-register.ts';
 import { describeOutsideSeal, idsOfSeal, SHAMIR_SEAL, type VaultSeal } from '../../../contract/vault.ts';
 import { capitalize, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import type { KeptBackups } from './events.ts';
@@ -25,8 +25,8 @@ export function isRekeyed({ versions, seals }: RegisteredKey, set: string): bool
   return seal?.type === SHAMIR_SEAL && openers.length > 0 && !openers.some((one) => hasSharesOf(one, seal));
 }
 
-function sealAlarms(key: RegisteredKey): EscrowAlarm[] {
-  return [...key.seals.values()].flatMap(({ set, seal, since, older }): EscrowAlarm[] => {
+function sealAlarms(key: RegisteredKey): KeyAlarm[] {
+  return [...key.seals.values()].flatMap(({ set, seal, since, older }): KeyAlarm[] => {
     const about = { version: null, set };
     if (seal.type !== SHAMIR_SEAL)
       return [
@@ -40,7 +40,7 @@ function sealAlarms(key: RegisteredKey): EscrowAlarm[] {
   });
 }
 
-function sourceAlarms(key: RegisteredKey): EscrowAlarm[] {
+function sourceAlarms(key: RegisteredKey): KeyAlarm[] {
   const { compared, matchedAt } = key;
   if (compared === null || compared.result === 'same') return [];
   const about = { version: currentVersion(key).version, set: null };
@@ -53,4 +53,4 @@ function sourceAlarms(key: RegisteredKey): EscrowAlarm[] {
   return [{ ...about, kind: 'silent-rotation', severity: 'bad', words }];
 }
 
-export const replacementAlarms = (key: RegisteredKey): EscrowAlarm[] => [...sealAlarms(key), ...sourceAlarms(key)];
+export const replacementAlarms = (key: RegisteredKey): KeyAlarm[] => [...sealAlarms(key), ...sourceAlarms(key)];

@@ -2,14 +2,14 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { type RegisteredKey, type KeyVersion, currentGeneration } from './register-state.ts';
-import type { EscrowRegisterHost } from './register.ts';
+import type { KeyRegisterHost } from './register.ts';
 
 /**
  * Enforces dual control. There must be enough registered witnesses, and none may be the operator or a custodian of this
  * key.
  */
 export function requireDualControl(
-  { people }: Pick<EscrowRegisterHost, 'people'>,
+  { people }: Pick<KeyRegisterHost, 'people'>,
   { operator, witnesses }: { operator: string | null; witnesses: readonly string[] },
   key: RegisteredKey,
   version: KeyVersion,

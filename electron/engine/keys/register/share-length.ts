@@ -1,5 +1,5 @@
 /** Computes the length of a share in its written form, for custodian cards and input fields. */
-import type { EscrowFormat } from '../../../contract/recovery-keys.ts';
+import type { ShareFormat } from '../../../contract/recovery-keys.ts';
 import type { KeyEnrolledEvent } from './events.ts';
 
 /** Returns null if the length is variable or was not recorded. */
@@ -21,7 +21,7 @@ export function optionalCharacters({ scheme, total, share_text: text }: KeyEnrol
   return (token === 0 ? 0 : token + 1) + String(total).length - 1;
 }
 
-export function shareEncodings(scheme: EscrowFormat): string[] {
+export function shareEncodings(scheme: ShareFormat): string[] {
   switch (scheme) {
     case 'vault':
       return ['base64', 'hex'];

@@ -1,5 +1,5 @@
 /** Pure functions that compute the setup progress of a key whose share sheets Blackstart printed. */
-import type { EscrowAlarm, KeyVersionView } from '../../../contract/key-register.ts';
+import type { KeyAlarm, KeyVersionView } from '../../../contract/key-register.ts';
 import { isEscrowFinished, type SheetProgress } from '../../../contract/share-sheets.ts';
 import type { ShareGeneration } from './register-state.ts';
 
@@ -23,17 +23,17 @@ export function sheetProgress({
 }
 
 /** While setup is incomplete, a single alarm with the next step replaces the alarms that it causes. */
-export function withUnfinished(view: KeyVersionView, alarms: EscrowAlarm[]): EscrowAlarm[] {
+export function withUnfinished(view: KeyVersionView, alarms: KeyAlarm[]): KeyAlarm[] {
   const unfinished = unfinishedAlarm(view);
   if (unfinished === null) return alarms;
   const isUnread = view.sheets?.unread.length !== 0;
-  const follows = ({ kind }: EscrowAlarm): boolean =>
+  const follows = ({ kind }: KeyAlarm): boolean =>
     kind === 'never-proven' || (isUnread && (kind === 'too-few' || kind === 'exactly-enough'));
   // The old sheets must be kept until the new ones are verified.
   return [unfinished, ...alarms.filter((alarm) => !follows(alarm) && alarm.kind !== 'not-destroyed')];
 }
 
-function unfinishedAlarm({ sheets, shares, version, quorum, total }: KeyVersionView): EscrowAlarm | null {
+function unfinishedAlarm({ sheets, shares, version, quorum, total }: KeyVersionView): KeyAlarm | null {
   if (sheets === undefined || isEscrowFinished(sheets)) return null;
   const unread = shares
     .filter(({ x }) => sheets.unread.includes(x))

@@ -1,8 +1,8 @@
 /** Prepares the canaries that the escrow child tests a key against. */
 import { basename } from 'node:path';
-import type { SampleProof } from '../../../contract/key-register.ts';
+import type { SampleTest } from '../../../contract/key-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import type { KeyProof, KnownAnswer } from '../../../contract/known-answer.ts';
+import type { KeyTestResult, KnownAnswer } from '../../../contract/known-answer.ts';
 import { loadTrial } from '../quorum/ask-quorum.ts';
 import type { KnownAnswerWithSamples } from '../quorum/quorum.ts';
 import { sampleOf } from '../quorum/known-answer-sample.ts';
@@ -17,7 +17,7 @@ export interface SampleTrial {
   /** An absolute path, or null if no file is needed (a command or an inline public key). */
   path: string | null;
   /** Set if the sample is a backup from a set. */
-  copy?: Pick<SampleProof, 'size' | 'made_at'>;
+  copy?: Pick<SampleTest, 'size' | 'made_at'>;
 }
 
 /**
@@ -51,9 +51,9 @@ export function loadSampleTrial({ answer, path }: SampleTrial, index: number): K
   );
 }
 
-export function toSampleProof(
+export function toSampleTest(
   { set, which, name, answer, copy }: SampleTrial,
-  { verdict, strength, detail, sample_sha256 }: KeyProof,
-): SampleProof {
+  { verdict, strength, detail, sample_sha256 }: KeyTestResult,
+): SampleTest {
   return { set, which, name, kind: answer.kind, verdict, strength, detail, sample_sha256, ...copy };
 }

@@ -7,15 +7,15 @@ import { describeVaultSecret } from '../../../contract/vault.ts';
 import { afterSteps, endOfChain } from './chain-steps.ts';
 import { readVaultSecret, tryUnsealing, type VaultSecretRequest } from './vault-snapshots.ts';
 import { basename, dirname } from 'node:path';
-import type { BackupInSet, SampleProof } from '../../../contract/key-register.ts';
+import type { BackupInSet, SampleTest } from '../../../contract/key-register.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { WHOLE_BYTES } from '../verify/sample.ts';
-import type { BackupPlace, CopyPosition, KeyRoute, KeyToTry, TriedKey } from './backup-access.ts';
-import { placesOfSet } from './backup-locations.ts';
+import type { StoredLocation, CopyPosition, KeyRoute, KeyToTry, TriedKey } from './backup-access.ts';
+import { locationsOfSet } from './backup-locations.ts';
 import { listRoutedSets } from './backup-sets.ts';
 import type { RegisteredBackupSet } from './events.ts';
-import { type EscrowRegisterHost } from './register.ts';
+import { type KeyRegisterHost } from './register.ts';
 import type { SampleTrial } from './trials.ts';
 
 const SAMPLE = /\{\{\s*sample\s*\}\}/gu;
@@ -30,7 +30,7 @@ interface ContentTrial {
   key: string;
   route: KeyRoute;
   set: RegisteredBackupSet;
-  place: BackupPlace;
+  place: StoredLocation;
   positions: CopyPosition[];
 }
 
@@ -42,10 +42,10 @@ export interface SetTrials {
 
 export const NO_SET_TRIALS: SetTrials = { byAnswer: [], byContent: [] };
 
-export async function planSetTrials(host: EscrowRegisterHost, key: string): Promise<SetTrials> {
+export async function planSetTrials(host: KeyRegisterHost, key: string): Promise<SetTrials> {
   const plan: SetTrials = { byAnswer: [], byContent: [] };
   for (const { set, route } of listRoutedSets(host, key))
-    for (const { place, positions } of placesOfSet(set, set.answer !== undefined)) {
+    for (const { place, positions } of locationsOfSet(set, set.answer !== undefined)) {
       const answer = route.by === 'decrypting' ? set.answer : undefined;
       const [backup] = answer === undefined ? [] : (await host.backups.findBackups(place)).backups;
       const trials = positions.flatMap((which) =>
@@ -65,7 +65,7 @@ export async function planSetTrials(host: EscrowRegisterHost, key: string): Prom
 }
 
 /** Before repositories were supported as sets, users registered the repository's `config` file instead. */
-function repositoryAround(place: BackupPlace): BackupPlace {
+function repositoryAround(place: StoredLocation): StoredLocation {
   return basename(place.at) === 'config' ? { ...place, at: dirname(place.at) } : place;
 }
 
@@ -84,7 +84,7 @@ function trialByAnswer(set: string, answer: KnownAnswer, backup: BackupInSet, wh
   return !isFile(at) || isOtherKind || (program === 'gpg' && size > WHOLE_BYTES) ? [] : [trial];
 }
 
-function tryRoute(host: EscrowRegisterHost, trial: ContentTrial, key: KeyToTry): Promise<TriedKey> {
+function tryRoute(host: KeyRegisterHost, trial: ContentTrial, key: KeyToTry): Promise<TriedKey> {
   const { route, place, positions } = trial;
   switch (route.by) {
     case 'decrypting':
@@ -99,7 +99,7 @@ function tryRoute(host: EscrowRegisterHost, trial: ContentTrial, key: KeyToTry):
 }
 
 async function tryVaultSecret(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { place, positions }: ContentTrial,
   request: VaultSecretRequest,
 ): Promise<TriedKey> {
@@ -131,11 +131,11 @@ function asOneVault(copies: TriedKey['copies']): TriedKey['copies'] {
 }
 
 export async function tryByContent(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   trials: readonly ContentTrial[],
   key: KeyToTry,
-): Promise<{ proofs: SampleProof[]; warnings: string[] }> {
-  const proofs = new Array<SampleProof>();
+): Promise<{ proofs: SampleTest[]; warnings: string[] }> {
+  const proofs = new Array<SampleTest>();
   const warnings = new Array<string>();
   for (const trial of trials) {
     const { set } = trial;

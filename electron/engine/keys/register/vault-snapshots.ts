@@ -4,21 +4,23 @@ import { describeVaultSecret, type VaultSecretName } from '../../../contract/vau
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { judgeOpening, openSnapshot, VAULT_SNAPSHOT } from '../vault/open-snapshot.ts';
 import { sampleUndecided, type SampleVerdict, verdictCodeOf } from '../verify/judge-plain.ts';
-import type { BackupPlace, CopyPosition, TriedKey, TriedRestorePoint, VaultSnapshot } from './backup-access.ts';
-import { placesOfSet } from './backup-locations.ts';
+import type { StoredLocation, CopyPosition, TriedKey, TriedRestorePoint, VaultSnapshot } from './backup-access.ts';
+import { locationsOfSet } from './backup-locations.ts';
 import { listRoutedSets } from './backup-sets.ts';
 import type { RegisteredBackupSet } from './events.ts';
-import type { EscrowRegisterHost } from './register.ts';
+import type { KeyRegisterHost } from './register.ts';
 
 /** Returns the sets that may hold snapshots of the Vault that the key unseals. */
 export function listVaultSets(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   key: string,
-): { set: RegisteredBackupSet; place: BackupPlace }[] {
+): { set: RegisteredBackupSet; place: StoredLocation }[] {
   return listRoutedSets(host, key)
     .filter(({ set, route }) => route.by === 'unsealing' || (route.by === 'decrypting' && set.system === undefined))
     .flatMap(({ set }) =>
-      placesOfSet(set, false).flatMap(({ place, positions }) => (positions.includes('newest') ? { set, place } : [])),
+      locationsOfSet(set, false).flatMap(({ place, positions }) =>
+        positions.includes('newest') ? { set, place } : [],
+      ),
     );
 }
 
@@ -33,8 +35,8 @@ function toTried({ opens, ...verdict }: SampleVerdict, which: CopyPosition, name
 
 /** Tests the key on the snapshot inside a system's backup, which has its own password. */
 export async function tryUnsealing(
-  { backups, nodePath }: EscrowRegisterHost,
-  place: BackupPlace,
+  { backups, nodePath }: KeyRegisterHost,
+  place: StoredLocation,
   positions: readonly CopyPosition[],
   unsealKey: Uint8Array,
 ): Promise<TriedKey> {
@@ -55,7 +57,7 @@ export async function tryUnsealing(
   return { copies, warnings: [] };
 }
 
-async function findLatestSnapshot(host: EscrowRegisterHost, key: string): Promise<VaultSnapshot> {
+async function findLatestSnapshot(host: KeyRegisterHost, key: string): Promise<VaultSnapshot> {
   const found: VaultSnapshot[] = [];
   const obstacles: string[] = [];
   for (const { place } of listVaultSets(host, key))
@@ -85,7 +87,7 @@ export interface VaultSecretRequest {
  * @throws EngineError `not-found`, or `bad` if the snapshot does not open
  */
 export async function readVaultSecret(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { key, unsealKey, secret, file }: VaultSecretRequest,
 ): Promise<{ value: Buffer; source: string }> {
   const open = (path: string) => openSnapshot(path, { unsealKey, secret }, { nodePath: host.nodePath });

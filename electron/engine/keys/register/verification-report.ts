@@ -4,7 +4,7 @@
 import { CHAIN_VERDICTS, describeKeyVersion, listChainSteps, PURPOSE_LABELS } from '../../../contract/key-register.ts';
 import { stringify } from 'csv-stringify/sync';
 import type { VerificationRecord, VerificationRow, VerifiedShare } from '../../../contract/key-register.ts';
-import { ESCROW_FORMAT_LABELS, ESCROW_LEVEL_MEANINGS } from '../../../contract/recovery-keys.ts';
+import { SHARE_FORMAT_LABELS, KEY_TEST_LEVEL_MEANINGS } from '../../../contract/recovery-keys.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { statusMark, type ReportCell, type ReportPart } from '../../base/document/block.ts';
 import { sheetMarkdown } from '../../base/document/markdown.ts';
@@ -82,7 +82,7 @@ function verdictOf(record: VerificationRecord): ReportSheet['verdict'] {
 function describeLevel({ level, proofs }: VerificationRecord): string {
   if (level === null) return 'nothing';
   const isOnlySample = level === 'L4' && proofs.every(({ set }) => set === null);
-  return isOnlySample ? 'the key decrypts a sample' : ESCROW_LEVEL_MEANINGS[level];
+  return isOnlySample ? 'the key decrypts a sample' : KEY_TEST_LEVEL_MEANINGS[level];
 }
 
 function keyPart(record: VerificationRecord): ReportPart {
@@ -100,7 +100,7 @@ function keyPart(record: VerificationRecord): ReportPart {
           ['Fingerprint as words', record.words ?? '–'],
           [
             'Format',
-            `${ESCROW_FORMAT_LABELS[record.scheme]}${record.total === 1 ? '' : `; any ${record.threshold} of ${record.total} shares reconstruct the key`}`,
+            `${SHARE_FORMAT_LABELS[record.scheme]}${record.total === 1 ? '' : `; any ${record.threshold} of ${record.total} shares reconstruct the key`}`,
           ],
           ['Backups', record.sets.length === 0 ? 'none' : record.sets.join(', ')],
           ['Verified', describeLevel(record)],
@@ -135,7 +135,7 @@ function sharesPart({ shares, generation }: VerificationRecord): ReportPart {
   };
 }
 
-const PROOF_TONES = { opens: 'good', refused: 'bad', 'cannot-tell': 'quiet' } as const;
+const SAMPLE_TONES = { opens: 'good', refused: 'bad', 'cannot-tell': 'quiet' } as const;
 
 function restoreTestsPart({ agreement, quorum, proofs, ended_at }: VerificationRecord): ReportPart {
   const used = quorum === null || quorum.used.length === 0 ? '' : `, from shares ${quorum.used.join(', ')}`;
@@ -161,7 +161,7 @@ function restoreTestsPart({ agreement, quorum, proofs, ended_at }: VerificationR
           proof.made_at === undefined
             ? '–'
             : `${formatUtcDateTime(proof.made_at)}: ${describeAgeAndSize(proof, Date.parse(ended_at))}`,
-          statusMark(PROOF_TONES[proof.verdict], TRIAL_VERDICTS[proof.verdict]),
+          statusMark(SAMPLE_TONES[proof.verdict], TRIAL_VERDICTS[proof.verdict]),
           proof.strength,
           proof.detail,
           proof.sample_sha256 ?? '–',
@@ -175,7 +175,7 @@ function chainTable(proofs: VerificationRecord['proofs']): ReportPart['blocks'] 
   const rows = listChainSteps(proofs).map(({ set, name, verdict, detail }): ReportCell[] => [
     set ?? '–',
     name,
-    statusMark(PROOF_TONES[verdict], CHAIN_VERDICTS[verdict]),
+    statusMark(SAMPLE_TONES[verdict], CHAIN_VERDICTS[verdict]),
     detail,
   ]);
   return rows.length === 0

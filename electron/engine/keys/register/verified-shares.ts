@@ -3,15 +3,15 @@ import { listChainSteps } from '../../../contract/key-register.ts';
 import type {
   NetworkStatus,
   QuorumResult,
-  SampleProof,
+  SampleTest,
   ShareResult,
   VerificationPurpose,
   VerificationRecord,
   VerifiedShare,
 } from '../../../contract/key-register.ts';
 import type {
-  EscrowLevel,
-  EscrowVerdict,
+  KeyTestLevel,
+  KeyTestVerdict,
   ShareAgreement,
   ShareCommitment,
   ShareVerdict,
@@ -25,7 +25,7 @@ import {
   currentGeneration,
   isUnchecked,
 } from './register-state.ts';
-import type { EscrowRegisterHost } from './register.ts';
+import type { KeyRegisterHost } from './register.ts';
 import type { SampleTrial } from './trials.ts';
 import { describeCopy, withoutRepeats } from '../../../contract/tried-backups.ts';
 import { IF_SHARE_IS_RIGHT } from './enrol-again.ts';
@@ -80,8 +80,8 @@ export interface ShareFindings {
   verdicts: readonly ShareVerdict[];
   known: readonly KnownCommitment[];
   inputs: readonly ShareInput[];
-  verdict: EscrowVerdict | null;
-  proofs: SampleProof[];
+  verdict: KeyTestVerdict | null;
+  proofs: SampleTest[];
   /** Warnings about the backup locations. */
   warnings?: readonly string[];
 }
@@ -103,7 +103,7 @@ const withoutFalseOwner = (found: ShareVerdict, version: KeyVersion): ShareVerdi
   isAttributable(found, version) ? found : { ...found, x: null, slot: null, matched: null };
 
 export function verifiedShare(
-  { registerState }: EscrowRegisterHost,
+  { registerState }: KeyRegisterHost,
   { key }: VerificationRequest,
   version: KeyVersion,
   { known, inputs, verdict }: ShareFindings,
@@ -139,7 +139,7 @@ export function verifiedShare(
 }
 
 /** Returns true if the share was used to reconstruct the committed key or is consistent with the shares that were. */
-function fitsEnrolledKey(verdict: EscrowVerdict | null, position: number): boolean {
+function fitsEnrolledKey(verdict: KeyTestVerdict | null, position: number): boolean {
   return verdict?.key.state === 'match' && (verdict.used.includes(position) || verdict.agreement?.state === 'agree');
 }
 
@@ -224,7 +224,7 @@ export function quorumOf({ verdict, verdicts }: ShareFindings): QuorumResult | n
 export function levelOf(
   shares: readonly VerifiedShare[],
   { verdict, proofs, verdicts }: ShareFindings,
-): EscrowLevel | null {
+): KeyTestLevel | null {
   const proven = verdict !== null && (verdict.key.state === 'match' || verdict.key.state === 'self-proven');
   if (proven) return proofs.length > 0 && proofs.every((proof) => proof.verdict === 'opens') ? 'L4' : 'L3';
   if (verdict?.agreement?.state === 'agree' && sharesHold(shares)) return 'L2';
@@ -244,7 +244,13 @@ export function describeVerificationResult(
     level,
     holds,
     now,
-  }: { shares: readonly VerifiedShare[]; found: ShareFindings; level: EscrowLevel | null; holds: boolean; now: number },
+  }: {
+    shares: readonly VerifiedShare[];
+    found: ShareFindings;
+    level: KeyTestLevel | null;
+    holds: boolean;
+    now: number;
+  },
 ): string {
   const name = `${key} version ${version}`;
   const bad = shares
@@ -274,7 +280,7 @@ export function describeVerificationResult(
 }
 
 /** A command that is not tied to a backup does not report what it decrypted. */
-function describeOpened(proofs: readonly SampleProof[], now: number): string {
+function describeOpened(proofs: readonly SampleTest[], now: number): string {
   const names = proofs.map((proof) =>
     proof.kind === 'command' && proof.made_at === undefined
       ? `the data tested by command ${proof.name}`
@@ -283,8 +289,8 @@ function describeOpened(proofs: readonly SampleProof[], now: number): string {
   return [...new Set(names)].join(', ');
 }
 
-function describeUnopened(proofs: readonly SampleProof[], now: number): string {
-  const sentence = (begin: string, wanted: SampleProof['verdict']): string => {
+function describeUnopened(proofs: readonly SampleTest[], now: number): string {
+  const sentence = (begin: string, wanted: SampleTest['verdict']): string => {
     const parts = withoutRepeats(proofs)
       .filter(({ verdict }) => verdict === wanted)
       .map((proof) => `${describeCopy(proof, now)}: ${proof.detail}`);

@@ -4,9 +4,9 @@
  */
 import { withoutOlderSeals } from './chain-steps.ts';
 import { capitalize } from '../../../contract/wording.ts';
-import type { QuorumResult, SampleProof, ShareResult, VerificationRecord } from '../../../contract/key-register.ts';
+import type { QuorumResult, SampleTest, ShareResult, VerificationRecord } from '../../../contract/key-register.ts';
 import {
-  type EscrowVerdict,
+  type KeyTestVerdict,
   type KeyCommitment,
   type KeyFormat,
   type ShareCommitment,
@@ -17,9 +17,9 @@ import {
 } from '../../../contract/recovery-keys.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { NewEvent } from '../../audit-log/journal/journal.ts';
-import { obtainKey, proveKey, verifyShares } from '../quorum/ask-quorum.ts';
+import { obtainKey, testKey, verifyShares } from '../quorum/ask-quorum.ts';
 import type { KeyCheckRequest, ShareInput, ShareSet, WholeKey } from '../quorum/quorum.ts';
-import { keptPublicKey, newEscrowRecordId } from './enroll.ts';
+import { keptPublicKey, newVerificationId } from './enroll.ts';
 import {
   type RegisteredKey,
   type KeyVersion,
@@ -28,8 +28,8 @@ import {
   isUnchecked,
 } from './register-state.ts';
 import { recordVerification, type VerificationFindings } from './record-verification.ts';
-import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
-import { loadSampleTrial, toSampleProof, type SampleTrial } from './trials.ts';
+import { toKeyEvent, requireKey, requireKeyVersion, type KeyRegisterHost } from './register.ts';
+import { loadSampleTrial, toSampleTest, type SampleTrial } from './trials.ts';
 import {
   type VerificationRequest,
   type KnownCommitment,
@@ -51,7 +51,7 @@ import { readSheet } from '../sheet/read-sheet.ts';
 export interface VerificationOutcome {
   record: VerificationRecord;
   sha256: string; // Digest of the verification record.
-  verdict: EscrowVerdict | null; // Null for an L1-only verification.
+  verdict: KeyTestVerdict | null; // Null for an L1-only verification.
 }
 
 /**
@@ -60,7 +60,7 @@ export interface VerificationOutcome {
  * verified offline
  */
 export async function verifyKey(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   request: VerificationRequest,
   more: readonly NewEvent[] = [],
 ): Promise<VerificationOutcome> {
@@ -76,7 +76,7 @@ export async function verifyKey(
  * @returns `key` is null if it could not be reconstructed or does not match; the caller must zero it
  */
 export async function obtainVerifiedKey(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   request: VerificationRequest & { brought: { shares: readonly ShareInput[] } },
   says: { secret: string; for: string },
   strict: boolean,
@@ -103,7 +103,7 @@ export async function obtainVerifiedKey(
     const given = key !== null && !(strict && !sharesHold(findings.shares));
     const { id, generation, run } = findings;
     const obtained = { id, key: request.key, version: findings.version, generation, used, ...says };
-    const events = given ? [toEscrowEvent('escrow.obtained', obtained, 'engine', run)] : [];
+    const events = given ? [toKeyEvent('escrow.obtained', obtained, 'engine', run)] : [];
     const recorded = recordVerification(host, findings, events);
     if (!given) key?.fill(0);
     return { ...recorded, verdict, key: given ? key : null };
@@ -113,10 +113,10 @@ export async function obtainVerifiedKey(
   }
 }
 
-type Examination = { findings: VerificationFindings; verdict: EscrowVerdict | null };
+type Examination = { findings: VerificationFindings; verdict: KeyTestVerdict | null };
 
 /** Runs the verification without writing to the journal. */
-export async function examineEnrolledKey(host: EscrowRegisterHost, asked: VerificationRequest): Promise<Examination> {
+export async function examineEnrolledKey(host: KeyRegisterHost, asked: VerificationRequest): Promise<Examination> {
   const request = { ...asked, beganAt: asked.beganAt ?? new Date(host.clock.now()).toISOString() };
   const key = requireKey(host.registerState(), request.key);
   const version = requireKeyVersion(key, request.version);
@@ -135,16 +135,16 @@ type PlannedRequest = VerificationRequest & Pick<SetTrials, 'byContent'>;
  * The key leaves the child process only if it has not failed verification and a backup has to be decrypted without a
  * canary.
  */
-async function proveOnBackups(
-  host: EscrowRegisterHost,
+async function testOnBackups(
+  host: KeyRegisterHost,
   source: ShareSet | WholeKey,
   question: KeyCheckRequest,
   { trials, byContent }: PlannedRequest,
-): Promise<Pick<ShareFindings, 'proofs' | 'warnings'> & { verdict: EscrowVerdict }> {
+): Promise<Pick<ShareFindings, 'proofs' | 'warnings'> & { verdict: KeyTestVerdict }> {
   const options = { nodePath: host.nodePath };
   const { verdict, key } =
     byContent.length === 0
-      ? { verdict: await proveKey(source, question, options), key: null }
+      ? { verdict: await testKey(source, question, options), key: null }
       : await obtainKey(source, question, { acceptUnproven: question.keyCommitment === null }, options);
   if (key === null) return { verdict, proofs: restoreTestsOf(trials, verdict) };
   try {
@@ -231,7 +231,7 @@ export function toShareSet(
 }
 
 async function examineGivenShares(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   request: PlannedRequest,
   { key, version }: { key: RegisteredKey; version: KeyVersion },
   inputs: readonly ShareInput[],
@@ -243,7 +243,7 @@ async function examineGivenShares(
   const { verdict, ...tried } =
     request.sharesOnly === true
       ? { verdict: null, proofs: [] }
-      : await proveOnBackups(host, set, questionFor(version, commitments, request.trials), request);
+      : await testOnBackups(host, set, questionFor(version, commitments, request.trials), request);
   const verdicts = verdict?.shares ?? (await verifyShares(set, commitments, options));
   const meant = request.version === undefined ? inferVersion(verdicts, known, version.version) : version.version;
   if (meant !== version.version)
@@ -257,7 +257,7 @@ async function examineGivenShares(
   if (!isUnchecked(version)) return { findings, verdict };
   if (!mayShowWrongEnrolment(findings)) return { findings: flagUnverifiedEnrollment(findings, version), verdict };
   const alone = { ...questionFor(version, [], request.trials), keyCommitment: null };
-  const blamed = blameEnrolment(findings, await proveOnBackups(host, set, alone, request));
+  const blamed = blameEnrolment(findings, await testOnBackups(host, set, alone, request));
   return { findings: blamed ?? flagUnverifiedEnrollment(findings, version), verdict };
 }
 
@@ -286,7 +286,7 @@ function inferVersion(verdicts: readonly ShareVerdict[], known: readonly KnownCo
 }
 
 async function examineWholeKey(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   request: PlannedRequest,
   version: KeyVersion,
   bytes: Uint8Array,
@@ -307,7 +307,7 @@ async function examineWholeKey(
     publicKey: keptPublicKey(host, version),
   };
   const question = questionFor(version, [], request.trials);
-  const { verdict, ...tried } = await proveOnBackups(host, key, question, request);
+  const { verdict, ...tried } = await testOnBackups(host, key, question, request);
   return {
     findings: findingsOf(host, request, version, { verdicts: [], known: [], inputs: [], verdict, ...tried }),
     verdict,
@@ -331,10 +331,10 @@ function questionFor(
   };
 }
 
-function restoreTestsOf(trials: readonly SampleTrial[], { proofs }: EscrowVerdict): SampleProof[] {
+function restoreTestsOf(trials: readonly SampleTrial[], { proofs }: KeyTestVerdict): SampleTest[] {
   return proofs.flatMap(({ id, proof }) => {
     const trial = trials[Number(id)];
-    return trial === undefined ? [] : [toSampleProof(trial, proof)];
+    return trial === undefined ? [] : [toSampleTest(trial, proof)];
   });
 }
 
@@ -352,7 +352,7 @@ function withoutUntested<T extends ShareFindings & { warnings: string[] }>(found
 }
 
 function findingsOf(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   request: VerificationRequest,
   version: KeyVersion,
   all: ShareFindings,
@@ -372,7 +372,7 @@ function findingsOf(
     (found.verdict === null || isVerified);
   const level = levelOf(shares, found);
   return {
-    id: request.id ?? newEscrowRecordId(now),
+    id: request.id ?? newVerificationId(now),
     key: request.key,
     version: version.version,
     generation: currentGeneration(version).generation,

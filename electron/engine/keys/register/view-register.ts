@@ -1,8 +1,8 @@
 /** Pure functions that build the register view, with a status and a one-sentence summary for each key. */
 import type {
-  EscrowAlarm,
-  EscrowKeyView,
-  EscrowView,
+  KeyAlarm,
+  RecoveryKeyView,
+  KeysView,
   GenerationRow,
   KeyVersionView,
   VerificationRow,
@@ -18,7 +18,7 @@ import {
   type RegisteredKey,
   type RegisteredShare,
   type KeyVersion,
-  type EscrowRegisterState,
+  type KeyRegisterState,
   isOutstanding,
   nameShares,
   currentVersion,
@@ -26,17 +26,23 @@ import {
   hasOpenedBackup,
 } from './register-state.ts';
 import { countExposedShares, exposureAlarms, listExposedShares } from './exposed-shares.ts';
-import { coverageMatrix, otherKeyAlarms, rotationAlarms, backupSetsOf, unprovenSetAlarms } from './coverage-matrix.ts';
+import {
+  coverageMatrix,
+  otherKeyAlarms,
+  rotationAlarms,
+  backupSetsOf,
+  unverifiedSetAlarms,
+} from './coverage-matrix.ts';
 import { hasTooFewLeft, quorumView, shareRows, describeAlarm, quorumSentences } from './quorum-view.ts';
 import { isWholeKeyFormat } from '../../../contract/recovery-keys.ts';
 import { ENROL_AGAIN, IF_SHARE_IS_RIGHT } from './enrol-again.ts';
 
 /** Excludes the ceremony, which is engine state. The caller validates the signatures in `history`. */
-export function escrowView(
-  register: EscrowRegisterState,
+export function keysView(
+  register: KeyRegisterState,
   now: number,
   history: readonly VerificationRow[],
-): Omit<EscrowView, 'ceremony'> {
+): Omit<KeysView, 'ceremony'> {
   const keys = [...register.keys.values()]
     .map((key) => keyView(register, key, now))
     .sort((a, b) => RANK[a.state] - RANK[b.state] || compareCodeUnits(a.key, b.key));
@@ -52,20 +58,20 @@ export function escrowView(
 }
 
 /** Next steps appended to alarms whose JSON text does not include one. */
-const NEXT_STEPS: Readonly<Partial<Record<EscrowAlarm['kind'], string>>> = {
+const NEXT_STEPS: Readonly<Partial<Record<KeyAlarm['kind'], string>>> = {
   'share-wrong': '. Verify it again. If it still fails, re-split the key',
   'never-proven': '. Add a backup if there is none, then start a ceremony',
   'not-destroyed': '. Destroy the listed shares, then record them as destroyed',
 };
 
-function nextStepOf({ kind, version }: EscrowAlarm, { versions, opens_kit }: EscrowKeyView): string {
+function nextStepOf({ kind, version }: KeyAlarm, { versions, opens_kit }: RecoveryKeyView): string {
   if (kind === 'never-proven' && opens_kit === true) return '. Pack the kit, then start a ceremony';
   const isUnchecked = versions.some((one) => one.version === version && one.quorum.unchecked !== undefined);
   return isUnchecked && kind === 'share-wrong' ? `. Type it again. ${IF_SHARE_IS_RIGHT}` : (NEXT_STEPS[kind] ?? '');
 }
 
 /** Rewrites the view's messages for display in the window and the terminal. */
-export function formatRegisterForDisplay<View extends Pick<EscrowView, 'keys' | 'detail'>>(view: View): View {
+export function formatRegisterForDisplay<View extends Pick<KeysView, 'keys' | 'detail'>>(view: View): View {
   const keys = view.keys.map((key) => {
     const [first] = key.alarms;
     const current = key.versions.find(({ state }) => state === 'current');
@@ -79,7 +85,7 @@ export function formatRegisterForDisplay<View extends Pick<EscrowView, 'keys' | 
   return { ...view, keys, detail: headline(keys).detail };
 }
 
-function combinesOf({ combines }: EscrowRegisterState): EscrowView['combines'] {
+function combinesOf({ combines }: KeyRegisterState): KeysView['combines'] {
   return [...combines.values()].reverse().map(({ id, at, key, version, out, by, ended }) => ({
     id,
     at,
@@ -93,9 +99,9 @@ function combinesOf({ combines }: EscrowRegisterState): EscrowView['combines'] {
   }));
 }
 
-const RANK: Readonly<Record<EscrowKeyView['state'], number>> = { bad: 0, warning: 1, good: 2 };
+const RANK: Readonly<Record<RecoveryKeyView['state'], number>> = { bad: 0, warning: 1, good: 2 };
 
-function headline(keys: readonly EscrowKeyView[]): Pick<EscrowView, 'headline' | 'detail' | 'state'> {
+function headline(keys: readonly RecoveryKeyView[]): Pick<KeysView, 'headline' | 'detail' | 'state'> {
   const [worst] = keys;
   if (worst === undefined)
     return {
@@ -126,7 +132,7 @@ function headline(keys: readonly EscrowKeyView[]): Pick<EscrowView, 'headline' |
   }
 }
 
-export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: number): EscrowKeyView {
+export function keyView(register: KeyRegisterState, key: RegisteredKey, now: number): RecoveryKeyView {
   const due = dueVerifications(register, key, now);
   const versions = key.versions.toReversed().map((version) => versionView(register, key, version, now));
   const current = versions.find((view) => view.state === 'current');
@@ -139,7 +145,7 @@ export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: 
     ...replacementAlarms(key),
     ...rotationAlarms(key),
     ...overdueAlarms(due, versions),
-    ...unprovenSetAlarms(key),
+    ...unverifiedSetAlarms(key),
   ].sort((a, b) => Number(a.severity === 'warning') - Number(b.severity === 'warning'));
   // A re-split must not be offered for a key that has to be replaced.
   const mustRotate = found.some(({ remedy }) => remedy === 'rotate');
@@ -167,12 +173,7 @@ export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: 
   };
 }
 
-function versionView(
-  register: EscrowRegisterState,
-  key: RegisteredKey,
-  version: KeyVersion,
-  now: number,
-): KeyVersionView {
+function versionView(register: KeyRegisterState, key: RegisteredKey, version: KeyVersion, now: number): KeyVersionView {
   const { enrolled, generation } = currentGeneration(version);
   const shares = shareRows(register, version, now);
   const next = key.versions.find((one) => one.version > version.version);
@@ -213,14 +214,10 @@ function generationRow({ generation, enrolledAt, supersededAt, enrolled, shares 
 
 const RESPLIT = { remedy: 'reshare' } as const;
 
-function* versionAlarms(
-  register: EscrowRegisterState,
-  key: RegisteredKey,
-  view: KeyVersionView,
-): Iterable<EscrowAlarm> {
+function* versionAlarms(register: KeyRegisterState, key: RegisteredKey, view: KeyVersionView): Iterable<KeyAlarm> {
   const version = key.versions.find((one) => one.version === view.version);
   if (version === undefined) return;
-  const alarm = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity'], words: string): EscrowAlarm => ({
+  const alarm = (kind: KeyAlarm['kind'], severity: KeyAlarm['severity'], words: string): KeyAlarm => ({
     kind,
     severity,
     version: view.version,
@@ -269,16 +266,12 @@ function* versionAlarms(
     );
 }
 
-type MakeAlarm = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity'], words: string) => EscrowAlarm;
+type MakeAlarm = (kind: KeyAlarm['kind'], severity: KeyAlarm['severity'], words: string) => KeyAlarm;
 
 const listHolders = (shares: readonly RegisteredShare[]): string =>
   shares.map(({ slot, custody }) => `${slot}${custody === null ? '' : ` (${custody.custodian})`}`).join(', ');
 
-function* generationAlarms(
-  register: EscrowRegisterState,
-  version: KeyVersion,
-  alarm: MakeAlarm,
-): Iterable<EscrowAlarm> {
+function* generationAlarms(register: KeyRegisterState, version: KeyVersion, alarm: MakeAlarm): Iterable<KeyAlarm> {
   for (const generation of version.generations.filter(({ supersededAt }) => supersededAt !== null)) {
     const all = [...generation.shares.values()];
     const seen = all.filter(({ last }) => last?.result === 'superseded' || last?.result === 'destroyed');
@@ -303,7 +296,7 @@ function* generationAlarms(
 }
 
 /** Skips shares that failed verification, because they already have their own alarm. */
-function overdueAlarms(due: EscrowKeyView['due'], versions: readonly KeyVersionView[]): EscrowAlarm[] {
+function overdueAlarms(due: RecoveryKeyView['due'], versions: readonly KeyVersionView[]): KeyAlarm[] {
   const failed = (number: number, x: number | null): boolean =>
     versions.some(
       ({ version, shares }) => version === number && shares.some((share) => share.x === x && share.state === 'failed'),

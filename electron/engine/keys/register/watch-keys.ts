@@ -6,12 +6,12 @@ import { openSnapshot } from '../vault/open-snapshot.ts';
 import type { VaultSnapshot } from './backup-access.ts';
 import { compareWithSource, describeKept, type SourceSetting } from './key-source.ts';
 import { type RegisteredKey, currentGeneration, currentVersion } from './register-state.ts';
-import { type EscrowRegisterHost, toEscrowEvent } from './register.ts';
+import { type KeyRegisterHost, toKeyEvent } from './register.ts';
 import { hasSharesOf } from './replaced-keys.ts';
 import { listVaultSets } from './vault-snapshots.ts';
 
 /** @throws EngineError */
-async function readSealOf({ nodePath }: EscrowRegisterHost, snapshot: VaultSnapshot): Promise<VaultSeal> {
+async function readSealOf({ nodePath }: KeyRegisterHost, snapshot: VaultSnapshot): Promise<VaultSeal> {
   const { seal, fault } = await snapshot.withFile((file) => openSnapshot(file, {}, { nodePath }));
   if (seal !== null) return seal;
   throw new EngineError('bad', `${snapshot.name}: ${fault?.detail ?? 'it has no seal'}.`);
@@ -22,7 +22,7 @@ async function readSealOf({ nodePath }: EscrowRegisterHost, snapshot: VaultSnaps
  * reads only a few. An unreadable one counts as older.
  */
 async function countWithSeal(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   snapshots: readonly VaultSnapshot[],
   latest: VaultSeal,
 ): Promise<number> {
@@ -39,7 +39,7 @@ async function countWithSeal(
 }
 
 async function watchSeal(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   { key, versions, seals }: RegisteredKey,
   { set, place }: ReturnType<typeof listVaultSets>[number],
 ): Promise<void> {
@@ -50,12 +50,12 @@ async function watchSeal(
   const count = isKnown ? snapshots.length : await countWithSeal(host, snapshots, seal);
   const older = describeKept(set.title, snapshots.slice(count));
   const seen = { key, set: set.id, seal, since: older && (snapshots[count - 1]?.made_at ?? null), older };
-  if (!isDeepStrictEqual(seals.get(set.id), seen)) host.journal.append(toEscrowEvent('escrow.seal-seen', seen));
+  if (!isDeepStrictEqual(seals.get(set.id), seen)) host.journal.append(toKeyEvent('escrow.seal-seen', seen));
 }
 
 /** Returns what could not be checked. The results are in the register. */
 export async function watchKeys(
-  host: EscrowRegisterHost,
+  host: KeyRegisterHost,
   source: SourceSetting,
 ): Promise<{ key: string; text: string }[]> {
   const obstacles: { key: string; text: string }[] = [];

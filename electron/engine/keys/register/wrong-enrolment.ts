@@ -1,13 +1,13 @@
 /** Detects, during a later verification, a typo in an enrollment that could not be cross-checked. */
-import type { SampleProof } from '../../../contract/key-register.ts';
-import type { EscrowVerdict } from '../../../contract/recovery-keys.ts';
+import type { SampleTest } from '../../../contract/key-register.ts';
+import type { KeyTestVerdict } from '../../../contract/recovery-keys.ts';
 import { ENROL_AGAIN } from './enrol-again.ts';
 import type { VerificationFindings } from './record-verification.ts';
 
 /** The result of checking the shares against each other, ignoring all commitments. */
 export interface SharesAlone {
-  verdict: EscrowVerdict;
-  proofs: readonly SampleProof[];
+  verdict: KeyTestVerdict;
+  proofs: readonly SampleTest[];
 }
 
 /**

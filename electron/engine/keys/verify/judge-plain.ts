@@ -1,23 +1,23 @@
 /** Checks whether decrypted bytes are the original plaintext, for ciphers that do not authenticate. */
 import { createHash } from 'node:crypto';
 import type { VaultSeal } from '../../../contract/vault.ts';
-import type { ProofStrength, KeyProof } from '../../../contract/known-answer.ts';
+import type { KeyTestStrength, KeyTestResult } from '../../../contract/known-answer.ts';
 
 /** The result for one sample. `opens` is null if the test was inconclusive. */
 export interface SampleVerdict {
   opens: boolean | null;
-  strength: ProofStrength;
+  strength: KeyTestStrength;
   detail: string;
   /** Set for a Vault snapshot. */
   seal?: VaultSeal;
 }
 
-export function verdictCodeOf(opens: SampleVerdict['opens']): KeyProof['verdict'] {
+export function verdictCodeOf(opens: SampleVerdict['opens']): KeyTestResult['verdict'] {
   if (opens === null) return 'cannot-tell';
   return opens ? 'opens' : 'refused';
 }
 
-export const sampleOpened = (strength: ProofStrength, detail: string): SampleVerdict => ({
+export const sampleOpened = (strength: KeyTestStrength, detail: string): SampleVerdict => ({
   opens: true,
   strength,
   detail,
@@ -94,10 +94,10 @@ function isText(head: Buffer): boolean {
   );
 }
 
-const STRENGTHS: readonly ProofStrength[] = ['none', 'structural', 'authenticated'];
+const STRENGTHS: readonly KeyTestStrength[] = ['none', 'structural', 'authenticated'];
 
 /** Every sample must decrypt, and an empty list fails. The overall strength is that of the weakest sample. */
-export function toKeyProof(verdicts: readonly SampleVerdict[]): Omit<KeyProof, 'sample_sha256'> {
+export function toKeyTestResult(verdicts: readonly SampleVerdict[]): Omit<KeyTestResult, 'sample_sha256'> {
   const samples = verdicts.length;
   const opened = verdicts.filter(({ opens }) => opens === true).length;
   if (samples === 0)

@@ -1,6 +1,6 @@
 /** Requests to the short-lived key child. The frame's payloads are the secret followed by the samples. */
 import { z } from 'zod';
-import { KnownAnswer, KeyProof } from '../../../contract/known-answer.ts';
+import { KnownAnswer, KeyTestResult } from '../../../contract/known-answer.ts';
 
 export const DecryptionRequest = z.object({ answer: KnownAnswer, secret: z.int() });
 
@@ -10,7 +10,7 @@ export const KnownAnswerRequest = DecryptionRequest.extend({
 });
 export type KnownAnswerRequest = z.infer<typeof KnownAnswerRequest>;
 
-export const KnownAnswerReply = KeyProof.omit({ sample_sha256: true });
+export const KnownAnswerReply = KeyTestResult.omit({ sample_sha256: true });
 export type KnownAnswerReply = z.infer<typeof KnownAnswerReply>;
 
 /** A string means that the key or the backup is at fault. `undecided` means that the result is inconclusive. */

@@ -1,6 +1,6 @@
 /** Verifies that a key is the one that encrypted a sample, without exposing the key. */
 import { fileURLToPath } from 'node:url';
-import type { KeyProof, KnownAnswer } from '../../../contract/known-answer.ts';
+import type { KeyTestResult, KnownAnswer } from '../../../contract/known-answer.ts';
 import { type KeyChildOptions, callKeyChild } from '../child/call-key-child.ts';
 import { type KnownAnswerRequest, KnownAnswerReply } from './known-answer-protocol.ts';
 import { type EncryptedSample, sampleDigest } from './sample.ts';
@@ -21,7 +21,10 @@ export interface RestoreTestRequest {
  * The `command` kind is handled in prove-command.ts.
  * @throws EngineError `internal` if the child returns no result; the signal's reason if aborted
  */
-export async function proveKnownAnswer(request: RestoreTestRequest, options: KeyChildOptions = {}): Promise<KeyProof> {
+export async function testKnownAnswer(
+  request: RestoreTestRequest,
+  options: KeyChildOptions = {},
+): Promise<KeyTestResult> {
   const { answer, secret, samples } = request;
   const shapes = samples.map((sample) => ({ head: sample.head.length, tail: sample.tail.length, size: sample.size }));
   const payloads = [secret, ...samples.flatMap((sample) => [sample.head, sample.tail])];

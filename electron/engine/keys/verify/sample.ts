@@ -70,7 +70,7 @@ function open(path: string): number {
 }
 
 /** Context for canary kinds that run an external program. */
-export interface ProofContext {
+export interface KeyTestContext {
   /** Passphrase for an OpenPGP key, or null if there is none. */
   passphrase: Buffer | null;
   /** PATH used to find programs, because the child has no environment. */

@@ -13,7 +13,7 @@ export const KEY_BYTES = { 'aes-128-gcm': 16, 'aes-192-gcm': 24, 'aes-256-gcm': 
 const STRONG_TAG_BYTES = 12;
 
 /** Succeeds only if the authentication tag is valid and the plaintext matches its recorded digest, if any. */
-export function proveAead(answer: Aead, secret: Buffer, sample: EncryptedSample): SampleVerdict {
+export function testAead(answer: Aead, secret: Buffer, sample: EncryptedSample): SampleVerdict {
   const problem = layoutProblem(answer.layout, ['nonce', 'ct', 'tag']) ?? weakTag(answer.layout);
   if (problem !== null) return sampleUndecided(problem);
   const plain = openAeadSample(answer, secret, sample.head);

@@ -19,7 +19,7 @@ const SMALLEST_BODY = 16 + 16; // The nonce plus the tag of an empty final chunk
  * The file key authenticates the header, so the header alone verifies the identity. Small files are also decrypted in
  * full.
  */
-export async function proveAge(given: AgeAnswer, secret: Buffer, sample: EncryptedSample): Promise<SampleVerdict> {
+export async function testAge(given: AgeAnswer, secret: Buffer, sample: EncryptedSample): Promise<SampleVerdict> {
   const file = unarmored(given, sample);
   const hasPassphrase = typeof file !== 'string' && file.subarray(0, 64).includes('\n-> scrypt ');
   const answer: AgeAnswer = hasPassphrase ? { ...given, identity: 'passphrase' } : given;

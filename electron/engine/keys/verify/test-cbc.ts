@@ -30,7 +30,7 @@ interface Block {
  * The format is unauthenticated, so this relies on the padding and the plaintext format. For large files, only the head
  * and tail are checked.
  */
-export function proveOpensslEnc(answer: OpensslEncAnswer, secret: Buffer, sample: EncryptedSample): SampleVerdict {
+export function testOpensslEnc(answer: OpensslEncAnswer, secret: Buffer, sample: EncryptedSample): SampleVerdict {
   const info = getCipherInfo(answer.cipher);
   if (info === undefined || (info.mode !== 'cbc' && info.mode !== 'ctr'))
     return sampleUndecided(`cipher ${answer.cipher} is not supported`);
@@ -77,7 +77,7 @@ function bytesToKey(secret: Buffer, salt: Buffer, digest: string, length: number
 }
 
 /** If the layout has no `iv`, the first bytes of the key are used as the IV. */
-export function proveAesCbc(answer: AesCbc, secret: Buffer, sample: EncryptedSample): SampleVerdict {
+export function testAesCbc(answer: AesCbc, secret: Buffer, sample: EncryptedSample): SampleVerdict {
   const layout = answer.layout ?? 'iv:16,ct';
   const problem = layoutProblem(layout, ['ct']);
   if (problem !== null) return sampleUndecided(problem);
@@ -103,7 +103,7 @@ export function proveAesCbc(answer: AesCbc, secret: Buffer, sample: EncryptedSam
  * Encrypt-then-MAC: the MAC covers every layout field before it. A derived key of 48 bytes or more is split into a MAC
  * key followed by a cipher key, as in JOSE and Fernet. A shorter key is used for both.
  */
-export function proveCbcHmac(answer: CbcHmac, secret: Buffer, sample: EncryptedSample): SampleVerdict {
+export function testCbcHmac(answer: CbcHmac, secret: Buffer, sample: EncryptedSample): SampleVerdict {
   const layout = answer.layout ?? 'iv:16,ct,mac:32';
   const problem = layoutProblem(layout, ['iv', 'ct', 'mac']);
   if (problem !== null) return sampleUndecided(problem);

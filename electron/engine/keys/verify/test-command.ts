@@ -13,7 +13,7 @@ import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { createPrivateTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import { type SampleVerdict, sampleOpened, sampleRefused, sampleUndecided } from './judge-plain.ts';
-import type { ProofContext } from './sample.ts';
+import type { KeyTestContext } from './sample.ts';
 import { runBlocking } from '../../base/tool/run-blocking.ts';
 
 export type CommandAnswer = Extract<KnownAnswer, { kind: 'command' }>;
@@ -71,7 +71,7 @@ function withoutSecret(text: string, secret: Uint8Array): string {
     .join('\n');
 }
 
-export function proveCommand(answer: CommandAnswer, secret: Buffer, context: ProofContext): Promise<SampleVerdict> {
+export function proveCommand(answer: CommandAnswer, secret: Buffer, context: KeyTestContext): Promise<SampleVerdict> {
   const program = findProgramPath(answer.run[0] ?? '', { PATH: context.programs });
   return judgeCommand(answer, secret, async (tried) => {
     if (program === null) return sampleUndecided(`${answer.run[0] ?? ''} is not installed on this laptop`);
@@ -83,7 +83,7 @@ function findRefusal(
   answer: CommandAnswer,
   program: string,
   secret: Uint8Array,
-  context: ProofContext,
+  context: KeyTestContext,
 ): SampleVerdict | null {
   const folder = createPrivateTemporaryFolder(tmpdir(), secret.length);
   try {

@@ -16,7 +16,7 @@ const OVERHEAD = 1 + 8 + 16 + 32; // Version, timestamp, IV and MAC.
 const SKEW_S = 60; // The maximum clock skew that the specification allows.
 
 /** @param now Unix time in milliseconds; only used if the canary has a `ttl` */
-export function proveFernet(answer: Fernet, secret: Buffer, sample: EncryptedSample, now: number): SampleVerdict {
+export function testFernet(answer: Fernet, secret: Buffer, sample: EncryptedSample, now: number): SampleVerdict {
   const token = canonicalBase64url(sample.head.toString('latin1').trim());
   if (token === null) return sampleRefused('the sample is not a Fernet token: invalid base64url');
   if (token.length < OVERHEAD + 16 || (token.length - OVERHEAD) % 16 !== 0)

@@ -8,10 +8,10 @@ import { removeFinalNewline } from '../../base/files/final-newline.ts';
 import { looksLikeSecretKey, openGpgHome } from '../key/gpg-home.ts';
 import { isSealedByRfc9580 } from '../key/openpgp-packets.ts';
 import { type SampleVerdict, sampleOpened, sampleRefused, sampleUndecided } from './judge-plain.ts';
-import type { ProofContext, EncryptedSample } from './sample.ts';
+import type { KeyTestContext, EncryptedSample } from './sample.ts';
 
 /** @param secret a passphrase, or a secret key that `context.passphrase` unlocks */
-export function proveOpenpgp(secret: Buffer, sample: EncryptedSample, context: ProofContext): SampleVerdict {
+export function testOpenpgp(secret: Buffer, sample: EncryptedSample, context: KeyTestContext): SampleVerdict {
   if (sample.tail.length > 0) return sampleUndecided('the message is too large to test');
   const gpg = openGpgHome(context.programs);
   if (gpg === null)

@@ -1,14 +1,14 @@
 /** Tests a key against samples, dispatching on the canary kind. Runs only in the key child. */
 import { type KeyObject, type webcrypto, createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import { z } from 'zod';
-import type { KeyProof, KnownAnswer } from '../../../contract/known-answer.ts';
-import { type SampleVerdict, sampleUndecided, toKeyProof, sampleRefused, sampleOpened } from './judge-plain.ts';
-import type { ProofContext, EncryptedSample } from './sample.ts';
-import { proveAead } from './test-aead.ts';
-import { proveAesCbc, proveCbcHmac, proveOpensslEnc } from './test-cbc.ts';
+import type { KeyTestResult, KnownAnswer } from '../../../contract/known-answer.ts';
+import { type SampleVerdict, sampleUndecided, toKeyTestResult, sampleRefused, sampleOpened } from './judge-plain.ts';
+import type { KeyTestContext, EncryptedSample } from './sample.ts';
+import { testAead } from './test-aead.ts';
+import { testAesCbc, testCbcHmac, testOpensslEnc } from './test-cbc.ts';
 import { proveCommand } from './test-command.ts';
-import { proveFernet } from './test-fernet.ts';
-import { proveOpenpgp } from './test-openpgp.ts';
+import { testFernet } from './test-fernet.ts';
+import { testOpenpgp } from './test-openpgp.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { isOpensshKey, readOpensshKey, readOpensshPublicKey } from '../key/openssh-key.ts';
 
@@ -16,7 +16,7 @@ import { isOpensshKey, readOpensshKey, readOpensshPublicKey } from '../key/opens
 const Jwk = z.looseObject({ kty: z.string() });
 
 /** @param sample a certificate, a public key (PEM, DER or an OpenSSH line) or a JWK */
-function provePublicKey(secret: Buffer, sample: EncryptedSample): SampleVerdict {
+function testPublicKey(secret: Buffer, sample: EncryptedSample): SampleVerdict {
   const openssh = isOpensshKey(secret.toString('latin1')) ? readOpensshKey(secret.toString('latin1')) : null;
   if (typeof openssh === 'string') return sampleUndecided(openssh);
   const ours = attempt(() => createPublicKey(openssh ?? createPrivateKey(jwkOrPem(secret))));
@@ -45,45 +45,45 @@ function spki(key: KeyObject): Buffer {
 
 const BY_PROGRAMS = 'this canary type requires an external program that cannot be run here';
 
-export async function proveSamples(
+export async function testSamples(
   answer: KnownAnswer,
   secret: Buffer,
   samples: readonly EncryptedSample[],
   now: number,
-  context: ProofContext | null = null,
-): Promise<Omit<KeyProof, 'sample_sha256'>> {
+  context: KeyTestContext | null = null,
+): Promise<Omit<KeyTestResult, 'sample_sha256'>> {
   const verdicts: SampleVerdict[] = [];
-  for (const sample of samples) verdicts.push(await proveOne(answer, secret, sample, now, context));
-  return toKeyProof(verdicts);
+  for (const sample of samples) verdicts.push(await testOne(answer, secret, sample, now, context));
+  return toKeyTestResult(verdicts);
 }
 
 /** Rejects empty samples and secrets before they reach a cipher. */
-async function proveOne(
+async function testOne(
   answer: KnownAnswer,
   secret: Buffer,
   sample: EncryptedSample,
   now: number,
-  context: ProofContext | null,
+  context: KeyTestContext | null,
 ): Promise<SampleVerdict> {
   if (sample.size === 0) return sampleRefused('the sample is empty');
   if (secret.length === 0) return sampleRefused('the secret is empty');
   switch (answer.kind) {
     case 'aead':
-      return proveAead(answer, secret, sample);
+      return testAead(answer, secret, sample);
     case 'fernet':
-      return proveFernet(answer, secret, sample, now);
+      return testFernet(answer, secret, sample, now);
     case 'openssl-enc':
-      return proveOpensslEnc(answer, secret, sample);
+      return testOpensslEnc(answer, secret, sample);
     case 'aes-cbc':
-      return proveAesCbc(answer, secret, sample);
+      return testAesCbc(answer, secret, sample);
     case 'age':
-      return (await import('./test-age.ts')).proveAge(answer, secret, sample); // Load lazily, because only this kind needs the large age library.
+      return (await import('./test-age.ts')).testAge(answer, secret, sample); // Load lazily, because only this kind needs the large age library.
     case 'public-key-match':
-      return provePublicKey(secret, sample);
+      return testPublicKey(secret, sample);
     case 'cbc-hmac':
-      return proveCbcHmac(answer, secret, sample);
+      return testCbcHmac(answer, secret, sample);
     case 'openpgp':
-      return context === null ? sampleUndecided(BY_PROGRAMS) : proveOpenpgp(secret, sample, context);
+      return context === null ? sampleUndecided(BY_PROGRAMS) : testOpenpgp(secret, sample, context);
     case 'command':
       return context === null ? sampleUndecided(BY_PROGRAMS) : proveCommand(answer, secret, context);
   }

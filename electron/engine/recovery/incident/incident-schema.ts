@@ -7,7 +7,7 @@ import { ErrorCode } from '../../../contract/errors.ts';
 import { defineEvent } from '../../../contract/run/define-event.ts';
 import { Id, Sha256, Timestamp } from '../../../contract/scalars.ts';
 import { IncidentMode, IncidentView, Tampering } from '../../../contract/incident-view.ts';
-import { OutageTimeChange } from '../../../contract/start-correction.ts';
+import { IncidentStartChange } from '../../../contract/start-correction.ts';
 import { IncidentSummary } from '../../../contract/incident-summary.ts';
 import { Operator } from '../../../contract/run/operator.ts';
 import { HealthCheckAnswer } from '../../../contract/closing.ts';
@@ -125,7 +125,7 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     /** The abandoned runbook of the same system that this one replaces. */
     replaces: Id.optional(),
   }),
-  defineEvent('incident.outage-corrected', { ...of, ...OutageTimeChange.shape }),
+  defineEvent('incident.outage-corrected', { ...of, ...IncidentStartChange.shape }),
   defineEvent('incident.removed', { ...of, runbook: Id, reason: z.string() }),
   /** `open` lists the unfinished runs, and `lost` the runbooks whose system was not recovered. */
   defineEvent('incident.closed', {

@@ -23,7 +23,7 @@ export const runsOf = ({ id }: IncidentRecord, runs: readonly RunState[]): RunSt
  * A new attempt to recover a system that is still down keeps the original incident start, even if another time is
  * given. A different system joins the incident unless it went down at a different time.
  */
-export function findOutageToJoin(
+export function findIncidentOfRun(
   journal: Pick<JournalReader, 'events'>,
   { runbook: { front }, outage_at }: JoiningRun,
   runs: readonly RunState[],
@@ -66,7 +66,7 @@ export function joinIncident(
 ): string {
   const { runbook, by, run, what, expected_ms } = joining;
   const { id, system } = runbook.front;
-  const found = findOutageToJoin(journal, joining, runs);
+  const found = findIncidentOfRun(journal, joining, runs);
   if (found?.members.some((member) => member.runbook.id === id) === true) return found.id;
   const title = what ?? `Recovery of ${systemName(system)}`;
   const incident =

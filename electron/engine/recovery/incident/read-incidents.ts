@@ -3,7 +3,7 @@ import type { ErrorCode } from '../../../contract/errors.ts';
 import { IncidentEvent, type SystemPlan } from './incident-schema.ts';
 import type { IncidentMode, Tampering } from '../../../contract/incident-view.ts';
 import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
-import type { OutageCorrection } from '../../../contract/start-correction.ts';
+import type { StartCorrection } from '../../../contract/start-correction.ts';
 import type { Operator } from '../../../contract/run/operator.ts';
 import type { ClosingAnswers } from '../../../contract/closing.ts';
 import type { FailedTests } from '../../../contract/failed-backup.ts';
@@ -23,7 +23,7 @@ export interface IncidentRecord {
   title: string;
   mode: IncidentMode;
   outage_at: string;
-  outage_corrections?: OutageCorrection[];
+  outage_corrections?: StartCorrection[];
   declared_at: string;
   opened: { by: string; at: string };
   /** The run that opened the incident when it started. */

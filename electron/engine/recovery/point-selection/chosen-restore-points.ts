@@ -2,7 +2,7 @@
 import { WORST_FIRST } from '../../../contract/restore-test-tree.ts';
 import {
   type ChosenRestorePoint,
-  type CopySlot,
+  type RestorePointSlot,
   warnOfNewerMatch,
   warnOfSuspectSlot,
 } from '../../../contract/restore-points.ts';
@@ -17,7 +17,7 @@ import { type Finding, isOpen, ownerOf, nameSubjects } from '../../../contract/f
 import { pluralize } from '../../../contract/wording.ts';
 import { createFinding } from '../../findings/create-finding.ts';
 
-export function toSlot(offer: RestorePointOffer): CopySlot {
+export function toSlot(offer: RestorePointOffer): RestorePointSlot {
   const {
     name,
     title,
@@ -50,7 +50,7 @@ export function toSlot(offer: RestorePointOffer): CopySlot {
   };
 }
 
-export function asChosen({ name: slot, title, copies, chosen }: CopySlot): ChosenRestorePoint | null {
+export function asChosen({ name: slot, title, copies, chosen }: RestorePointSlot): ChosenRestorePoint | null {
   if (chosen === null) return null;
   const {
     value: _,
@@ -107,7 +107,7 @@ const rankOf = ({ outcome, expired }: CheckResult): number =>
  * apply.
  * @param idOf Maps a check of a called runbook to the corresponding check in the report.
  */
-export function judgeByCopies(
+export function judgeByRestorePoints(
   report: ReadinessReport,
   offers: readonly RestorePointOffer[],
   idOf: (check: string) => string | undefined,
@@ -116,7 +116,9 @@ export function judgeByCopies(
   const judging = offers.map((offer) => ({ offer, ids: offer.checks.map(idOf) }));
   const checks = report.checks.map((check) => {
     if (check.override !== null || 'dead' in check.evidence) return check;
-    const results = judging.filter(({ ids }) => ids.includes(check.id)).map(({ offer }) => ofChosenCopy(check, offer));
+    const results = judging
+      .filter(({ ids }) => ids.includes(check.id))
+      .map(({ offer }) => ofChosenRestorePoint(check, offer));
     return results.toSorted((a, b) => rankOf(a) - rankOf(b))[0] ?? check;
   });
   const isBlocked = report.missing_runbooks !== undefined || report.dependencies.some(blocksRecovery);
@@ -126,7 +128,7 @@ export function judgeByCopies(
   return { ...report, checks, state: isSuspect && isReadyToRun(state) ? 'NEEDS_VERIFICATION' : state };
 }
 
-function ofChosenCopy(
+function ofChosenRestorePoint(
   check: CheckResult,
   { chosen, mark, isChosen, obstacle, problem }: RestorePointOffer,
 ): CheckResult {

@@ -1,8 +1,12 @@
 /** Lists the restore points available to a run, each with its restore test result. */
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { BackupToProve } from '../../../contract/check.ts';
-import type { CopySlot, RestorePointTestStatus, OfferedRestorePoint } from '../../../contract/restore-points.ts';
+import { BackupToTest } from '../../../contract/check.ts';
+import type {
+  RestorePointSlot,
+  RestorePointTestStatus,
+  OfferedRestorePoint,
+} from '../../../contract/restore-points.ts';
 import { describeError, nullIfRefused } from '../../../contract/errors.ts';
 import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
@@ -16,12 +20,12 @@ import { withoutEmptyLimits } from '../../runbooks/format/empty-limits.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
 import { fillTemplate, valuesFilledInto, variablesIn } from '../../base/shell/template.ts';
-import { type CopyUse, listCopyUses, type RunToRestore } from './restore-point-uses.ts';
+import { type RestorePointUse, listRestorePointUses, type RunToRestore } from './restore-point-uses.ts';
 import {
   indexMarks,
   isFaulty,
   matchesRestorePoint,
-  isProof,
+  isRestoreTest,
   type RestoreTestMark,
   timeOfMark,
 } from './test-results.ts';
@@ -56,7 +60,7 @@ type Found = RecognisedBackup | ProbeResult;
 /** Caches storage listings across the lookups for a single run start. */
 export type RestorePointListings = Map<string, Promise<Found>>;
 
-export interface CopySources {
+export interface RestorePointSources {
   recognise(backup: NamedBackup, runbook: Runbook): Promise<Found>;
   laptopOf(runbook: Runbook): Laptop;
   marks(): readonly RestoreTestMark[];
@@ -69,7 +73,7 @@ export interface CopySources {
 }
 
 /** Adds the test result of the selected restore point, which determines readiness. */
-export interface RestorePointOffer extends CopySlot {
+export interface RestorePointOffer extends RestorePointSlot {
   /**
    * Whether the run may pin the selected restore point by name. A step with `before` can tell more than the name shows.
    */
@@ -107,7 +111,7 @@ interface Listing {
   layers?: RecognisedBackup['layers'];
   wal?: string | undefined;
   coverage?: RecognisedBackup['coverage'];
-  found?: CopySlot['found'];
+  found?: RestorePointSlot['found'];
   /** Its full address, unless it is the usual location. */
   location?: string | undefined;
   /** The restore step only reads this location if the value names it. */
@@ -121,7 +125,7 @@ interface Untried {
   isPartial?: boolean;
 }
 
-interface Unlisted extends Pick<CopySlot, 'found'> {
+interface Unlisted extends Pick<RestorePointSlot, 'found'> {
   problem: string;
 }
 
@@ -129,8 +133,11 @@ const MAX_COPIES = 400;
 const FOUND_IN_RUN = 'The restore point is determined by a step during the run.';
 const NO_BACKUP = { copies: [], chosen: null, mark: null, isChosen: () => false };
 
-export async function offerRestorePoints(run: RunToRestore, sources: CopySources): Promise<RestorePointOffer[]> {
-  const uses = listCopyUses(run, (runbook) => sources.builtInsOf(runbook));
+export async function offerRestorePoints(
+  run: RunToRestore,
+  sources: RestorePointSources,
+): Promise<RestorePointOffer[]> {
+  const uses = listRestorePointUses(run, (runbook) => sources.builtInsOf(runbook));
   if (uses.length === 0) return [];
   const known = { marks: sources.marks(), compared: sources.compared(), suspicions: sources.suspicions() };
   const byValue = [...Map.groupBy(uses, ({ chooser }) => chooser.path).values()];
@@ -141,10 +148,10 @@ export async function offerRestorePoints(run: RunToRestore, sources: CopySources
 
 /** @param all All uses of the same parameter. The restore point must satisfy each of them. */
 async function offer(
-  use: CopyUse,
-  all: readonly CopyUse[],
+  use: RestorePointUse,
+  all: readonly RestorePointUse[],
   known: Pick<Judging, 'marks' | 'compared'> & { suspicions: Suspicions },
-  sources: CopySources,
+  sources: RestorePointSources,
 ): Promise<RestorePointOffer> {
   const { chooser, runbook, scope } = use;
   const limit = findLimit(all, sources.now);
@@ -197,7 +204,7 @@ async function offer(
 function offerFirstLocation(
   usual: Listing | Unlisted,
   entered: Listing | Unlisted | null,
-  all: readonly CopyUse[],
+  all: readonly RestorePointUse[],
   judging: Judging,
 ): Judged {
   const { use, value, marks } = judging;
@@ -230,7 +237,7 @@ async function listFurther(
   first: (Listing | Unlisted) & Untried,
   usual: readonly OfferedRestorePoint[],
   { use, value }: Judging,
-  sources: CopySources,
+  sources: RestorePointSources,
 ): Promise<(Listing | 'missing' | 'unknown')[]> {
   const isInDoubt =
     ('engine' in first && first.engine === null) ||
@@ -249,19 +256,19 @@ async function listFurther(
 }
 
 /** A single file next to a listed series is offered as it is. */
-function needsOwnListing({ step }: CopyUse, value: string, usual: Listing | Unlisted): boolean {
+function needsOwnListing({ step }: RestorePointUse, value: string, usual: Listing | Unlisted): boolean {
   if (step === null || !isPath(value)) return false;
   return (
     'problem' in usual || !(isFile(value) || [...usual.copies, ...(usual.others ?? [])].some(({ at }) => at === value))
   );
 }
 
-function findAbsentName({ use, value }: Judging, { chosen, problem }: Pick<CopySlot, 'chosen' | 'problem'>) {
+function findAbsentName({ use, value }: Judging, { chosen, problem }: Pick<RestorePointSlot, 'chosen' | 'problem'>) {
   const isAbsent = use.step !== null && chosen === null && problem === null && namesBackup(value);
   return isAbsent ? { found: 'missing' as const } : {};
 }
 
-function describeListing(listing: Listing, uses: readonly CopyUse[]) {
+function describeListing(listing: Listing, uses: readonly RestorePointUse[]) {
   const { coverage, found, at } = listing;
   return {
     covered: coverage && describeCoverage(coverage),
@@ -272,7 +279,7 @@ function describeListing(listing: Listing, uses: readonly CopyUse[]) {
 }
 
 /** A repository's password may only arrive during the run. An earlier test shows whether it has restic's snapshot ids. */
-function describeUnlisted({ backup, values }: CopyUse, marks: readonly RestoreTestMark[]): BackupToFetch {
+function describeUnlisted({ backup, values }: RestorePointUse, marks: readonly RestoreTestMark[]): BackupToFetch {
   const at = nullIfRefused(() => fillTemplate(backup?.at ?? '', values, { in: 'text' })) ?? '';
   const isOfRestic = ({ path, evidence }: RestoreTestMark): boolean =>
     (at === path || at === `${path}/`) && /^[\da-f]{64}$/u.test(factsOf(evidence).snapshot ?? '');
@@ -283,12 +290,15 @@ interface BackupToFetch {
   engine?: string | null | undefined;
 }
 
-function fetchAccessOf({ engine }: BackupToFetch, uses: readonly CopyUse[]): Pick<CopySlot, 'fetch_access'> {
+function fetchAccessOf(
+  { engine }: BackupToFetch,
+  uses: readonly RestorePointUse[],
+): Pick<RestorePointSlot, 'fetch_access'> {
   return uses.some(({ step }) => mayRunOnTarget(engine, step?.into ?? '')) ? { fetch_access: 'repository' } : {};
 }
 
 /** Returns the earliest time limit, null if there is none, or a message if one cannot be determined. */
-function findLimit(uses: readonly CopyUse[], now: number): TimeLimit | string | null {
+function findLimit(uses: readonly RestorePointUse[], now: number): TimeLimit | string | null {
   const limits: (TimeLimit | null)[] = [];
   for (const { step, values, runbook } of uses) {
     const written = [step?.time ?? '', step?.before ?? ''];
@@ -308,8 +318,8 @@ function findLimit(uses: readonly CopyUse[], now: number): TimeLimit | string | 
 
 /** @param entered A path that replaces the backup's locations. */
 async function list(
-  { name, backup, step, runbook, values, chooser }: CopyUse,
-  sources: CopySources,
+  { name, backup, step, runbook, values, chooser }: RestorePointUse,
+  sources: RestorePointSources,
   entered?: string,
 ): Promise<(Listing | Unlisted) & Untried> {
   if (backup === null) {
@@ -322,7 +332,7 @@ async function list(
       problem: 'Restore points cannot be listed yet: the backup location depends on a parameter that has no value.',
     };
   try {
-    const filled = BackupToProve.strip().parse(
+    const filled = BackupToTest.strip().parse(
       withoutEmptyLimits(fillNestedTemplates(backup, (text) => fillTemplate(text, values, { in: 'text' }))),
     );
     const isFirstDown = step?.needs_alive.some((service) => sources.dead.includes(service)) === true;
@@ -354,7 +364,7 @@ async function list(
   }
 }
 
-function recogniseOnce(source: NamedBackup, runbook: Runbook, sources: CopySources): Promise<Found> {
+function recogniseOnce(source: NamedBackup, runbook: Runbook, sources: RestorePointSources): Promise<Found> {
   const key = JSON.stringify([runbook.path, source]);
   const asked = sources.listings.get(key) ?? sources.recognise(source, runbook);
   sources.listings.set(key, asked);
@@ -368,7 +378,7 @@ const toListing = (found: RecognisedBackup): Listing => ({
   others: found.other_copies,
 });
 
-function isPathParam({ runbook, name }: Pick<CopyUse, 'runbook' | 'name'>): boolean {
+function isPathParam({ runbook, name }: Pick<RestorePointUse, 'runbook' | 'name'>): boolean {
   const { type } = runbook.front.params?.[name] ?? {};
   return type === 'file' || type === 'directory';
 }
@@ -392,7 +402,7 @@ function describeFile(at: string): DatedRestorePoint[] {
 }
 
 interface Judging {
-  use: CopyUse;
+  use: RestorePointUse;
   value: string;
   limit: TimeLimit | null;
   marks: readonly RestoreTestMark[];
@@ -496,7 +506,7 @@ const identifyContent = ({ revision }: DatedRestorePoint, mark: RestoreTestMark 
   ...(mark?.sha256 == null ? {} : { sha256: mark.sha256 }),
 });
 
-function valueOf(copy: DatedRestorePoint, { copies, location = '', isFurther }: Listing, use: CopyUse): string {
+function valueOf(copy: DatedRestorePoint, { copies, location = '', isFurther }: Listing, use: RestorePointUse): string {
   if (isPathParam(use) || !copies.includes(copy)) return copy.at ?? copy.name;
   return isFurther ? formatLocatedName(copy.name, location) : copy.name;
 }
@@ -531,7 +541,7 @@ function describeLate(
 
 function standingOf(mark: RestoreTestMark | null, expires: string, now: number): RestorePointTestStatus {
   if (mark === null) return 'none';
-  if (!isProof(mark)) return isFaulty(mark) ? 'failed' : 'none';
+  if (!isRestoreTest(mark)) return isFaulty(mark) ? 'failed' : 'none';
   return addPeriod(new Date(mark.at), expires).getTime() > now ? 'proven' : 'outdated';
 }
 

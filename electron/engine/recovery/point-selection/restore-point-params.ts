@@ -8,7 +8,7 @@ import { checkIdOfBackup } from '../../../contract/system.ts';
 
 type BackupCheck = Extract<CheckBlock, { kind: 'backup' }>;
 
-export interface CopyValue {
+export interface RestorePointParam {
   name: string;
   title: string;
   check: BackupCheck | undefined;
@@ -22,14 +22,14 @@ export interface CopyValue {
 export const soleValueIn = (text = ''): string | undefined => /^\{\{(\w+)\}\}$/u.exec(text)?.[1];
 
 /** A parameter is listed once for each step that restores with it. */
-export function findCopyValues(runbook: Runbook): CopyValue[] {
+export function findRestorePointParams(runbook: Runbook): RestorePointParam[] {
   const checks = runbook.checks.flatMap(({ block }) => (block.kind === 'backup' ? [block] : []));
   const ofSteps = findInRestoreSteps(runbook, checks);
   const others = findInCustomCommands(runbook, checks).filter(({ name }) => !ofSteps.some((one) => one.name === name));
   return [...ofSteps, ...others];
 }
 
-function findInRestoreSteps({ steps, system }: Runbook, checks: readonly BackupCheck[]): CopyValue[] {
+function findInRestoreSteps({ steps, system }: Runbook, checks: readonly BackupCheck[]): RestorePointParam[] {
   return steps.flatMap(({ block }) => {
     const order = stageRequestOf(block);
     const name = soleValueIn(order?.copy);
@@ -45,8 +45,8 @@ function findInRestoreSteps({ steps, system }: Runbook, checks: readonly BackupC
 /**
  * Handles runbooks with their own restore commands, which take either a file matched by a glob or a restic snapshot.
  */
-function findInCustomCommands({ front }: Runbook, checks: readonly BackupCheck[]): CopyValue[] {
-  return Object.entries(front.params ?? {}).flatMap(([name, param]): CopyValue[] => {
+function findInCustomCommands({ front }: Runbook, checks: readonly BackupCheck[]): RestorePointParam[] {
+  return Object.entries(front.params ?? {}).flatMap(([name, param]): RestorePointParam[] => {
     const about = { name, title: name.replaceAll('_', ' '), step: null };
     if ('glob' in param && param.glob !== undefined) {
       const check = checks.find(({ at }) => at === param.glob || at === `{{${name}}}`);

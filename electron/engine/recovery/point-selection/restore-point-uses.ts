@@ -6,7 +6,7 @@ import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { evaluateExpression, valueTypes } from '../../runbooks/format/expression.ts';
 import { passedTemplates } from '../../runbooks/system-file/passed-templates.ts';
 import { fillTemplate } from '../../base/shell/template.ts';
-import { type CopyValue, findCopyValues, soleValueIn } from './restore-point-params.ts';
+import { type RestorePointParam, findRestorePointParams, soleValueIn } from './restore-point-params.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -24,7 +24,7 @@ interface Chooser {
   isFixed: boolean;
 }
 
-export interface CopyUse extends CopyValue {
+export interface RestorePointUse extends RestorePointParam {
   runbook: Runbook;
   /** Path of the call, or empty for the root runbook. */
   scope: string;
@@ -41,8 +41,8 @@ interface Scope {
   caller: Scope | null;
 }
 
-export function listCopyUses(run: RunToRestore, builtInsOf: (runbook: Runbook) => Values): CopyUse[] {
-  const enter = (path: string, frozen: RunbookSnapshot, passed: Values, caller: Scope | null): CopyUse[] => {
+export function listRestorePointUses(run: RunToRestore, builtInsOf: (runbook: Runbook) => Values): RestorePointUse[] {
+  const enter = (path: string, frozen: RunbookSnapshot, passed: Values, caller: Scope | null): RestorePointUse[] => {
     const { runbook, params } = frozen;
     // Do not fall back to the default for a parameter that is passed but not yet resolved.
     const own = Object.entries(params).filter(([name]) => !(name in passed));
@@ -52,7 +52,7 @@ export function listCopyUses(run: RunToRestore, builtInsOf: (runbook: Runbook) =
     });
     const values = { ...builtInsOf(runbook), ...Object.fromEntries([...own, ...filled]), ...run.valuesIn?.(path) };
     const scope = { path, frozen, values, passed, caller };
-    const uses = findCopyValues(runbook)
+    const uses = findRestorePointParams(runbook)
       .filter(({ step }) => mayHold(step?.when, scope))
       .map((one) => ({ ...one, runbook, scope: path, values, chooser: findChooser(scope, one.name) }));
     const below = runbook.steps.flatMap((step) => {

@@ -3,7 +3,7 @@ import { findAlarm, howToAccept } from '../../../contract/comparison.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
 import { nameOfCopy } from '../../comparison/previous/identify-backup.ts';
-import { isProof, type RestoreTestMark, SAME_TIME_MS, timeOfMark } from './test-results.ts';
+import { isRestoreTest, type RestoreTestMark, SAME_TIME_MS, timeOfMark } from './test-results.ts';
 
 export type Episode = Omit<Suspicion, 'system' | 'backup'>;
 
@@ -37,7 +37,7 @@ export function findEpisodes(marks: readonly RestoreTestMark[], recoveries: read
     else if (copy.isAccepted) {
       clean = copy;
       tampered = [];
-    } else if (isProof(copy.mark) && !isInsideKnownAttack(copy, tampered, copies.slice(index + 1))) {
+    } else if (isRestoreTest(copy.mark) && !isInsideKnownAttack(copy, tampered, copies.slice(index + 1))) {
       episodes.push(...toEpisode(clean, tampered, [...recoveries, copy.at]));
       clean = copy;
       tampered = [];
@@ -54,7 +54,7 @@ function isInsideKnownAttack(
 ): boolean {
   const wasKnown = (one: TestedRestorePoint): boolean => one.firstTest < copy.firstTest;
   if (!before.some(wasKnown)) return false;
-  const next = after.find((one) => wasKnown(one) && (isTampered(one) || one.isAccepted || isProof(one.mark)));
+  const next = after.find((one) => wasKnown(one) && (isTampered(one) || one.isAccepted || isRestoreTest(one.mark)));
   return next !== undefined && isTampered(next);
 }
 
@@ -109,7 +109,7 @@ function listTestedRestorePoints(marks: readonly RestoreTestMark[]): TestedResto
     if (known === undefined) named.push({ name, at, mark, firstTest: index, isAccepted: mark.isAccepted });
     else {
       known.isAccepted ||= mark.isAccepted;
-      if (!isTampered(known) || isProof(mark) || mark.fault === 'ransomware') known.mark = mark;
+      if (!isTampered(known) || isRestoreTest(mark) || mark.fault === 'ransomware') known.mark = mark;
     }
   }
   return [...byName.values()].flat().sort((a, b) => a.at - b.at);

@@ -5,7 +5,7 @@ import { statSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { z } from 'zod';
 import { needsAccepting } from '../../../contract/comparison.ts';
-import { type BackupProof, type DatedRestorePoint, findLatestEntry } from '../../../contract/restore-test.ts';
+import { type RestoreTest, type DatedRestorePoint, findLatestEntry } from '../../../contract/restore-test.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { RESTORE_TEST_ENDED, readRestoreTests } from '../../checks/restore-test/read-restore-tests.ts';
 import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
@@ -112,7 +112,7 @@ export function readRestoreTestMarks(journal: Pick<JournalReader, 'events' | 'bl
     else if (read.unloaded.size > 0) read.unloaded.delete(JSON.stringify([runbook, check]));
     const mark =
       event.type === RESTORE_TEST_ENDED
-        ? ofProof(readRestoreTests({ blobs: journal.blobs, events: () => [event].values() })[0])
+        ? ofRestoreTest(readRestoreTests({ blobs: journal.blobs, events: () => [event].values() })[0])
         : ofCheck(event, read.restores);
     if (mark !== null) read.marks.set(mark.check === null ? (mark.proof ?? '') : String(event.seq), mark);
   }
@@ -164,7 +164,7 @@ function ofCheck({ data, wall: at }: JournalEvent, restores: readonly SandboxRes
     : { ...toMark(evidence, { at, outcome, summary, check }), runbook, isDoubted, sites };
 }
 
-function ofProof(proof: BackupProof | undefined): RestoreTestMark | null {
+function ofRestoreTest(proof: RestoreTest | undefined): RestoreTestMark | null {
   // A recovery to an earlier time says nothing about the latest data, or about the rest of the archive.
   if (proof === undefined || proof.outcome === 'unknown' || 'target_time' in proof.evidence) return null;
   const { id, outcome, summary, evidence, copy, backup, comparison, runbook, ended_at: at } = proof;
@@ -187,7 +187,7 @@ function ofProof(proof: BackupProof | undefined): RestoreTestMark | null {
 
 /** A backup that only exceeds the system's maximum age is not faulty. */
 export const isFaulty = ({ outcome, fault }: RestoreTestMark): boolean => outcome === 'fail' && fault !== 'too-old';
-export const isProof = (mark: RestoreTestMark): boolean =>
+export const isRestoreTest = (mark: RestoreTestMark): boolean =>
   !isFaulty(mark) && isRestoredLevel(mark.level) && !mark.isDoubted;
 
 /** Checks record the backup time with a precision of only one second. */

@@ -200,7 +200,7 @@ export async function openImportedRun(
 }
 
 /** Opens the audit log in an imported bundle, from which the run's report is built. */
-export async function openImportedRecord(
+export async function openImportedAuditLog(
   journal: Pick<JournalReader, 'events'>,
   place: ImportContext,
   name: string,

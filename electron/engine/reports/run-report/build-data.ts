@@ -4,14 +4,14 @@ import { z } from 'zod';
 import type { CheckResult } from '../../../contract/readiness.ts';
 import type { Report, ReportStep } from '../../../contract/report.ts';
 import type { ReportFacts } from '../../../contract/report-facts.ts';
-import { ProofLevel } from '../../../contract/vocabulary.ts';
+import { VerificationLevel } from '../../../contract/vocabulary.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import {
   isFaulty,
-  isProof,
+  isRestoreTest,
   madeAtOfMark,
   type RestoreTestMark,
   SAME_TIME_MS,
@@ -20,7 +20,7 @@ import { isRestoreOf } from '../../../contract/restore-points.ts';
 
 type Backup = Report['data']['backups'][number];
 
-const LADDER = ProofLevel.options;
+const LADDER = VerificationLevel.options;
 
 /**
  * The fields of a `backup` check's evidence that reports use. A field is null if the backup tool does not provide it.
@@ -119,13 +119,13 @@ function findPassedTest(
   { source, made_at, sha256 }: RunView['restored'][number],
 ): RestoreTestMark | undefined {
   const last = tested.findLast((mark) => {
-    if (!isProof(mark) && !isFaulty(mark)) return false;
+    if (!isRestoreTest(mark) && !isFaulty(mark)) return false;
     const digest = factsOf(mark.evidence).sha256 ?? null;
     return sha256 !== null && digest !== null
       ? digest === sha256
       : mark.path === source && Math.abs(madeAtOfMark(mark) - Date.parse(made_at)) < SAME_TIME_MS;
   });
-  return last !== undefined && isProof(last) ? last : undefined;
+  return last !== undefined && isRestoreTest(last) ? last : undefined;
 }
 
 /** @param level Null for a selected restore point, which has always been reported as `restored`. */

@@ -2,7 +2,7 @@
 import { describeOperator } from '../../../contract/run/operator.ts';
 import type { Report, ReportLine, ReportStep } from '../../../contract/report.ts';
 import type { RunView, StepView } from '../../../contract/run.ts';
-import { isLineStep, linesOfRun, type LineStatus } from '../../../contract/run/stages.ts';
+import { isStageStep, stagesOfRun, type StageStatus } from '../../../contract/run/stages.ts';
 import { formatUtcTime } from '../../../contract/wording.ts';
 import { clockSetBackMs } from '../../../contract/run/clock-reading.ts';
 import type { CheckedApproval } from './build-approvals.ts';
@@ -154,7 +154,7 @@ export function listNotExecuted(view: RunView): Report['not_executed'] {
     .map(({ id, title, reason }) => ({ id, title, why: reason ?? 'the run ended before this step' }));
 }
 
-const LINE_STATES: Readonly<Record<LineStatus, ReportLine['state']>> = {
+const LINE_STATES: Readonly<Record<StageStatus, ReportLine['state']>> = {
   pending: 'open',
   ready: 'open',
   running: 'open',
@@ -172,13 +172,13 @@ const LINE_STATES: Readonly<Record<LineStatus, ReportLine['state']>> = {
 };
 
 export function buildLines(view: RunView, now: Date): ReportLine[] {
-  return linesOfRun(view, now.getTime()).map(({ id, number, title, status, target_s, elapsed_s }) => ({
+  return stagesOfRun(view, now.getTime()).map(({ id, number, title, status, target_s, elapsed_s }) => ({
     number,
     title,
     state: LINE_STATES[status],
     target_s,
     measured_s: view.mode === 'tabletop' ? null : elapsed_s, // Discussion time is not recovery time.
-    steps: view.steps.filter((step) => step.phase === id && isLineStep(step)).map((step) => step.id),
+    steps: view.steps.filter((step) => step.phase === id && isStageStep(step)).map((step) => step.id),
   }));
 }
 

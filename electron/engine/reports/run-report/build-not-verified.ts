@@ -14,7 +14,7 @@ interface Gap {
 }
 
 const ON_A_COPY = 'Run the step as written against a full copy of production, or in a live recovery.';
-const DEFAULT_PROOF: Readonly<Record<StepKind, string>> = {
+const DEFAULT_EVIDENCE: Readonly<Record<StepKind, string>> = {
   run: ON_A_COPY,
   check: ON_A_COPY,
   wait: ON_A_COPY,
@@ -72,7 +72,7 @@ function gapOf(step: StepView, block: StepBlock | undefined): Gap | null {
   const otherwise =
     rule === 'run' && step.walked === undefined
       ? 'Repeat the rehearsal until the step succeeds as written.'
-      : DEFAULT_PROOF[block?.kind ?? 'run'];
+      : DEFAULT_EVIDENCE[block?.kind ?? 'run'];
   return { why, proven_by: block?.proven_by ?? otherwise };
 }
 

@@ -24,7 +24,7 @@ import { buildHandovers } from './build-handovers.ts';
 import { buildNotVerified, type StepBlocks } from './build-not-verified.ts';
 import { buildPeople } from './build-people.ts';
 import { readReportHistory, toRevisionSignatures, type ReportHistory } from './report-history.ts';
-import { readRunFacts, type RunFacts, type ScratchFacts } from './run-facts.ts';
+import { readRunFacts, type RunFacts, type SandboxFacts } from './run-facts.ts';
 import { shownSteps } from './shown-steps.ts';
 import { buildResults } from './build-results.ts';
 import { communications } from './build-communications.ts';
@@ -226,7 +226,7 @@ function scope(
   };
 }
 
-function describeRemoval({ gone, checked, isKept, isShared }: ScratchFacts): string {
+function describeRemoval({ gone, checked, isKept, isShared }: SandboxFacts): string {
   const kept = isShared === true ? 'kept for the other systems of the rehearsal' : 'kept for inspection after the run';
   if (isKept === true) return `${kept}${checked ? ', then removed, removal verified' : ''}`;
   if (!gone) return 'NOT removed';

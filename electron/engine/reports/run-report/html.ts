@@ -12,7 +12,7 @@ import { afterActionPages } from './after-action/pages.ts';
 import { hasRunbook, afterActionTitle, isTabletopReport } from './after-action/tabletop-report.ts';
 import { firstPage } from './first-page.ts';
 import { incidentPage } from './incident-page.ts';
-import { outageParts } from './incident-annex.ts';
+import { incidentAnnex } from './incident-annex.ts';
 import { reportParts } from './parts.ts';
 import { signerTitle } from './trust-parts.ts';
 
@@ -50,7 +50,7 @@ function runPages(report: Report): Pages {
 const annexHeader = ({ identity }: Report): Element => sheetHeader(`Annex: ${identity.title}`, `Run ${identity.run}`);
 
 function incidentPages(outage: IncidentSummary, run: string | null, runPart: Element[]): Pages {
-  return { ...incidentPage(outage), appendix: [...outageParts(outage, run).flatMap(renderPart), ...runPart] };
+  return { ...incidentPage(outage), appendix: [...incidentAnnex(outage, run).flatMap(renderPart), ...runPart] };
 }
 
 function signersOf({ approval, people, identity }: Report): NonNullable<Paper['signers']> {

@@ -17,7 +17,7 @@ import { comparisonBlocks, findingBlocks } from './comparison-part.ts';
 import { listBlocks, toDnsRow } from './rebuild-part.ts';
 
 /** @param detailed The run that the numbered parts of the report are about. */
-export function outageParts(outage: IncidentSummary, detailed: string | null): ReportPart[] {
+export function incidentAnnex(outage: IncidentSummary, detailed: string | null): ReportPart[] {
   const { attempts } = outage;
   const last = listLastAttempts(attempts);
   const rows = attempts.map(({ run, title, state, begun_at, finished_at, operators, aborted }, index) => [

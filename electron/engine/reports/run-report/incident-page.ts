@@ -4,11 +4,11 @@ import { h } from 'hastscript';
 import type { IncidentSummary } from '../../../contract/incident-summary.ts';
 import {
   describeFigures,
-  describeOutage,
-  OUTAGE_COLUMNS,
+  describeIncidentPage,
+  INCIDENT_COLUMNS,
   type IncidentPage,
-  type OutageFigure,
-  type OutageRow,
+  type IncidentFigure,
+  type IncidentSystemRow,
 } from '../../../contract/incident-page.ts';
 import type { ReportSignature } from '../../../contract/report-signature.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
@@ -28,10 +28,10 @@ const MAX_ROWS_ON_TOP = 6;
 const signedBy = (signatures: readonly ReportSignature[]): string =>
   signatures.length === 0 ? 'Not signed yet.' : `Signed by ${signatures.map(({ name }) => name).join(', ')}.`;
 
-const markOf = ({ met, judgement }: OutageFigure): StatusMark =>
+const markOf = ({ met, judgement }: IncidentFigure): StatusMark =>
   statusMark(met === null ? 'quiet' : met ? 'good' : 'bad', judgement);
 
-function cellsOf({ name, status, isBack, downtime, restoredTo, loss }: OutageRow): ReportCell[] {
+function cellsOf({ name, status, isBack, downtime, restoredTo, loss }: IncidentSystemRow): ReportCell[] {
   return [
     name,
     statusMark(isBack ? 'good' : 'care', status),
@@ -62,9 +62,9 @@ function renderSection({ paragraphs, isList, timeline }: IncidentPage['sections'
 }
 
 export function incidentPage(outage: IncidentSummary): Pick<Paper, 'body' | 'classes'> {
-  const { headline, outcome, warnings, figures, systems, sections } = describeOutage(outage);
+  const { headline, outcome, warnings, figures, systems, sections } = describeIncidentPage(outage);
   const warningItems = warnings.map((text) => h('li', text));
-  const table = systems.length === 0 ? [] : [renderTable(OUTAGE_COLUMNS, systems.map(cellsOf))];
+  const table = systems.length === 0 ? [] : [renderTable(INCIDENT_COLUMNS, systems.map(cellsOf))];
   const isTableLong = systems.length > MAX_ROWS_ON_TOP;
   const isDense = systems.length > 0 || outage.incident?.is_attack === true;
   const body = [
@@ -93,7 +93,7 @@ export function incidentPage(outage: IncidentSummary): Pick<Paper, 'body' | 'cla
 }
 
 export function incidentMarkdown(outage: IncidentSummary, signatures: readonly ReportSignature[]): string[] {
-  const { headline, outcome, warnings, figures, systems, sections } = describeOutage(outage);
+  const { headline, outcome, warnings, figures, systems, sections } = describeIncidentPage(outage);
   return [
     `# ${escapeMarkdown(headline)}`,
     '',

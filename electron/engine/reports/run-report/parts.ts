@@ -21,7 +21,7 @@ import { takenOverPart } from './taken-over-part.ts';
 import { approvalPart, integrityPart } from './trust-parts.ts';
 import { people } from './people-part.ts';
 import { results } from './results-part.ts';
-import { outageCorrectionRows } from '../../../contract/start-correction.ts';
+import { startCorrectionRows } from '../../../contract/start-correction.ts';
 import { rebuildParts } from './rebuild-part.ts';
 import { healthParts } from './health-part.ts';
 import { comparisonParts } from './comparison-part.ts';
@@ -173,7 +173,7 @@ function activation({ activation: a, said, walk }: Report): ReportBlock[] {
   return [
     pairs([
       ['Incident start', formatReportDateTime(a.outage_at)],
-      ...outageCorrectionRows(a.outage_corrections),
+      ...startCorrectionRows(a.outage_corrections),
       ['Disaster declared', formatReportDateTime(a.declared_at)],
       ['Declared by', withAttribution(a.declared_by, said['activation.declared_by'])],
       ['Activation criterion', a.criterion ?? 'not defined in the runbook'],

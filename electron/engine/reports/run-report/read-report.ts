@@ -23,7 +23,7 @@ import type { JournalEvent, JournalReader } from '../../audit-log/journal/journa
 import { describeDeviceKeyForReport } from '../../audit-log/journal/inspect-device-key.ts';
 import { hashToWords } from '../../audit-log/journal/hash-to-words.ts';
 import { openNote, parseVerifier } from '../../base/signed-note/note.ts';
-import { readOutageStatus } from '../../audit-log/service-status/service-status.ts';
+import { readServiceStatus } from '../../audit-log/service-status/service-status.ts';
 import { withoutKeys, readPeople } from '../../audit-log/people/people.ts';
 import { buildReadinessReport } from '../../checks/readiness/build-readiness-report.ts';
 import { reduceReadinessEvents, READINESS_EVENTS } from '../../checks/readiness/recorded-checks.ts';
@@ -148,7 +148,7 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     view,
     runbook,
     live: listRunActionItems(findings, runbook, view.id, clock.now()),
-    ...outageOf(record, view),
+    ...incidentOf(record, view),
     lastRehearsal: findLastRehearsal(record, view),
     tested: view.restored.length === 0 ? [] : readRestoreTestMarks(reader).filter(({ at }) => at <= created.wall),
     screenshot: readSiteScreenshot(events, reader.blobs),
@@ -187,7 +187,7 @@ function findLastRehearsal({ reader, clock, dataDir, checkpoint }: ReportRecord,
  * A bundle contains only one run, so it has no data on the rest of the incident. A rehearsal reports on its incident
  * only if that has several systems, and only in its last run.
  */
-function outageOf(record: ReportRecord, view: RunView): Pick<ReportSources, 'outage'> {
+function incidentOf(record: ReportRecord, view: RunView): Pick<ReportSources, 'outage'> {
   const { reader, clock, dataDir, checkpoint } = record;
   const id = view.incident?.id;
   if (id === undefined || checkpoint !== undefined) return {};
@@ -311,6 +311,6 @@ function readinessAtStart(
     { runbook, scopes, checks, missing: [] },
     reduceReadinessEvents(reader.events({ types: READINESS_EVENTS, until: seq })),
     Date.parse(wall),
-    data.dead ?? readOutageStatus(reader).dead,
+    data.dead ?? readServiceStatus(reader).dead,
   );
 }

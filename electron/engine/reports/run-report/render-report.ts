@@ -7,7 +7,7 @@ import { escapeMarkdown, partMarkdown } from '../../base/document/markdown.ts';
 import { reportParts, REPORT_TYPE_TITLES } from './parts.ts';
 import { verdictText } from '../../base/document/sheet.ts';
 import { headlineOf } from './headline.ts';
-import { outageParts } from './incident-annex.ts';
+import { incidentAnnex } from './incident-annex.ts';
 import { incidentMarkdown } from './incident-page.ts';
 import { afterActionMarkdown } from './after-action/parts.ts';
 import { isTabletopReport } from './after-action/tabletop-report.ts';
@@ -34,7 +34,7 @@ function reportMarkdown(report: Report): string {
   const headline = headlineOf(report);
   const lines = [
     ...(outage === undefined ? [] : incidentMarkdown(outage, report.approval.signatures)),
-    ...(outage === undefined ? [] : outageParts(outage, identity.run).flatMap(partMarkdown)),
+    ...(outage === undefined ? [] : incidentAnnex(outage, identity.run).flatMap(partMarkdown)),
     `# ${outage === undefined ? '' : 'Annex: '}${escapeMarkdown(identity.title)}`,
     '',
     `**${verdictText(headline)}. ${escapeMarkdown(headline.sentence)}**`,

@@ -11,7 +11,7 @@ import type { TakeoverOrigin } from '../../../contract/run/summary.ts';
 import type { JournalEvent } from '../../audit-log/journal/journal.ts';
 import { describeClockEvent } from '../../recovery/run/manager/clock-changes.ts';
 
-export interface ScratchFacts {
+export interface SandboxFacts {
   kind: string;
   gone: boolean;
   checked: boolean;
@@ -51,7 +51,7 @@ export interface RunFacts {
   clock: { at: string; what: string }[];
   attested: { source: string; offset_ms: number } | null;
   injects: { id: string; at: string; by: string }[];
-  scratch: Map<string, ScratchFacts>;
+  scratch: Map<string, SandboxFacts>;
   /** The verifier keys of this run's signing keys. */
   runKeys: string[];
   /** Steps skipped by a person. Steps skipped by a rule were never meant to run. */

@@ -1,12 +1,12 @@
 /** Lays out the one-page test report for a restore test: what was restored, when, the counts and the duration. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
-import { type BackupProof, groupTables, findLatestEntry } from '../../../contract/restore-test.ts';
+import { type RestoreTest, groupTables, findLatestEntry } from '../../../contract/restore-test.ts';
 import { NOT_ISOLATED } from '../../../contract/isolation.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
 import {
-  PROOF_LEVEL_NAMES,
+  VERIFICATION_LEVEL_NAMES,
   formatBytes,
   formatDuration,
   formatUtcDateTime,
@@ -47,7 +47,7 @@ interface PageSources {
   library: { runbooks(): Runbook[] };
 }
 
-export function restoreTestPaper({ library }: PageSources, proof: BackupProof): Paper {
+export function restoreTestPaper({ library }: PageSources, proof: RestoreTest): Paper {
   const runbook =
     proof.runbook === null ? undefined : library.runbooks().find(({ front }) => front.id === proof.runbook);
   const target = optionalSeconds(runbook?.front.targets?.rto);
@@ -78,7 +78,7 @@ export function restoreTestPaper({ library }: PageSources, proof: BackupProof): 
   return { title, body, css: hasRoom ? CSS : CSS + DENSE_CSS, signers: SIGN_MANUALLY };
 }
 
-function headline({ backup, outcome, level, checks, evidence }: BackupProof): string {
+function headline({ backup, outcome, level, checks, evidence }: RestoreTest): string {
   const subject = `The ${shorten(backup.name, 30)} backup`;
   if (outcome === 'fail' || checks.some(({ ok }) => !ok)) return `${subject} failed its restore test`;
   if (outcome === 'unknown' || !isRestoredLevel(level)) return `${subject} is not verified`;
@@ -92,7 +92,7 @@ function result(label: string, value: string, mark: StatusMark): Element {
 }
 
 /** Returns times in seconds. `full` includes the download and is extrapolated if only a sample was restored. */
-function timesOf({ evidence, level }: BackupProof): { measured: number; full: number; fullSize: number | null } | null {
+function timesOf({ evidence, level }: RestoreTest): { measured: number; full: number; fullSize: number | null } | null {
   const { restore_ms, fetch_ms = 0, projected_ms, full_size, size } = factsOf(evidence);
   if (!isRestoredLevel(level) || restore_ms === undefined) return null;
   const measured = (restore_ms + fetch_ms) / 1000;
@@ -101,7 +101,7 @@ function timesOf({ evidence, level }: BackupProof): { measured: number; full: nu
     : { measured, full: projected_ms / 1000, fullSize: full_size };
 }
 
-function timeResult(proof: BackupProof, target: number | null): Element {
+function timeResult(proof: RestoreTest, target: number | null): Element {
   const times = timesOf(proof);
   const label = 'Restore time';
   if (times === null) return result(label, '–', statusMark('quiet', 'Not measured'));
@@ -118,7 +118,7 @@ function timeResult(proof: BackupProof, target: number | null): Element {
   );
 }
 
-function latestResult(proof: BackupProof): Element {
+function latestResult(proof: RestoreTest): Element {
   const { copy, tables } = proof;
   const label = 'Latest data timestamp (UTC)';
   const newest = findLatestEntry(proof)?.at;
@@ -129,7 +129,7 @@ function latestResult(proof: BackupProof): Element {
   return result(label, formatMinute(newest), statusMark('quiet', text));
 }
 
-function checksResult(proof: BackupProof): Element {
+function checksResult(proof: RestoreTest): Element {
   const checks = proof.checks.filter(({ is_sample }) => is_sample !== true);
   if (checks.length === 0) return result('Checks', 'None', statusMark('quiet', 'No queries run'));
   const failed = checks.filter(({ ok }) => !ok).length;
@@ -137,7 +137,7 @@ function checksResult(proof: BackupProof): Element {
   return result('Checks', `${checks.length - failed} of ${checks.length}`, mark);
 }
 
-function checksSection(proof: BackupProof): Element[] {
+function checksSection(proof: RestoreTest): Element[] {
   const checks = proof.checks.filter(({ is_sample }) => is_sample !== true);
   if (checks.length === 0) return [];
   const rows = checks
@@ -159,7 +159,7 @@ function checksSection(proof: BackupProof): Element[] {
 const NODE_TONES = { pass: 'good', warn: 'care', unknown: 'care', fail: 'bad' } as const;
 
 /** If not all parts fit on the page, those that were not verified take priority. */
-function treeSection({ tree }: BackupProof): Element[] {
+function treeSection({ tree }: RestoreTest): Element[] {
   const nodes = tree === undefined ? [] : flattenTree(tree).slice(1);
   if (nodes.length === 0) return [];
   const kept = nodes
@@ -175,7 +175,7 @@ function treeSection({ tree }: BackupProof): Element[] {
   return [section('Contents', [renderTable(['Part', 'Details', 'Result'], rows), ...more(nodes.length - rows.length)])];
 }
 
-function comparisonSection({ comparison }: BackupProof): Element[] {
+function comparisonSection({ comparison }: RestoreTest): Element[] {
   if (comparison?.before == null) return [];
   const { before, counts, changes, is_accepted: isAccepted } = comparison;
   const rows = counts.slice(0, MAX_COMPARED).map((count) => [shorten(count.title, 48), ...formatCompared(count)]);
@@ -190,7 +190,7 @@ function comparisonSection({ comparison }: BackupProof): Element[] {
 }
 
 /** Lists the tables of the main content, which is the largest database if there is one. */
-function tablesSection(proof: BackupProof): Element[] {
+function tablesSection(proof: RestoreTest): Element[] {
   const [main] = groupTables(proof);
   if (main === undefined) return [];
   const {
@@ -225,7 +225,7 @@ function more(count: number): Element[] {
   return count === 0 ? [] : [h('p.quiet', `${formatCount(count)} more in the audit log.`)];
 }
 
-function timeSection(proof: BackupProof, target: number | null): Element[] {
+function timeSection(proof: RestoreTest, target: number | null): Element[] {
   const times = timesOf(proof);
   if (factsOf(proof.evidence).streamed === true)
     return [
@@ -253,12 +253,12 @@ function timeSection(proof: BackupProof, target: number | null): Element[] {
   return [section(`RTO (recovery time objective): ${formatDuration(target)}`, [bar, h('p', `${measured} ${rest}`)])];
 }
 
-function backupSection({ id, backup, copy, choice, evidence, level, runbook, checks }: BackupProof): Element {
+function backupSection({ id, backup, copy, choice, evidence, level, runbook, checks }: RestoreTest): Element {
   const picked = checks
     .filter(({ is_sample }) => is_sample === true)
     .map(({ title, found }) => `${title} (${shorten(found, 60)})`);
   const { sha256, streamed } = factsOf(evidence);
-  const named = level === null ? 'none' : PROOF_LEVEL_NAMES[level].toLowerCase();
+  const named = level === null ? 'none' : VERIFICATION_LEVEL_NAMES[level].toLowerCase();
   const reached = level === 'restored' && streamed === true ? describeRead(factsOf(evidence)) : named;
   const format = [
     backup.engine ?? 'not recognised',
@@ -289,7 +289,7 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook, che
   ]);
 }
 
-function describeChoice({ by, among, draw }: BackupProof['choice']): string {
+function describeChoice({ by, among, draw }: RestoreTest['choice']): string {
   const copies = pluralize(among, 'restore point', 'restore points');
   switch (by) {
     case 'newest':

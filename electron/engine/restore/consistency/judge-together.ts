@@ -2,7 +2,7 @@
  * Checks that the parts of a system are consistent with each other, and returns result tree nodes and their effect on
  * the outcome.
  */
-import { type RestoreTestNode, type ProofOutcome, WORST_FIRST } from '../../../contract/restore-test-tree.ts';
+import { type RestoreTestNode, type RestoreTestOutcome, WORST_FIRST } from '../../../contract/restore-test-tree.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { Application } from '../../applications/application.ts';
 import { APPLICATIONS } from '../../applications/catalogue.ts';
@@ -89,7 +89,12 @@ export function withProblems(result: CheckVerdict, problems: readonly Finding[])
  * @param ofParts outcomes of the related parts, which affect the node's status but are not reported as additional
  * problems
  */
-function toJudged(name: string, title: string, findings: readonly Finding[], ofParts: ProofOutcome[] = []): Judged {
+function toJudged(
+  name: string,
+  title: string,
+  findings: readonly Finding[],
+  ofParts: RestoreTestOutcome[] = [],
+): Judged {
   const sorted = findings.toSorted((a, b) => WORST_FIRST.indexOf(a.outcome) - WORST_FIRST.indexOf(b.outcome));
   const outcome = WORST_FIRST.find((one) => ofParts.includes(one) || sorted[0]?.outcome === one) ?? 'pass';
   return {

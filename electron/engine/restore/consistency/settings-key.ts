@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
-import { proveKnownAnswer, toSample } from '../../keys/verify/known-answer.ts';
+import { testKnownAnswer, toSample } from '../../keys/verify/known-answer.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
 import type { Finding } from '../../detection/applications/find-layouts.ts';
@@ -34,7 +34,7 @@ export async function trySettingsKeys(
   { clock, nodePath, signal }: Pick<BackupContext, 'clock' | 'nodePath' | 'signal'>,
 ): Promise<Finding | null> {
   if (keys.length === 0 || tokens.length === 0) return null;
-  const proof = await proveKnownAnswer(
+  const proof = await testKnownAnswer(
     {
       answer: KnownAnswer.parse({ kind: 'fernet' }),
       secret: Buffer.from(keys.join(',')),

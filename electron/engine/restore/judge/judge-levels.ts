@@ -1,9 +1,16 @@
 /** Derives a backup's outcome and summary from its verification levels. */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
-import type { ProofLevel } from '../../../contract/vocabulary.ts';
+import type { VerificationLevel } from '../../../contract/vocabulary.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { backupFailed, describeFault } from '../../backups/core/fault.ts';
-import { findLoss, firstFailed, isAtLeast, levelFailed, type Levels, PROOF_LEVELS } from '../../backups/core/ladder.ts';
+import {
+  findLoss,
+  firstFailed,
+  isAtLeast,
+  levelFailed,
+  type Levels,
+  VERIFICATION_LEVELS,
+} from '../../backups/core/ladder.ts';
 import { pass, type CheckVerdict, warn } from '../../backups/core/outcome.ts';
 import type { OpenedNode } from '../read/node.ts';
 
@@ -17,7 +24,7 @@ export interface Wording {
 type LevelResults = Pick<OpenedNode, 'label' | 'wanted' | 'levels' | 'facts'>;
 
 /** Each phrase completes the sentence "The backup is …". */
-const describeLevels = (done: string): Readonly<Record<ProofLevel, string>> => ({
+const describeLevels = (done: string): Readonly<Record<VerificationLevel, string>> => ({
   seen: 'present',
   listed: 'a readable archive',
   intact: 'intact',
@@ -27,13 +34,15 @@ const describeLevels = (done: string): Readonly<Record<ProofLevel, string>> => (
 });
 
 /** Returns the highest verified level that has no failed level below it. */
-function highestLevel(levels: Levels): ProofLevel | null {
-  const failed = PROOF_LEVELS.findIndex((level) => levels[level]?.ok === false);
-  return PROOF_LEVELS.slice(0, failed < 0 ? undefined : failed).findLast((one) => levels[one]?.ok === true) ?? null;
+function highestLevel(levels: Levels): VerificationLevel | null {
+  const failed = VERIFICATION_LEVELS.findIndex((level) => levels[level]?.ok === false);
+  return (
+    VERIFICATION_LEVELS.slice(0, failed < 0 ? undefined : failed).findLast((one) => levels[one]?.ok === true) ?? null
+  );
 }
 
 export function factsWithLevels({ wanted, levels, facts }: LevelResults): BackupFacts {
-  const rungs = PROOF_LEVELS.flatMap((level) => {
+  const rungs = VERIFICATION_LEVELS.flatMap((level) => {
     const result = levels[level];
     if (result === undefined) return [];
     return [{ level, ok: result.ok, by: result.by, detail: result.detail.slice(0, 300), ms: result.ms }];
@@ -62,7 +71,7 @@ export function judgeLevels(climb: LevelResults, wording: Wording): CheckVerdict
       `${label} is ${level === null ? 'missing' : texts[level]}. The required level "${wanted}" was not reached: ${toSentence(levels[wanted]?.detail ?? 'the test ended before that level')}`,
       evidence,
     );
-  const warnings = PROOF_LEVELS.flatMap((one) => levels[one]?.warning ?? []).map(toSentence);
+  const warnings = VERIFICATION_LEVELS.flatMap((one) => levels[one]?.warning ?? []).map(toSentence);
   const sentences = [
     `${label} is ${texts[level]}${describeUnverified(levels, wording)}.`,
     ...warnings,
@@ -75,13 +84,13 @@ export function judgeLevels(climb: LevelResults, wording: Wording): CheckVerdict
 function judgeLoss(climb: LevelResults, loss: string, { isPart }: Wording): CheckVerdict {
   const failed = levelFailed('completeness', { fault: 'incomplete', detail: loss });
   const levels = { ...climb.levels, asserted: { ...failed, ms: climb.levels.asserted?.ms ?? 0 } };
-  const warnings = PROOF_LEVELS.flatMap((one) => climb.levels[one]?.warning ?? []);
+  const warnings = VERIFICATION_LEVELS.flatMap((one) => climb.levels[one]?.warning ?? []);
   const summary = [describeFault(isPart === true ? null : climb.label, loss), ...warnings.map(toSentence)].join(' ');
   return backupFailed('incomplete', summary, factsWithLevels({ ...climb, levels }));
 }
 
 function describeUnverified(levels: Levels, { isCheck }: Wording): string {
-  const missing = PROOF_LEVELS.filter((one) => levels[one]?.ok === null);
+  const missing = VERIFICATION_LEVELS.filter((one) => levels[one]?.ok === null);
   // Few backups have a checksum, and a restore test lists its levels anyway.
   const isUsual = isCheck !== true && missing.every((one) => one === 'intact' || levels[one]?.warning !== undefined);
   return missing.length === 0 || isUsual ? '' : `; unverified levels: ${missing.join(', ')}`;

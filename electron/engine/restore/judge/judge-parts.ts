@@ -1,7 +1,7 @@
 /** Aggregates the results of a backup's parts into a verdict for the whole backup. */
 import { posix } from 'node:path';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
-import type { RestoreTestNode, ProofOutcome } from '../../../contract/restore-test-tree.ts';
+import type { RestoreTestNode, RestoreTestOutcome } from '../../../contract/restore-test-tree.ts';
 import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
 import { capitalize, DAY_MS, iso, toSentence } from '../../../contract/wording.ts';
@@ -126,7 +126,7 @@ function toNode(part: JudgedPart, hasData: boolean): RestoreTestNode | null {
   const { name, title, result } = part;
   const { amount, parts } = result;
   const time = part.node.state === 'opened' ? timeOfPart(part.found, part.node.timing) : undefined;
-  const node = (outcome: ProofOutcome, text: string): RestoreTestNode => ({
+  const node = (outcome: RestoreTestOutcome, text: string): RestoreTestNode => ({
     ...(part.cipher && { cipher: part.cipher }),
     name,
     title,
@@ -147,7 +147,7 @@ function toNode(part: JudgedPart, hasData: boolean): RestoreTestNode | null {
 }
 
 /** Returns null if the empty part should be hidden. */
-function judgeEmpty(part: JudgedPart, hasData: boolean): { outcome: ProofOutcome; summary?: string } | null {
+function judgeEmpty(part: JudgedPart, hasData: boolean): { outcome: RestoreTestOutcome; summary?: string } | null {
   const { found, name, content } = part;
   const holds = content === null ? null : content.isFiles === true ? 'files' : 'database';
   if (found.mayBeUnused)
@@ -175,7 +175,7 @@ export function meaningOf(
   { found, isDatabase, result }: JudgedPart,
   { outcome }: RestoreTestNode,
   hasData: boolean,
-): ProofOutcome {
+): RestoreTestOutcome {
   if (found.role === 'listed') return 'pass';
   // An application's schema or seed data does not have to load on its own, so only truncation counts as a fault.
   if (found.mayBeUnused && found.sniffed === 'dump' && result.evidence.fault !== 'cut-off') return 'pass';

@@ -1,5 +1,5 @@
 /** Lists every warning about a backup. A summary only quotes those of one part, and is truncated. */
-import { findLoss, PROOF_LEVELS } from '../../backups/core/ladder.ts';
+import { findLoss, VERIFICATION_LEVELS } from '../../backups/core/ladder.ts';
 import { isSuperseded } from '../../detection/parts/find-parts.ts';
 import { isNotLoadedWarning } from '../read/read-dump.ts';
 import type { BackupNode } from '../read/node.ts';
@@ -29,7 +29,7 @@ export function listWarnings(tree: BackupNode, more: readonly BackupWarning[] = 
 function warningsOf(node: BackupNode): BackupWarning[] {
   if (node.state !== 'opened') return [];
   const { levels, content, seriesWarnings } = node;
-  const ofLevels = PROOF_LEVELS.flatMap((level) => {
+  const ofLevels = VERIFICATION_LEVELS.flatMap((level) => {
     const { warning, ok } = levels[level] ?? {};
     if (warning === undefined) return [];
     if (isNotLoadedWarning(warning)) return { ...warnOfTest(warning), subject: NOT_LOADED_SUBJECT };

@@ -2,12 +2,12 @@
 import type { BackupEngine } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupInSet } from '../../../contract/key-register.ts';
-import type { BackupPlace } from '../../keys/register/backup-access.ts';
+import type { StoredLocation } from '../../keys/register/backup-access.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { findAtAnyDepth, type FoundRestorePoint } from '../../detection/restore-points/find-restore-points.ts';
 import { type RestorePointSeries, groupSeries } from '../../detection/restore-points/group-series.ts';
-import { warnOfMissingCopies } from '../../detection/restore-points/missing-backups.ts';
+import { warnOfMissingBackups } from '../../detection/restore-points/missing-backups.ts';
 import { isUnfinishedOf } from '../../detection/restore-points/passed-over.ts';
 import type { RepositoryFormat } from '../../backups/formats/format.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
@@ -35,7 +35,7 @@ export interface FoundBackups {
  * @throws EngineError `not-found` if there is no backup
  */
 export async function findBackups(
-  { at, isOneBackup }: BackupPlace,
+  { at, isOneBackup }: StoredLocation,
   place: BackupLocation,
   context: BackupContext,
 ): Promise<FoundBackups> {
@@ -55,7 +55,7 @@ export async function findBackups(
     if (!found.isNamedAlone && isOneBackup !== true && !isBackup(backup)) continue;
     backups.push(backup);
     const unfinished = found.unfinished.filter((file) => isUnfinishedOf(file, series.newest));
-    if (!found.isNamedAlone) warnings.push(...(await warnOfMissingCopies(series, unfinished, [], place)));
+    if (!found.isNamedAlone) warnings.push(...(await warnOfMissingBackups(series, unfinished, [], place)));
   }
   if (backups.length === 0 && obstacles.length === 0)
     throw new EngineError('not-found', `No backup found at ${at}.`, {

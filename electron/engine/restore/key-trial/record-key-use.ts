@@ -2,10 +2,10 @@
  * After a restore test, records in the register whether an enrolled key version decrypts the backup, or that a key
  * outside the register does.
  */
-import type { BackupPlace } from '../../keys/register/backup-access.ts';
+import type { StoredLocation } from '../../keys/register/backup-access.ts';
 import { findEnrolledVersion } from '../../keys/register/match-key.ts';
-import { type EscrowRegisterState, currentVersion } from '../../keys/register/register-state.ts';
-import { readRegister, toEscrowEvent } from '../../keys/register/register.ts';
+import { type KeyRegisterState, currentVersion } from '../../keys/register/register-state.ts';
+import { readRegister, toKeyEvent } from '../../keys/register/register.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { tryKeyAt } from './try-key.ts';
@@ -16,7 +16,7 @@ import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 export interface UsedKey {
   /** Name of the key in the context's secrets. */
   secret: string;
-  place: BackupPlace;
+  place: StoredLocation;
   /** An older backup may use an older key version, so a failure or another key on it is inconclusive. */
   isNewest: boolean;
 }
@@ -43,14 +43,14 @@ export async function recordKeyUse(
     if (copy === undefined) continue;
     const about = { backup: pattern.slice(0, 1000), at: newestAt.slice(0, 1000), name: copy.name.slice(0, 300) };
     const opens = copy.verdict === 'opens';
-    if (enrolled !== null) journal.append(toEscrowEvent('escrow.key-used', { ...enrolled, ...copy, ...about, opens }));
+    if (enrolled !== null) journal.append(toKeyEvent('escrow.key-used', { ...enrolled, ...copy, ...about, opens }));
     else if (opens && !isOtherKeyKnown(register, about.backup))
-      journal.append(toEscrowEvent('escrow.other-key-used', about));
+      journal.append(toKeyEvent('escrow.other-key-used', about));
   }
 }
 
 /** Only the first use is recorded, so a second password of a repository does not raise an alarm every night. */
-function isOtherKeyKnown({ keys }: EscrowRegisterState, backup: string): boolean {
+function isOtherKeyKnown({ keys }: KeyRegisterState, backup: string): boolean {
   return [...keys.values()].every((key) => currentVersion(key).otherKeyUses.has(backup));
 }
 

@@ -1,10 +1,10 @@
 /** Tests whether a key decrypts the backups at a location. Nothing is restored, and these functions never throw. */
 import type { BackupsInSet } from '../../../contract/key-register.ts';
 import { sampleUndecided, verdictCodeOf } from '../../keys/verify/judge-plain.ts';
-import type { BackupPlace, CopyPosition, TriedRestorePoint } from '../../keys/register/backup-access.ts';
+import type { StoredLocation, CopyPosition, TriedRestorePoint } from '../../keys/register/backup-access.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { BackupLocation } from '../../backups/sources/location.ts';
-import { normalizeAddress, withPlace } from '../../detection/restore-points/with-location.ts';
+import { normalizeAddress, withLocation } from '../../detection/restore-points/with-location.ts';
 import { findBackups, type FoundBackup, type FoundBackups, viewBackup } from './find-backups.ts';
 import { tryKeyOnFile } from './try-file.ts';
 import { type CopyVerdict, tryKeyOnRepository } from './try-repository.ts';
@@ -25,15 +25,15 @@ export interface TriedBackups {
 }
 
 async function withBackups<T>(
-  given: BackupPlace,
+  given: StoredLocation,
   context: BackupContext,
   work: (found: FoundBackups, place: BackupLocation) => Promise<T>,
 ): Promise<T> {
   const source = { ...given, at: normalizeAddress(given.at) };
-  return withPlace(source, context, async (place) => work(await findBackups(source, place, context), place));
+  return withLocation(source, context, async (place) => work(await findBackups(source, place, context), place));
 }
 
-export function viewBackupsAt(source: BackupPlace, context: BackupContext): Promise<BackupsInSet> {
+export function viewBackupsAt(source: StoredLocation, context: BackupContext): Promise<BackupsInSet> {
   return withBackups(source, context, async ({ backups, obstacles }) => ({
     backups: backups.map(viewBackup),
     obstacles,
@@ -44,7 +44,7 @@ export function missPlace(at: string, positions: readonly CopyPosition[], why: s
   return positions.map((which) => toTriedRestorePoint({ ...sampleUndecided(why), which, name: at }, 'none'));
 }
 
-export function tryKeyAt(source: BackupPlace, trial: KeyTrial, context: BackupContext): Promise<TriedBackups> {
+export function tryKeyAt(source: StoredLocation, trial: KeyTrial, context: BackupContext): Promise<TriedBackups> {
   const miss = (why: string, at = source.at): TriedRestorePoint[] => missPlace(at, trial.positions, why);
   return withBackups(source, context, async (found, place) => {
     const backups: TriedBackups['backups'] = [];
@@ -61,7 +61,7 @@ export function tryKeyAt(source: BackupPlace, trial: KeyTrial, context: BackupCo
 
 async function tryBackup(
   backup: FoundBackup,
-  location: BackupPlace,
+  location: StoredLocation,
   place: BackupLocation,
   trial: KeyTrial,
   context: BackupContext,

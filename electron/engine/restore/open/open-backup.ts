@@ -24,7 +24,7 @@ import { judgeNode } from '../judge/judge-node.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
 import { findGapsInFiles } from '../../detection/parts/gaps-in-files.ts';
 import { checkMainFiles } from '../../detection/parts/main-files.ts';
-import { readCopy } from '../read/read-backup.ts';
+import { readBackup } from '../read/read-backup.ts';
 import { InventoryTaker } from '../consistency/inventory-taker.ts';
 import type { Inventory } from '../consistency/inventory.ts';
 import type { BackupNode, NodeContent, PartNode, QueryAnswer, QueryResult } from '../read/node.ts';
@@ -120,7 +120,7 @@ export async function openBackup(
   const taker = new InventoryTaker(request.name ?? spec.at, request.isOneOfSeveral !== true);
   let content: NodeContent | null = null;
   let { isInScope } = nesting;
-  const node = await readCopy({
+  const node = await readBackup({
     spec,
     context,
     isPart: nesting.depth > 1,

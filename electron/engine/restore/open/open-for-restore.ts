@@ -4,7 +4,7 @@ import { asLoss, asWarning, type Caveats, joinCaveats } from '../../backups/core
 import { prefixFault, type FoundFault } from '../../backups/core/fault.ts';
 import { firstFailed } from '../../backups/core/ladder.ts';
 import { unknown, withBlame } from '../../backups/core/outcome.ts';
-import type { OpenCopy } from '../../backups/core/reading.ts';
+import type { OpenBackupFile } from '../../backups/core/reading.ts';
 import { type RestoredContent, RestoreFailed } from '../../backups/core/restored.ts';
 import { findGapsInFiles } from '../../detection/parts/gaps-in-files.ts';
 import { checkMainFiles } from '../../detection/parts/main-files.ts';
@@ -12,7 +12,7 @@ import { judgeMainFiles } from '../judge/judge-main-files.ts';
 import { predictPart } from '../../backups/names/part-names.ts';
 import type { BackupContext, OpenedContent } from '../../backups/core/context.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
-import { readCopy, type ReadRequest } from '../read/read-backup.ts';
+import { readBackup, type ReadRequest } from '../read/read-backup.ts';
 import type { BackupNode } from '../read/node.ts';
 import { RANSOMWARE } from '../../../contract/comparison.ts';
 import { measureFiles } from '../../comparison/previous/measure-files.ts';
@@ -35,10 +35,10 @@ interface RestoreOpening extends Omit<ReadRequest, 'use' | 'isRestore'> {
 /** @param extract extracts the data while the backup is open; throwing RestoreFailed marks the backup as failed */
 export async function openForRestore(
   { replacesData = false, paths = [], enclosure, accept, onOpened, ...request }: RestoreOpening,
-  extract: (copy: OpenCopy, origin: ContentOrigin) => Promise<void> = async () => {},
+  extract: (copy: OpenBackupFile, origin: ContentOrigin) => Promise<void> = async () => {},
 ): Promise<BackupNode> {
   const found: { gaps: Caveats[]; unproven?: RestoredContent['unproven'] } = { gaps: [] };
-  const node = await readCopy({
+  const node = await readBackup({
     ...request,
     isRestore: true,
     async use(copy, reading) {

@@ -3,8 +3,8 @@ import type { FoundLayout } from '../../detection/applications/find-layouts.ts';
 import { toDisplayName } from '../../backups/contents/count-tables.ts';
 import { checkUnopened } from '../../detection/restore-points/check-unopened.ts';
 import {
-  type IdentifiedCopy,
-  identifyCopy,
+  type IdentifiedBackup,
+  identifyRestorePoint,
   resultOfUnopened,
 } from '../../detection/restore-points/identify-restore-point.ts';
 import { THIS_LAPTOP } from '../../detection/restore-points/this-laptop.ts';
@@ -51,8 +51,8 @@ interface PartLimits extends Pick<PartOpener, 'depth' | 'opened'> {
 /** A part with a known format that can be opened. */
 export interface IdentifiedPart extends Omit<PartNode, 'node'> {
   spec: BackupSpec;
-  layers: IdentifiedCopy['layers'];
-  cipher: IdentifiedCopy['cipher'];
+  layers: IdentifiedBackup['layers'];
+  cipher: IdentifiedBackup['cipher'];
 }
 
 /** Parts are opened sequentially, so that only one needs disk space at a time. */
@@ -182,7 +182,7 @@ async function identifyPart(
   }
   // The backup's key is also tried on its parts.
   const secret = context.passwordSecret ?? BACKUP_SECRET;
-  const kind = stream?.kind ?? (await identifyCopy(found, THIS_LAPTOP, context, secret));
+  const kind = stream?.kind ?? (await identifyRestorePoint(found, THIS_LAPTOP, context, secret));
   const { engine, title, layers, cipher } = kind;
   if (!isReported(found, kind)) return [];
   if (opener.depth >= DEEPEST)
@@ -215,7 +215,7 @@ async function identifyPart(
 }
 
 /** A text file or deeply nested file is not a part by name alone. Its content must show a known format or a fault. */
-function isReported(found: FoundPart, { engine, advice, needs, fault }: IdentifiedCopy): boolean {
+function isReported(found: FoundPart, { engine, advice, needs, fault }: IdentifiedBackup): boolean {
   const { name, role, named, layout, sniffed, share } = found;
   if (engine !== null || advice !== undefined || needs !== undefined || layout !== undefined) return true;
   if (fault !== undefined) return named !== null;
@@ -224,7 +224,7 @@ function isReported(found: FoundPart, { engine, advice, needs, fault }: Identifi
 }
 
 /** Applications write their parts in known formats, so an unrecognised part is corrupt. */
-function withoutFormat(found: FoundPart, kind: IdentifiedCopy): PartNode {
+function withoutFormat(found: FoundPart, kind: IdentifiedBackup): PartNode {
   const isOdd = found.layout !== undefined && kind.advice === undefined;
   const fault =
     kind.fault ?? (isOdd ? faultCorrupt('the file is corrupt: its header is invalid for this file type') : undefined);

@@ -8,14 +8,14 @@ import type { RestoredFiles } from '../../backups/core/restored-files.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
 import { readListings } from '../../backups/formats/tar/read-listings.ts';
 import { filesOfParts, type FoundPart, possibleOwners } from '../../detection/parts/find-parts.ts';
-import { type IdentifiedCopy, identifyCopy } from '../../detection/restore-points/identify-restore-point.ts';
+import { type IdentifiedBackup, identifyRestorePoint } from '../../detection/restore-points/identify-restore-point.ts';
 import { THIS_LAPTOP } from '../../detection/restore-points/this-laptop.ts';
 
 /** Each may take its own pass over the enclosing archive. */
 const MAX_OPTIONAL_PARTS = 3;
 
 export interface StreamedPart {
-  kind: IdentifiedCopy;
+  kind: IdentifiedBackup;
   stored: StoredBytes;
 }
 
@@ -112,6 +112,8 @@ async function identifyLarge(
   const { beginning, stored } = large;
   const copyBeginning = (_at: string, _bytes: number, to: string) => copyFile(beginning, to);
   const start = { ...found, size: statSync(beginning).size };
-  const kind = await identifyCopy(start, { ...THIS_LAPTOP, isLocal: false, copyBeginning }, context).catch(() => null);
+  const kind = await identifyRestorePoint(start, { ...THIS_LAPTOP, isLocal: false, copyBeginning }, context).catch(
+    () => null,
+  );
   return kind?.engine != null && 'isSequential' in FORMATS[kind.engine] ? { kind, stored } : null;
 }

@@ -1,7 +1,7 @@
 /** Tests the application's key against encrypted values in a restored backup. */
-import { proveKnownAnswer, toSample } from '../../keys/verify/known-answer.ts';
+import { testKnownAnswer, toSample } from '../../keys/verify/known-answer.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import { faultUnproven, NOT_SHOWN } from '../../backups/core/fault.ts';
+import { faultNotVerified, NOT_SHOWN } from '../../backups/core/fault.ts';
 import { levelFailed, levelVerified, levelUnverified } from '../../backups/core/ladder.ts';
 import { withShownDetail } from '../../backups/core/reading.ts';
 import { QueryFailed } from '../../backups/core/restored.ts';
@@ -40,16 +40,16 @@ async function decryptSamples(
   if (answer instanceof QueryFailed) {
     const failed = 'the query for an encrypted value failed';
     const detailWithData = `${failed}: ${answer.message}`;
-    return { result: levelFailed(BY, { ...faultUnproven(`${failed}: ${NOT_SHOWN}`), detailWithData }) };
+    return { result: levelFailed(BY, { ...faultNotVerified(`${failed}: ${NOT_SHOWN}`), detailWithData }) };
   }
   const values = answer.split('\n').filter((value) => value !== '' && value !== '\\N');
   if (values.length === 0)
     return {
-      result: levelFailed(BY, faultUnproven('the query returned no encrypted values, so the key was not tested')),
+      result: levelFailed(BY, faultNotVerified('the query returned no encrypted values, so the key was not tested')),
     };
   context.progress('testing the key on an encrypted value');
   const samples = values.slice(0, MAX_SAMPLES).map((value) => toSample(Buffer.from(value, 'utf8')));
-  const proof = await proveKnownAnswer(
+  const proof = await testKnownAnswer(
     { answer: key.answer, secret: secret.bytes(), samples, now: context.clock.now() },
     { nodePath: context.nodePath, signal: context.signal },
   );

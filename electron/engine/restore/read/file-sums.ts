@@ -16,7 +16,7 @@ import {
 } from '../../backups/core/sums.ts';
 import type { StoredFile } from '../../backups/sources/stored-file.ts';
 import { levelFailed, levelVerified, type LevelResult } from '../../backups/core/ladder.ts';
-import { faultCorrupt, faultUnproven } from '../../backups/core/fault.ts';
+import { faultCorrupt, faultNotVerified } from '../../backups/core/fault.ts';
 import { judgeSumsBeside, readSumsBeside } from '../../backups/core/sums-beside.ts';
 
 type Sums = Pick<ProbeOf<'backup'>, 'sums' | 'sha256'>;
@@ -74,7 +74,7 @@ function judgeSpecified(
   const sums = basename(spec.sums);
   const by = `sums ${sums}`;
   const listed = findChecksum(entries, path, sha256);
-  if (listed === null) return levelFailed(by, faultUnproven(`${sums} has no checksum for ${basename(path)}`)); // Fails; not merely unverified.
+  if (listed === null) return levelFailed(by, faultNotVerified(`${sums} has no checksum for ${basename(path)}`)); // Fails; not merely unverified.
   const algorithm = formatAlgorithm(listed);
   if (!matchesDigests(listed, digests))
     return levelFailed(

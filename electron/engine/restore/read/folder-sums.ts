@@ -6,7 +6,7 @@ import type { BackupContext } from '../../backups/core/context.ts';
 import { matchesChecksum, readChecksumFile, formatAlgorithm, reportChecking } from '../../backups/core/sums.ts';
 import { levelFailed, levelVerified, type LevelResult } from '../../backups/core/ladder.ts';
 import { pathBelow } from '../../base/platform/paths.ts';
-import { faultCorrupt, faultUnproven } from '../../backups/core/fault.ts';
+import { faultCorrupt, faultNotVerified } from '../../backups/core/fault.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 
 /**
@@ -33,7 +33,7 @@ export async function judgeFolderSums(
     const name = relative(folder, file.path);
     reportChecking(context, { name, size: file.size }, index, files.length);
     const wanted = listed.get(file.path);
-    if (wanted === undefined) return levelFailed(by, faultUnproven(`${basename(sums)} has no checksum for ${name}`));
+    if (wanted === undefined) return levelFailed(by, faultNotVerified(`${basename(sums)} has no checksum for ${name}`));
     if (!(await matchesChecksum(wanted, file.path, { signal: context.signal, size: file.size })))
       return levelFailed(
         by,

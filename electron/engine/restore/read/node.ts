@@ -3,9 +3,9 @@
  */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { BackupProof, CountedTable } from '../../../contract/restore-test.ts';
+import type { RestoreTest, CountedTable } from '../../../contract/restore-test.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
-import type { ProofLevel } from '../../../contract/vocabulary.ts';
+import type { VerificationLevel } from '../../../contract/vocabulary.ts';
 import type { Caveats } from '../../backups/core/caveats.ts';
 import type { FoundFault } from '../../backups/core/fault.ts';
 import type { LevelResult, Levels } from '../../backups/core/ladder.ts';
@@ -32,7 +32,7 @@ export interface OpenedNode {
   engine: BackupEngine;
   /** Subject of the summary, such as "shop.sql.gz" or "The snapshot 2bcca5d7". */
   label: string;
-  wanted: ProofLevel;
+  wanted: VerificationLevel;
   /** Levels up to `restored`. Higher levels are derived from `content`. */
   levels: Levels;
   facts: BackupFacts;
@@ -80,7 +80,7 @@ export interface ContentCounts {
   roots: string[];
 }
 
-export type QueryResult = BackupProof['checks'][number];
+export type QueryResult = RestoreTest['checks'][number];
 
 export interface QueryAnswer extends QueryResult {
   /** Set if the query did not pass. `detail` includes the expected value. */

@@ -7,7 +7,7 @@ import { THIS_LAPTOP } from '../../detection/restore-points/this-laptop.ts';
 import { verdictFromReadError } from '../../backups/core/finding-of.ts';
 import { mapTexts } from '../../backups/core/map-texts.ts';
 import { unknown, type CheckVerdict, withBlame } from '../../backups/core/outcome.ts';
-import { Reading, type ReadTask, type OpenCopy } from '../../backups/core/reading.ts';
+import { Reading, type ReadTask, type OpenBackupFile } from '../../backups/core/reading.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
 import { refuseUnusedArchive } from '../../databases/postgres/base-backup/unused-archive.ts';
@@ -18,7 +18,7 @@ import { readFile } from './read-file.ts';
 import { readInS3 } from './read-in-s3.ts';
 import { readLatest } from './read-latest.ts';
 import { readRemote } from './read-remote.ts';
-import { takeLocalCopy, type TakenFile } from './taken-backup.ts';
+import { takeLocalBackup, type TakenFile } from './taken-backup.ts';
 import { readShared } from './read-shared.ts';
 import type { StoredBytes } from '../../backups/core/backup-input.ts';
 import { dateBackup, nameWithDate } from '../../backups/names/made-at.ts';
@@ -29,20 +29,20 @@ import { firstFailed } from '../../backups/core/ladder.ts';
 import { forgetReads } from '../../backups/streamed/read-history.ts';
 
 export interface ReadRequest extends Omit<ReadTask, 'reading' | 'use'> {
-  use(copy: OpenCopy, reading: Reading): Promise<void>;
+  use(copy: OpenBackupFile, reading: Reading): Promise<void>;
   /** True if the backup is nested in another backup. */
   isPart: boolean;
 }
 
 /** Never throws. Errors are recorded in the node. The node has no `content`, which the caller collects in `use`. */
-export async function readCopy({ isPart, ...request }: ReadRequest): Promise<BackupNode> {
+export async function readBackup({ isPart, ...request }: ReadRequest): Promise<BackupNode> {
   const { spec, context } = request;
   const masked = <T>(value: T): T => mapTexts(value, (text) => context.redactor.text(text));
   const reading = new Reading(spec, context);
   let interruption: CheckVerdict | null = null;
   try {
     context.signal.throwIfAborted();
-    const use = async (copy: OpenCopy): Promise<void> => {
+    const use = async (copy: OpenBackupFile): Promise<void> => {
       refuseUnusedArchive(copy, context);
       await request.use(copy, reading);
     };
@@ -94,9 +94,13 @@ async function readByLocation(task: ReadTask, isPart: boolean): Promise<CheckVer
   const found = await findRestorePoints(toSlashes(context.resolve(spec.at)), THIS_LAPTOP, spec);
   // A part has no series and cannot still be in progress.
   const [part] = isPart ? found.copies : [];
-  if (part === undefined) return readLatest(task, { place: THIS_LAPTOP, found, take: takeLocalCopy }, format);
-  const location = { copy: part, place: THIS_LAPTOP, take: takeLocalCopy, isPart };
-  await readFile(task, { ...part, taken: takeLocalCopy(part), name: basename(part.at), others: [], location }, format);
+  if (part === undefined) return readLatest(task, { place: THIS_LAPTOP, found, take: takeLocalBackup }, format);
+  const location = { copy: part, place: THIS_LAPTOP, take: takeLocalBackup, isPart };
+  await readFile(
+    task,
+    { ...part, taken: takeLocalBackup(part), name: basename(part.at), others: [], location },
+    format,
+  );
   return null;
 }
 
@@ -114,7 +118,7 @@ async function readNested(task: ReadTask, stored: StoredBytes): Promise<null> {
     facts: { path: at, size },
     open: async (folder) => ({ name, size, mtimeMs, read, path: join(folder, name), listedAs: at }),
   };
-  const location = { copy, place: THIS_LAPTOP, take: takeLocalCopy, isPart: true };
+  const location = { copy, place: THIS_LAPTOP, take: takeLocalBackup, isPart: true };
   await readFile(task, { ...copy, taken, others: [], location }, format);
   return null;
 }

@@ -3,7 +3,7 @@ import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-fo
 import { unpackCompanions } from '../../detection/restore-points/companion-files.ts';
 import { detectOtherContent } from '../../detection/restore-points/detect-other-content.ts';
 import { timeFacts } from '../../backups/core/age.ts';
-import { faultEmpty, faultUnproven, prefixFault } from '../../backups/core/fault.ts';
+import { faultEmpty, faultNotVerified, prefixFault } from '../../backups/core/fault.ts';
 import {
   isEvidence,
   levelFailed,
@@ -22,7 +22,7 @@ import { shouldStream, useStreamed, withStreamedFiles } from '../../backups/stre
 import { judgeFolderSums } from './folder-sums.ts';
 import { lfsStoreBeside, withChain } from './read-chain.ts';
 import { recordDatabaseRoom } from './record-database-room.ts';
-import type { CopyLocation, FetchedFolder, TakenCopy } from './taken-backup.ts';
+import type { CopyLocation, FetchedFolder, TakenBackup } from './taken-backup.ts';
 import { findSharedCount, isLoadDeferred, readShared, shareCount, withSharedDump } from './read-shared.ts';
 import { type BackupInput, folderOfInput, pathOfInput } from '../../backups/core/backup-input.ts';
 import type { StoredFile } from '../../backups/sources/stored-file.ts';
@@ -41,7 +41,7 @@ import { isCountedExactly } from '../../backups/core/dump-summary.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 
 export interface FoundBackup {
-  taken: TakenCopy;
+  taken: TakenBackup;
   name: string;
   size: number;
   mtimeMs: number;
@@ -322,7 +322,7 @@ function noteInspection(task: LocalTask, inspection: BackupInspection): boolean 
   if (reading.wants('intact') || outside !== null)
     reading.set(
       'intact',
-      outside ?? intact ?? levelFailed('format check', faultUnproven('the content could not be verified')),
+      outside ?? intact ?? levelFailed('format check', faultNotVerified('the content could not be verified')),
     );
   return !reading.isBroken && !dating.isOlderThanNext;
 }

@@ -13,7 +13,7 @@ import { findRestorePoints, type FoundRestorePoint } from '../../detection/resto
 import { backupFailed } from '../../backups/core/fault.ts';
 import type { FileFormat, Marks } from '../../backups/formats/format.ts';
 import { readLatest } from './read-latest.ts';
-import { joinPieces, type TakenCopy } from './taken-backup.ts';
+import { joinPieces, type TakenBackup } from './taken-backup.ts';
 import { type S3Address, readS3Address, writeS3Address } from '../../backups/sources/s3/s3-address.ts';
 import { archiveStateNow, describeArchived, findArchived } from '../../backups/sources/s3/s3-archive.ts';
 import { headOfListed, storedObject } from '../../backups/sources/s3/s3-stored-file.ts';
@@ -50,7 +50,7 @@ export async function readInS3(task: ReadTask, format: FileFormat): Promise<Chec
     const gone = await deletedSince(store, address, found.copies[0], format.marks);
     if (gone !== null) return backupFailed('deleted', gone, unproven);
     const taking = { store, unproven, context };
-    const take = (copy: FoundRestorePoint): Promise<TakenCopy | CheckVerdict> =>
+    const take = (copy: FoundRestorePoint): Promise<TakenBackup | CheckVerdict> =>
       (copy.folder ?? copy.split) === undefined
         ? takeObject(copy, format.beside ?? [], taking)
         : takeObjects(copy, taking);
@@ -84,7 +84,7 @@ async function takeObject(
   { at }: FoundRestorePoint,
   beside: readonly string[],
   { store, unproven, context }: Taking,
-): Promise<TakenCopy | CheckVerdict> {
+): Promise<TakenBackup | CheckVerdict> {
   const head = await store.head(readS3Address(at).key);
   if (head === null) return backupFailed('missing', `No backup found at ${at}.`, unproven);
   const archived = archiveStateNow(head, context.clock.now());
@@ -126,7 +126,7 @@ async function fetchCompanion(
 async function takeObjects(
   { at, split }: FoundRestorePoint,
   { store, unproven, context }: Taking,
-): Promise<TakenCopy | CheckVerdict> {
+): Promise<TakenBackup | CheckVerdict> {
   const prefix = readS3Address(split === undefined ? at : posix.dirname(at)).key;
   const pieces = new Set(split?.pieces.map((piece) => readS3Address(piece.at).key));
   const objects = (await listObjectsBelow(store, prefix, context)).filter(({ key }) => !split || pieces.has(key));

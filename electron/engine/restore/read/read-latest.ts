@@ -10,7 +10,7 @@ import {
   type FoundRestorePoint,
   revisionOf,
 } from '../../detection/restore-points/find-restore-points.ts';
-import { warnOfMissingCopies } from '../../detection/restore-points/missing-backups.ts';
+import { warnOfMissingBackups } from '../../detection/restore-points/missing-backups.ts';
 import { warnOfUnreadable } from '../../detection/restore-points/passed-over.ts';
 import { backupFailed } from '../../backups/core/fault.ts';
 import { firstFailed } from '../../backups/core/ladder.ts';
@@ -45,7 +45,7 @@ export async function readLatest(
     return unknown('unsupported', DUPLICATI.advice, emptyBackupFacts(spec, newest.at));
   const refusal = await readFirstComplete(task, source, reader);
   if (refusal !== null || isNamedAlone || reading.isBroken) return refusal;
-  const missing = await warnOfMissingCopies({ newest, copies }, unfinished, [], source.place).catch(
+  const missing = await warnOfMissingBackups({ newest, copies }, unfinished, [], source.place).catch(
     (thrown: unknown) => {
       // A check's credentials may not permit listing anything outside its address.
       if (thrown instanceof InconclusiveError && thrown.reason === 'denied') return [];

@@ -8,7 +8,7 @@ import { backupFailed } from '../../backups/core/fault.ts';
 import type { Format } from '../../backups/formats/format.ts';
 import { readLatest } from './read-latest.ts';
 import { withFreeSpace } from '../../backups/core/with-free-space.ts';
-import { joinPieces, type TakenCopy, type TakenFile, type TakenFolder } from './taken-backup.ts';
+import { joinPieces, type TakenBackup, type TakenFile, type TakenFolder } from './taken-backup.ts';
 import { openRemote } from '../../backups/sources/remote/open-remote.ts';
 import { isRemoteAddress } from '../../backups/sources/remote/remote-address.ts';
 import type { RemoteFiles } from '../../backups/sources/stored-folder.ts';
@@ -24,7 +24,7 @@ export async function readRemote(task: ReadTask, format: Format): Promise<CheckV
   const { spec, context, reading } = task;
   const place = openRemote(spec.at, spec.credentials, context);
   const found = await findRestorePoints(spec.at, place, spec);
-  const take = (copy: FoundRestorePoint): TakenCopy =>
+  const take = (copy: FoundRestorePoint): TakenBackup =>
     (copy.folder === undefined ? takeFile : takeFolder)(copy, spec.credentials);
   if (!('repository' in format)) return readLatest(task, { place, found, take }, format);
   const repository = found.copies.find(({ folder }) => folder !== undefined);

@@ -4,7 +4,7 @@ import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
 import { copySecrets } from '../../base/secrets/secret-store.ts';
 import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
 import type { CheckVerdict } from '../../backups/core/outcome.ts';
-import { type OpenCopy, Reading, type ReadTask } from '../../backups/core/reading.ts';
+import { type OpenBackupFile, Reading, type ReadTask } from '../../backups/core/reading.ts';
 import type { KeptRead } from '../../backups/core/shared-reads.ts';
 import type { StreamedAccess } from '../../backups/core/restored-files.ts';
 
@@ -16,11 +16,11 @@ export class SuspendedRead implements KeptRead {
   readonly #reading: Reading;
   readonly #stop = new AbortController();
   readonly #released = Promise.withResolvers<null>();
-  readonly #opened = Promise.withResolvers<OpenCopy>();
+  readonly #opened = Promise.withResolvers<OpenBackupFile>();
   readonly #ended: Promise<CheckVerdict | null>;
   readonly #isDownloadedFirst: boolean;
   #streamed: StreamedAccess | undefined;
-  #deferred: OpenCopy['deferred'];
+  #deferred: OpenBackupFile['deferred'];
 
   constructor(task: ReadTask, read: Read) {
     this.#reading = new Reading(task.spec, task.context);
@@ -52,7 +52,7 @@ export class SuspendedRead implements KeptRead {
     const secrets = copySecrets(task.context.secrets);
     const redactor = createRedactor([...secrets.all(), ...proxyPasswordSecrets(task.context.env)]);
     const context = { ...task.context, secrets, redactor, signal: this.#stop.signal };
-    const use = async (copy: OpenCopy): Promise<void> => {
+    const use = async (copy: OpenBackupFile): Promise<void> => {
       // The restore was not possible. The reader reports why after this returns.
       if (copy.restored === null && copy.dump === undefined) return;
       this.#streamed = copy.restored?.files?.streamed;
@@ -97,7 +97,7 @@ export class SuspendedRead implements KeptRead {
     }
   }
 
-  async #wait(reading: Reading): Promise<OpenCopy | CheckVerdict | null> {
+  async #wait(reading: Reading): Promise<OpenBackupFile | CheckVerdict | null> {
     try {
       const result = await Promise.race([this.#ended, this.#opened.promise]);
       if (result !== null && 'outcome' in result) this.#stop.abort();

@@ -38,7 +38,7 @@ export interface TakenFolder extends Taken {
   open?(context: BackupContext): Promise<StoredFolder>;
 }
 
-export type TakenCopy = TakenFile | TakenFolder;
+export type TakenBackup = TakenFile | TakenFolder;
 
 /** Where a backup was found. Its dependencies are looked up in the same location. */
 export interface CopyLocation {
@@ -47,10 +47,10 @@ export interface CopyLocation {
   /** True if the backup is nested in another backup. */
   isPart: boolean;
   /** Returns a verdict if the location cannot provide this backup. */
-  take(copy: FoundRestorePoint): TakenCopy | Promise<TakenCopy | CheckVerdict>;
+  take(copy: FoundRestorePoint): TakenBackup | Promise<TakenBackup | CheckVerdict>;
 }
 
-export function takeLocalCopy({ at, size, folder, split }: FoundRestorePoint): TakenCopy {
+export function takeLocalBackup({ at, size, folder, split }: FoundRestorePoint): TakenBackup {
   const facts = { path: at, size };
   if (folder !== undefined)
     return { kind: 'folder', facts, isInPlace: true, fetch: async () => ({ path: at, proof: null }) };

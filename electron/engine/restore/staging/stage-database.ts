@@ -6,7 +6,7 @@ import type { Content } from '../../backups/contents/content.ts';
 import { toDisplayName } from '../../backups/contents/count-tables.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import type { OpenCopy } from '../../backups/core/reading.ts';
+import type { OpenBackupFile } from '../../backups/core/reading.ts';
 import { type RestoredContent, type RestoredDatabase, RestoreFailed } from '../../backups/core/restored.ts';
 import type { Format } from '../../backups/formats/format.ts';
 import { isTable } from '../../backups/names/selection.ts';
@@ -16,7 +16,7 @@ import { pathOfInput } from '../../backups/core/backup-input.ts';
 
 export interface DatabaseStaging {
   format: Format;
-  copy: OpenCopy;
+  copy: OpenBackupFile;
   order: BackupRestoreRequest;
   folder: string;
   context: BackupContext;

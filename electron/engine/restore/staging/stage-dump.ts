@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { mkdirSync } from 'node:fs';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
-import type { OpenCopy, SendDump } from '../../backups/core/reading.ts';
+import type { OpenBackupFile, SendDump } from '../../backups/core/reading.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
 import { tableAskedOf } from '../../backups/names/selection.ts';
 import { type Level, partOf, plainName } from '../plan/opened-path.ts';
@@ -36,7 +36,7 @@ interface DumpLevel {
  * For a folder target, stages a database as a file that standard tools can load. A server's data folder is copied
  * during recovery.
  */
-export async function stagePlain({ work, folder, keep }: DumpLevel, level: Level, copy: OpenCopy): Promise<void> {
+export async function stagePlain({ work, folder, keep }: DumpLevel, level: Level, copy: OpenBackupFile): Promise<void> {
   const format = FORMATS[level.engine];
   const file = plainName(level.name);
   const exported = copy.restored?.exported;
@@ -122,7 +122,7 @@ export class DumpStaging {
     }
   };
 
-  async stage(copy: OpenCopy): Promise<void> {
+  async stage(copy: OpenBackupFile): Promise<void> {
     const { work, folder } = this.#at;
     const format = FORMATS[this.#level.engine];
     const staged = this.#sent ?? (await stageDatabase({ ...work, format, copy, folder }, this.#table));

@@ -19,7 +19,7 @@ import {
   sourcesOf,
 } from '../../detection/recognise/recognise-named.ts';
 import type { PreparedInput } from '../staging/prepared-input.ts';
-import { stageCopy } from './stage-restore-point.ts';
+import { stageRestorePoint } from './stage-restore-point.ts';
 import type { StepRestore } from './step-restore.ts';
 import { unknown, type CheckVerdict } from '../../backups/core/outcome.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
@@ -219,7 +219,7 @@ async function stageSource(
     const order = demandsOn(copy === backup.copies[0] && (!isReplayed || isLatest === true), request);
     restore.onSelected(backup, copy);
     const input =
-      restore.refuseCopy(copy) ?? (await stageCopy({ order, restore, backup, copy, time, isCutoff }, context));
+      restore.refuseCopy(copy) ?? (await stageRestorePoint({ order, restore, backup, copy, time, isCutoff }, context));
     if ('outcome' in input || time === undefined) return input;
     if (isReplayed) return lagMs === undefined ? input : withArchiveLag(input, lagMs);
     // A full read may reveal that the backup is more recent than its name suggests.

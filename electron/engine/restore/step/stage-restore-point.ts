@@ -70,7 +70,7 @@ function targetOf({ into, all_databases: isAll, known_as: at }: StageRequest): B
 }
 
 /** @throws EngineError if the requested data is missing from the backup or is ambiguous */
-export async function stageCopy(choice: Choice, context: BackupContext): Promise<PreparedInput | CheckVerdict> {
+export async function stageRestorePoint(choice: Choice, context: BackupContext): Promise<PreparedInput | CheckVerdict> {
   const { order, restore, backup, copy } = choice;
   const spec = await buildSpec(choice, copy, context);
   if ('outcome' in spec) return spec;

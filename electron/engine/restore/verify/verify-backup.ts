@@ -5,7 +5,7 @@
 import { type Comparison, hasRansomware, needsAccepting } from '../../../contract/comparison.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { CountedCopy, Counts } from '../../comparison/previous/counts.ts';
+import type { CountedBackup, Counts } from '../../comparison/previous/counts.ts';
 import {
   compareWithReference,
   type ComparisonOptions,
@@ -45,7 +45,7 @@ export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'nam
    * The reference backup. Defaults to the last earlier backup that was verified here. With any other value, the counts are not
    * stored.
    */
-  against?: CountedCopy | 'nothing' | undefined;
+  against?: CountedBackup | 'nothing' | undefined;
   /**
    * Only called if no reference backup is stored. That restore point is then read to become one. Absent if the caller has
    * another reference.
@@ -53,7 +53,7 @@ export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'nam
   findPrevious?: (() => Promise<PreviousPoint | undefined>) | undefined;
   /** If the backup's changes concern only some of its systems, the result is this one's. Defaults to an affected one. */
   forSystem?: string | undefined;
-  onCounted?: ((copy: CountedCopy) => void) | undefined;
+  onCounted?: ((copy: CountedBackup) => void) | undefined;
   /** For callers that will evaluate this backup together with others. */
   onInventory?: ((inventory: Inventory) => void) | undefined;
 }
@@ -134,7 +134,7 @@ interface TestedBackup {
   context: BackupContext;
   kept: CountsStore;
   series: string;
-  copy: CountedCopy;
+  copy: CountedBackup;
 }
 
 /** Returns text for the summary if the previous restore point is no reference. That is no fault of the tested one. */

@@ -17,10 +17,10 @@ import { locationsOf } from '../../detection/recognise/backup-locations.ts';
 
 type Prove = (spec: BackupSpec, context: BackupContext, request: VerifyRequest) => Promise<CheckVerdict>;
 
-export async function proveNamedBackup(named: NamedBackup, given: BackupContext, prove: Prove): Promise<CheckVerdict> {
+export async function testNamedBackup(named: NamedBackup, given: BackupContext, prove: Prove): Promise<CheckVerdict> {
   const context = { ...given, passwordSecret: named.cipher?.secret, hidesData: named.assert === undefined };
   const proveAt = (source: NamedBackup): Promise<CheckVerdict> =>
-    proveSource(source, context, prove).catch((thrown: unknown) => verdictFromError(thrown, context.signal));
+    testSource(source, context, prove).catch((thrown: unknown) => verdictFromError(thrown, context.signal));
   const [source, ...others] = locationsOf(named, context);
   const first = source === undefined ? NO_SOURCE : await proveAt(source);
   if (!gaveNoCopy(first)) return first;
@@ -33,7 +33,7 @@ export async function proveNamedBackup(named: NamedBackup, given: BackupContext,
   return { ...first, summary };
 }
 
-async function proveSource(named: NamedBackup, context: BackupContext, prove: Prove): Promise<CheckVerdict> {
+async function testSource(named: NamedBackup, context: BackupContext, prove: Prove): Promise<CheckVerdict> {
   const backup = await recogniseNamed(named, context);
   if ('outcome' in backup) return backup;
   const [copy] = backup.copies;

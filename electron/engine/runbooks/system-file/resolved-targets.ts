@@ -1,5 +1,5 @@
 /** Resolves a system's targets for one mode, to either the live targets or their rehearsal replacements. */
-import type { ScratchSpec } from '../../../contract/front-matter.ts';
+import type { SandboxSpec } from '../../../contract/front-matter.ts';
 import { quoteTemplate } from '../../../contract/quoting.ts';
 import type { PinnedTarget } from '../../../contract/runbook.ts';
 import { type Target, type SystemFile, usesRootlessDocker } from '../../../contract/system.ts';
@@ -32,7 +32,7 @@ export class NoSandbox extends Error {
 
 type TargetUse = 'live' | 'rehearsal' | 'hosted' | 'check';
 
-export const scratchName = (place: string): string => `place_${place.replaceAll('-', '_')}`;
+export const sandboxName = (place: string): string => `place_${place.replaceAll('-', '_')}`;
 
 export class ResolvedTargets {
   readonly system: SystemFile | null;
@@ -40,7 +40,7 @@ export class ResolvedTargets {
   /** The target that a throwaway host or namespace replaces in this rehearsal, if any. */
   readonly hosted: string | undefined;
   /** Sandbox resources required by the temporary targets resolved so far. */
-  readonly scratch: Record<string, ScratchSpec> = {};
+  readonly scratch: Record<string, SandboxSpec> = {};
   readonly #use: TargetUse;
   readonly #isPinned: boolean;
   readonly #sandbox: PlatformModel['sandbox'] | undefined;
@@ -96,13 +96,13 @@ export class ResolvedTargets {
     const runs = this.#sandbox;
     if (this.system === null || runs === undefined || runs === 'namespace') throw new NoSandbox(name);
     if (server !== null && kindOf(server.definition) !== 'ssh') throw new NoSandbox(name);
-    this.scratch[scratchName(name)] = {
+    this.scratch[sandboxName(name)] = {
       kind: 'host',
       system: this.system.system,
       runs,
       ...(server === null ? {} : { on: toArgv(wrapForTarget(server, { argv: ['sh'], env: {} })) }),
     };
-    const behaviour = throwawayHost(`{{scratch.${scratchName(name)}.path}}`, server);
+    const behaviour = throwawayHost(`{{scratch.${sandboxName(name)}.path}}`, server);
     return { name, definition: { ssh: THROWAWAY_LOGIN }, behaviour, parent: null, isTemporary: false };
   }
 
@@ -116,8 +116,8 @@ export class ResolvedTargets {
       if (hosted === undefined) throw new NoSandbox(name, 'A rehearsal of the rebuild.');
       const { kubernetes, kubeconfig, namespace = `rehearsal-${system.system}`.slice(0, 63) } = sandbox;
       const context = kubernetes === 'current' ? '' : kubernetes;
-      this.scratch[scratchName(name)] = { kind: 'namespace', system: system.system, context, kubeconfig, namespace };
-      return this.#resolved(name, { ...sandbox, namespace: `{{scratch.${scratchName(name)}.namespace}}` }, null);
+      this.scratch[sandboxName(name)] = { kind: 'namespace', system: system.system, context, kubeconfig, namespace };
+      return this.#resolved(name, { ...sandbox, namespace: `{{scratch.${sandboxName(name)}.namespace}}` }, null);
     }
     const outside = listOutsideDatabases(system).find(({ place }) => place === name);
     const inPod = inDatabasePod(system, live);
@@ -153,9 +153,9 @@ export class ResolvedTargets {
   }
 
   #temporary(name: string, live: Target): ResolvedTarget {
-    const made = this.#resolved(name, live, null).behaviour.temporary?.(`scratch.${scratchName(name)}`);
+    const made = this.#resolved(name, live, null).behaviour.temporary?.(`scratch.${sandboxName(name)}`);
     if (made === undefined) throw new NoSandbox(name);
-    this.scratch[scratchName(name)] = made.spec;
+    this.scratch[sandboxName(name)] = made.spec;
     return this.#resolved(name, made.place, null, true);
   }
 

@@ -1,6 +1,6 @@
 /** Compares the audit log with a checkpoint given as words, a signed note or a photo of the QR code. */
 import { useId, useState } from 'react';
-import type { RecordMatch } from '../../../../electron/contract/audit-log.ts';
+import type { AuditLogMatch } from '../../../../electron/contract/audit-log.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { TextArea } from '../../components/Fields.tsx';
 import { FormDialog } from '../../components/FormDialog.tsx';
@@ -10,10 +10,10 @@ import { useAction, useEngine } from '../../engine-context.ts';
 import { readQrCode } from '../../read-qr.ts';
 import { COMPARE } from './texts.ts';
 
-export function CompareRecordDialog({ onClose }: { onClose(): void }) {
+export function CompareAuditLogDialog({ onClose }: { onClose(): void }) {
   const { client, dialogs } = useEngine();
   const [words, setWords] = useState('');
-  const [match, setMatch] = useState<RecordMatch | null>(null);
+  const [match, setMatch] = useState<AuditLogMatch | null>(null);
   const picture = useId();
   const ask = useAction(async (given: { text: string } | { path: string } | { picture: File }) => {
     setMatch(null);
@@ -62,7 +62,7 @@ export function CompareRecordDialog({ onClose }: { onClose(): void }) {
   );
 }
 
-function MatchResult({ match }: { match: RecordMatch }) {
+function MatchResult({ match }: { match: AuditLogMatch }) {
   const fits = match.answer === 'matches';
   return (
     <Notice tone={fits ? 'green' : 'red'}>

@@ -10,7 +10,7 @@ import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { runLabel, runTitle } from '../reports/texts.ts';
 import { useEngine, useQuery } from '../../engine-context.ts';
-import { OutageTimeButton } from '../start/IncidentStartDialog.tsx';
+import { IncidentStartButton } from '../start/IncidentStartDialog.tsx';
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { EnrolDialog } from '../people/EnrolDialog.tsx';
@@ -112,7 +112,7 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
           {own !== null && own.finished_at !== null && (
             <AfterAction run={run} isTabletop={isTabletop} asked={ask === 'hot-wash'} onChanged={changed} />
           )}
-          {own !== null && !isTabletop && <OutageTimeButton run={own} onChanged={changed} />}
+          {own !== null && !isTabletop && <IncidentStartButton run={own} onChanged={changed} />}
         </ReportParts>
       )}
       {status.result !== null && dialog !== null && (

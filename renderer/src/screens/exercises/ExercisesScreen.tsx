@@ -3,7 +3,7 @@ import { use } from 'react';
 import { HomeContext } from '../../app/home-context.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { Table } from '../../components/Table.tsx';
-import { type DrillResult, sortByDueDate } from '../../../../electron/contract/exercises.ts';
+import { type ExerciseEntry, sortByDueDate } from '../../../../electron/contract/exercises.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
@@ -65,7 +65,7 @@ export function ExercisesScreen({ route }: ScreenProps<'drills'>) {
 }
 
 /** Lists past tabletop exercises with their results and open action items. */
-function EarlierTabletops({ results, now }: { results: readonly DrillResult[]; now: number }) {
+function EarlierTabletops({ results, now }: { results: readonly ExerciseEntry[]; now: number }) {
   const plan = useQuery('finding.plan', {});
   useReloadOnHomeChange(plan);
   return (

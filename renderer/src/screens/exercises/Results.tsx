@@ -1,5 +1,5 @@
 /** Exercise results, with a trend chart of each runbook's measurements against its RTO and RPO. */
-import type { DrillResult } from '../../../../electron/contract/exercises.ts';
+import type { ExerciseEntry } from '../../../../electron/contract/exercises.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
@@ -53,7 +53,7 @@ function Trend({ title, points }: { title: string; points: readonly TrendPoint[]
 /**
  * Also shows the result recorded in the runbook's history, which may have been assessed against different objectives.
  */
-function Verdict({ result }: { result: DrillResult }) {
+function Verdict({ result }: { result: ExerciseEntry }) {
   return (
     <>
       <StatusWord state={RESULT_LABELS[result.status]} />
@@ -62,7 +62,7 @@ function Verdict({ result }: { result: DrillResult }) {
   );
 }
 
-function Row({ result, now }: { result: DrillResult; now: number }) {
+function Row({ result, now }: { result: ExerciseEntry; now: number }) {
   const { run } = result;
   return (
     <tr>
@@ -87,7 +87,7 @@ function Row({ result, now }: { result: DrillResult; now: number }) {
   );
 }
 
-export function Results({ results, now }: { results: readonly DrillResult[]; now: number }) {
+export function Results({ results, now }: { results: readonly ExerciseEntry[]; now: number }) {
   if (results.length === 0)
     return (
       <Card title={RESULTS.title}>

@@ -2,7 +2,7 @@
 import {
   type CalendarEntry,
   describeEmulation,
-  type DrillResult,
+  type ExerciseEntry,
   type TriggeredExercise,
 } from '../../../../electron/contract/exercises.ts';
 import type { ExerciseKind, Mode } from '../../../../electron/contract/vocabulary.ts';
@@ -108,7 +108,7 @@ export const TABLETOPS = {
     open === 0 ? 'none' : `${open} of ${pluralize(all, 'action item', 'action items')}`,
 };
 
-export const RESULT_LABELS: Readonly<Record<DrillResult['status'], StatusLabel>> = {
+export const RESULT_LABELS: Readonly<Record<ExerciseEntry['status'], StatusLabel>> = {
   met: { word: 'Met', shape: 'sensed', tone: 'green' },
   missed: { word: 'Missed', shape: 'failed', tone: 'red' },
   unmeasured: { word: 'Not measured', shape: 'unknown', tone: 'grey' },

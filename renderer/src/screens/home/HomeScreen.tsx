@@ -17,7 +17,7 @@ import { RUN_LABELS } from '../../components/texts.ts';
 import { MODE_LABELS, parseMillis } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 import { WrongClock } from '../../components/WrongClock.tsx';
-import { type IncidentView, isOutage, isAskedNow } from '../../../../electron/contract/incident-view.ts';
+import { type IncidentView, isDeclaredIncident, isAskedNow } from '../../../../electron/contract/incident-view.ts';
 import { formatClock } from '../../../../electron/contract/wording.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Systems } from './Systems.tsx';
@@ -102,8 +102,8 @@ export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
         {foot}
       </Page>
     );
-  const rehearsals = incidents.filter((incident) => !isOutage(incident));
-  const urgent = mostUrgentWork(incidents.find(isOutage), runs[0]);
+  const rehearsals = incidents.filter((incident) => !isDeclaredIncident(incident));
+  const urgent = mostUrgentWork(incidents.find(isDeclaredIncident), runs[0]);
   const outage = urgent !== null && 'incident' in urgent ? urgent.incident : null;
   const shown = outage === null ? rehearsals : [outage, ...rehearsals];
   const otherRuns = runs.filter(({ incident }) => !shown.some(({ id }) => id === incident?.id));
@@ -111,7 +111,7 @@ export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
     <Page className="homepage" mode={outage?.mode ?? null}>
       <WrongClock warning={view.wrong_clock} />
       <LongPause view={view} />
-      {outage === null ? <Head view={view} run={otherRuns[0]} /> : <OutageBanner view={view} outage={outage} />}
+      {outage === null ? <Head view={view} run={otherRuns[0]} /> : <ServiceStatusBanner view={view} outage={outage} />}
       <ErrorMessage error={openDropped.error} />
       {route.show === 'examples' && <ExampleSection all={view.examples.all} />}
       <NormalNotice lists={view.normal} />
@@ -231,7 +231,7 @@ function NormalNotice({ lists = [] }: { lists: HomeView['normal'] }) {
 }
 
 /** The banner for an open incident. It shows what is down and the remaining RTO, and links to the recovery. */
-function OutageBanner({ view, outage }: { view: HomeView; outage: IncidentView }) {
+function ServiceStatusBanner({ view, outage }: { view: HomeView; outage: IncidentView }) {
   const now = useNow();
   const down = outage.members.filter(({ state }) => state !== 'recovered');
   const isEnded = down.length === 0 && outage.members.length > 0;

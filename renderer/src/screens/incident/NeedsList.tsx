@@ -1,7 +1,7 @@
 /** Lists the systems that need the operator now, and those that will soon. */
 import { useEffect, useRef } from 'react';
 import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
-import { linesOfRun } from '../../../../electron/contract/run/stages.ts';
+import { stagesOfRun } from '../../../../electron/contract/run/stages.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { useNow } from '../../use-now.ts';
 import { formatHourMinute } from '../../wording.ts';
@@ -49,7 +49,7 @@ function ComingStops({ runs }: Pick<NeedsListProps, 'runs'>) {
   const stops = [...runs.values()]
     .filter(({ view }) => view.state === 'running')
     .flatMap(({ view }) =>
-      comingStops(linesOfRun(view, now), true)
+      comingStops(stagesOfRun(view, now), true)
         .filter(({ step }) => step.state === 'pending')
         .slice(0, 1)
         .map((stop) => ({ ...stop, view })),

@@ -1,8 +1,8 @@
 /** The matrix of key versions and backups, which shows whether the escrowed keys decrypt the retained backups. */
 import {
   type BackupSetView,
-  type EscrowAlarm,
-  type EscrowKeyView,
+  type KeyAlarm,
+  type RecoveryKeyView,
   type KeyVersionView,
   type CoverageCell,
   NOT_STATED,
@@ -46,7 +46,7 @@ function Rotation({
   title,
   onEnroll,
 }: {
-  alarm: EscrowAlarm;
+  alarm: KeyAlarm;
   columns: number;
   title: string;
   onEnroll(): void;
@@ -70,7 +70,7 @@ function Rotation({
 }
 
 interface MatrixProps {
-  view: EscrowKeyView;
+  view: RecoveryKeyView;
   chosen: number;
   onChoose(version: number): void;
   onEnroll(): void;

@@ -13,7 +13,7 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useNow } from '../../use-now.ts';
 import { capitalize } from '../../../../electron/contract/wording.ts';
-import { CUSTODIANS, describeQuorum, formatEscrowDueDate, isOverdue, shareStatusLabel } from './texts.ts';
+import { CUSTODIANS, describeQuorum, formatCeremonyDueDate, isOverdue, shareStatusLabel } from './texts.ts';
 
 export type ShareAction = 'custody' | 'away' | 'back' | 'card' | 'left' | 'lost';
 
@@ -47,7 +47,7 @@ function Due({ share, now }: { share: ShareRow; now: number }) {
   if (share.next_due === null) return <span className="t3">{CUSTODIANS.none}</span>;
   return (
     <span className={isOverdue(share.next_due, now) ? 'tx c-amber' : undefined}>
-      {formatEscrowDueDate(share.next_due, now)}
+      {formatCeremonyDueDate(share.next_due, now)}
     </span>
   );
 }

@@ -3,7 +3,7 @@ import {
   describeVerification,
   judgeVerification,
   type DueVerification,
-  type EscrowKeyView,
+  type RecoveryKeyView,
   type VerificationRow,
 } from '../../../../electron/contract/key-register.ts';
 import { Button } from '../../components/Buttons.tsx';
@@ -12,7 +12,7 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime } from '../../wording.ts';
-import { HISTORY, formatEscrowDueDate } from './texts.ts';
+import { HISTORY, formatCeremonyDueDate } from './texts.ts';
 
 const SHOWN = 8;
 
@@ -38,7 +38,9 @@ export function DueList({ due }: { due: readonly DueVerification[] }) {
           <li key={`${item.version} ${item.level} ${item.x ?? ''} ${item.what}`}>
             <Glyph tone={item.overdue ? 'amber' : 'grey'} />
             <span className="grow">{item.what}</span>
-            <span className={`end tn nw${item.overdue ? ' tx c-amber' : ''}`}>{formatEscrowDueDate(item.at, now)}</span>
+            <span className={`end tn nw${item.overdue ? ' tx c-amber' : ''}`}>
+              {formatCeremonyDueDate(item.at, now)}
+            </span>
           </li>
         ))}
         {due.length > SHOWN && <li className="t3">{HISTORY.moreLater(due.length - SHOWN)}</li>}
@@ -63,7 +65,7 @@ export function History({
   onOpen,
 }: {
   rows: readonly VerificationRow[];
-  view: EscrowKeyView;
+  view: RecoveryKeyView;
   onOpen(id: string): void;
 }) {
   const now = useNow();

@@ -1,7 +1,7 @@
 /** Renders the open escrow register dialog according to its kind. */
 import type {
   BackupSetView,
-  EscrowKeyView,
+  RecoveryKeyView,
   GenerationRow,
   KeyVersionView,
   ShareRow,
@@ -22,9 +22,9 @@ import { StartCeremonyDialog } from './dialogs/StartDialog.tsx';
 import { BackupSetDialog } from './dialogs/BackupSetDialog.tsx';
 import type { BackupSetAction } from './CoverageMatrix.tsx';
 import { LOST, REMOVE_SET, REVOKE } from './dialogs/texts.ts';
-import type { EscrowQuery } from './use-key-register.ts';
+import type { KeysQuery } from './use-key-register.ts';
 
-export type EscrowDialog =
+export type KeysDialog =
   | { kind: 'enrol'; as: EnrolmentKind }
   | { kind: 'start'; version: number }
   | { kind: 'share'; action: ShareAction; share: ShareRow }
@@ -34,16 +34,16 @@ export type EscrowDialog =
   | { kind: 'cards' | 'retire' };
 
 interface DialogsProps {
-  open: EscrowDialog;
-  view: EscrowKeyView | null;
+  open: KeysDialog;
+  view: RecoveryKeyView | null;
   version: KeyVersionView | null;
-  escrow: EscrowQuery;
+  escrow: KeysQuery;
   onClose(): void;
   onKey(id: string): void;
   onStarted(): void;
 }
 
-export function EscrowDialogs({ open, view, version, escrow, onClose, onKey, onStarted }: DialogsProps) {
+export function KeysDialogs({ open, view, version, escrow, onClose, onKey, onStarted }: DialogsProps) {
   if (open.kind === 'enrol')
     return (
       <EnrolKeyDialog

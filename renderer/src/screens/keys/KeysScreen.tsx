@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { LoadingPage, Page } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { listShortcuts, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
-import type { EscrowKeyView, EscrowView, KeyVersionView } from '../../../../electron/contract/key-register.ts';
+import type { RecoveryKeyView, KeysView, KeyVersionView } from '../../../../electron/contract/key-register.ts';
 import { SNAPSHOT_ESCROW } from '../../../../electron/contract/snapshot.ts';
 import { toSentence, formatBytes, capitalize } from '../../../../electron/contract/wording.ts';
 import { useNavigation } from '../../app/navigation.ts';
@@ -19,25 +19,25 @@ import { findPlainSheets, VerifySheetButton } from './sheet/VerifySheetButton.ts
 import { useShareGuard } from './share-guard.ts';
 import { RefusedShare } from './RefusedShare.tsx';
 import { ESCROW, KEY_LABELS, KEY_SERVICE, REMEDIES } from './texts.ts';
-import { useEscrow, type EscrowQuery, openCeremony } from './use-key-register.ts';
-import { EscrowDialogs, type EscrowDialog } from './KeysDialogs.tsx';
-import { EscrowHead } from './KeysHead.tsx';
+import { useKeyRegister, type KeysQuery, openCeremony } from './use-key-register.ts';
+import { KeysDialogs, type KeysDialog } from './KeysDialogs.tsx';
+import { KeysHead } from './KeysHead.tsx';
 import './keys.css';
 
-export function EscrowScreen({ route }: ScreenProps<'escrow'>) {
-  const escrow = useEscrow();
+export function KeysScreen({ route }: ScreenProps<'escrow'>) {
+  const escrow = useKeyRegister();
   if (escrow.view === null) return <LoadingPage texts={ESCROW} error={escrow.error} />;
   return <Register escrow={escrow} view={escrow.view} route={route} />;
 }
 
-type RegisterProps = Pick<ScreenProps<'escrow'>, 'route'> & { escrow: EscrowQuery; view: EscrowView };
+type RegisterProps = Pick<ScreenProps<'escrow'>, 'route'> & { escrow: KeysQuery; view: KeysView };
 
 function Register({ escrow, view, route: { id: chosen, ceremonyFor } }: RegisterProps) {
   const { go } = useNavigation();
   const [keyId, setKeyId] = useState(chosen);
   const [versionNo, setVersionNo] = useState(ceremonyFor ?? null);
   const ceremony = openCeremony(view);
-  const [open, setOpen] = useState<EscrowDialog | null>(
+  const [open, setOpen] = useState<KeysDialog | null>(
     ceremonyFor === undefined || ceremony !== null ? null : { kind: 'start', version: ceremonyFor },
   );
   const guard = useShareGuard();
@@ -74,7 +74,7 @@ function Register({ escrow, view, route: { id: chosen, ceremonyFor } }: Register
   };
   return (
     <Page className="escrow">
-      <EscrowHead view={view} shown={key} version={version} onOpen={setOpen} />
+      <KeysHead view={view} shown={key} version={version} onOpen={setOpen} />
       {view.keys.length > 1 && key !== null && <KeyChoice keys={view.keys} chosen={key.key} onChoose={showKey} />}
       {ceremony !== null && (
         <div className="gap">
@@ -108,7 +108,7 @@ function Register({ escrow, view, route: { id: chosen, ceremonyFor } }: Register
         </div>
       )}
       {open !== null && (
-        <EscrowDialogs
+        <KeysDialogs
           open={open}
           view={key}
           version={version}
@@ -124,7 +124,7 @@ function Register({ escrow, view, route: { id: chosen, ceremonyFor } }: Register
 }
 
 /** The kit's key is tested on one sample, and a matrix with a single cell only repeats the headline. */
-const hasMatrix = ({ key, versions, sets, alarms }: EscrowKeyView): boolean =>
+const hasMatrix = ({ key, versions, sets, alarms }: RecoveryKeyView): boolean =>
   key !== SNAPSHOT_ESCROW ||
   versions.length > 1 ||
   sets.length > 1 ||
@@ -142,7 +142,7 @@ function Empty() {
 }
 
 /** Shows only the alarms that are not already visible in the header, the matrix or the due list. */
-function Alarms({ view }: { view: EscrowKeyView }) {
+function Alarms({ view }: { view: RecoveryKeyView }) {
   const said = view.alarms.filter(
     ({ kind, words, remedy }) =>
       remedy !== undefined || (kind !== 'silent-rotation' && kind !== 'overdue' && words !== view.why),
@@ -168,7 +168,7 @@ function KeyChoice({
   chosen,
   onChoose,
 }: {
-  keys: readonly EscrowKeyView[];
+  keys: readonly RecoveryKeyView[];
   chosen: string;
   onChoose(id: string): void;
 }) {

@@ -1,22 +1,22 @@
 /** UI strings for the Keys screen. */
 import type {
   CoverageCell,
-  EscrowKeyView,
-  EscrowView,
+  RecoveryKeyView,
+  KeysView,
   QuorumView,
   SealState,
   ShareRow,
   GoneShareState,
 } from '../../../../electron/contract/key-register.ts';
 import { KEY_ACTIONS } from '../../../../electron/contract/share-sheets.ts';
-import type { EscrowLevel } from '../../../../electron/contract/recovery-keys.ts';
-import type { ProofStrength } from '../../../../electron/contract/known-answer.ts';
+import type { KeyTestLevel } from '../../../../electron/contract/recovery-keys.ts';
+import type { KeyTestStrength } from '../../../../electron/contract/known-answer.ts';
 import { DAY_MS, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { formatShortDay } from '../../wording.ts';
 
 /** Strings for the screen header and its menus. */
-export const ESCROW_HEAD = {
+export const KEYS_HEAD = {
   noKey: 'Split a key into printed shares, or enroll shares that your custodians already hold.',
   status: (key: string, why: string) => `${key} (selected): ${toSentence(why)}`,
   selected: (key: string) => `${key} (selected)`,
@@ -42,7 +42,7 @@ export const ESCROW_HEAD = {
 };
 
 /** Appends the names of the affected keys, because the line below the headline may refer to a different key. */
-export function escrowHeadline({ headline, state, keys }: EscrowView): string {
+export function keysHeadline({ headline, state, keys }: KeysView): string {
   if (state !== 'bad' && state !== 'warning') return headline;
   const titles = keys.filter((key) => key.state === state).map(({ title }) => title);
   return `${headline}: ${titles.slice(0, 2).join(', ')}${titles.length > 2 ? ` and ${titles.length - 2} more` : ''}`;
@@ -185,19 +185,19 @@ export const REFUSED_SHARE = {
 };
 
 /** The caveat to show for each strength of result. */
-export const WEAKNESS: Readonly<Record<ProofStrength, string | null>> = {
+export const WEAKNESS: Readonly<Record<KeyTestStrength, string | null>> = {
   authenticated: null,
   structural: 'structural check only',
   none: 'does not verify the key on its own',
 };
 
-export const KEY_LABELS: Readonly<Record<EscrowKeyView['state'], StatusLabel>> = {
+export const KEY_LABELS: Readonly<Record<RecoveryKeyView['state'], StatusLabel>> = {
   good: { word: 'Verified', shape: 'sensed', tone: 'green' },
   warning: { word: 'Needs attention', shape: 'needs', tone: 'amber' },
   bad: { word: 'Not reliable', shape: 'failed', tone: 'red' },
 };
 
-const REACHED: Readonly<Record<EscrowLevel, string>> = {
+const REACHED: Readonly<Record<KeyTestLevel, string>> = {
   L0: 'Bag checked',
   L1: 'Shares unchanged',
   L2: 'Shares consistent',
@@ -288,7 +288,7 @@ export function describeQuorum({ threshold, total, verified, reachable, unchecke
 }
 
 /** Returns text such as `9 days overdue`, `due now` or `24 Dec`. */
-export function formatEscrowDueDate(at: string, now: number): string {
+export function formatCeremonyDueDate(at: string, now: number): string {
   const days = Math.floor((now - Date.parse(at)) / DAY_MS);
   if (!isOverdue(at, now)) return formatShortDay(at, now);
   return days < 1 ? 'due now' : `${pluralize(days, 'day', 'days')} overdue`;

@@ -1,21 +1,21 @@
 /** Fetches the escrow register once, then keeps it up to date from engine events and ceremony responses. */
 import { useState } from 'react';
 import type { ErrorEnvelope } from '../../../../electron/contract/errors.ts';
-import type { CeremonyView, EscrowView } from '../../../../electron/contract/key-register.ts';
+import type { CeremonyView, KeysView } from '../../../../electron/contract/key-register.ts';
 import { useEngineEvents, useQuery } from '../../engine-context.ts';
 
-export interface EscrowQuery {
-  view: EscrowView | null;
+export interface KeysQuery {
+  view: KeysView | null;
   error: ErrorEnvelope | null;
-  show(view: EscrowView): void;
+  show(view: KeysView): void;
   showCeremony(ceremony: CeremonyView): void;
 }
 
 /** @param wanted pass false to defer the query */
-export function useEscrow(wanted = true): EscrowQuery {
+export function useKeyRegister(wanted = true): KeysQuery {
   const asked = useQuery('escrow.view', wanted ? {} : null);
-  const [newest, setNewest] = useState<EscrowView | null>(null);
-  const [seen, setSeen] = useState<EscrowView | null>(null);
+  const [newest, setNewest] = useState<KeysView | null>(null);
+  const [seen, setSeen] = useState<KeysView | null>(null);
   if (asked.result !== null && asked.result !== seen) {
     setSeen(asked.result);
     setNewest(asked.result);
@@ -31,6 +31,6 @@ export function useEscrow(wanted = true): EscrowQuery {
   };
 }
 
-export function openCeremony({ ceremony }: EscrowView): CeremonyView | null {
+export function openCeremony({ ceremony }: KeysView): CeremonyView | null {
   return ceremony !== null && ceremony.state !== 'finished' && ceremony.state !== 'aborted' ? ceremony : null;
 }

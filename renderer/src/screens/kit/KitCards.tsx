@@ -7,7 +7,7 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { VerifySheetButton } from '../keys/sheet/VerifySheetButton.tsx';
-import { useEscrow } from '../keys/use-key-register.ts';
+import { useKeyRegister } from '../keys/use-key-register.ts';
 import { judgeDrive } from './describe-kit.ts';
 import { DRIVE, KIT, SHARES } from './texts.ts';
 
@@ -36,7 +36,7 @@ function PrintedShares({ keyId, now, onVerified, version }: SharesProps & { keyI
 }
 
 export function SharesCard({ keyId, ...props }: SharesProps) {
-  const { view, error } = useEscrow(keyId !== null);
+  const { view, error } = useKeyRegister(keyId !== null);
   const version = view?.keys.find(({ key }) => key === keyId)?.versions.find(({ state }) => state === 'current');
   if (keyId !== null && version !== undefined) return <PrintedShares {...props} keyId={keyId} version={version} />;
   return (

@@ -1,19 +1,19 @@
 /** Verifies the audit log, and creates and compares its checkpoints. */
 import { useState } from 'react';
 import { isDemoId } from '../../../../electron/contract/demo.ts';
-import type { RecordVerification } from '../../../../electron/contract/audit-log.ts';
+import type { AuditLogVerification } from '../../../../electron/contract/audit-log.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { CheckpointDialog } from '../audit-log/CheckpointDialog.tsx';
-import { CompareRecordDialog } from '../audit-log/CompareAuditLogDialog.tsx';
+import { CompareAuditLogDialog } from '../audit-log/CompareAuditLogDialog.tsx';
 import '../audit-log/audit-log.css';
 import { RECORD, VERIFICATION } from '../audit-log/texts.ts';
 import { Card } from '../../components/Card.tsx';
 
-function VerificationResult({ result }: { result: RecordVerification }) {
+function VerificationResult({ result }: { result: AuditLogVerification }) {
   if (result.ok) {
     return (
       <Notice tone="green">
@@ -41,7 +41,7 @@ function VerificationResult({ result }: { result: RecordVerification }) {
 
 export function AuditLogCard() {
   const { client, dialogs } = useEngine();
-  const [record, setRecord] = useState<RecordVerification | null>(null);
+  const [record, setRecord] = useState<AuditLogVerification | null>(null);
   const verify = useAction(async (isAnchored: boolean) => {
     const anchor = isAnchored ? await dialogs.chooseOpen({ title: RECORD.checkpointKeptElsewhere, kinds: [] }) : null;
     if (isAnchored && anchor === null) return;
@@ -71,7 +71,7 @@ export function AuditLogCard() {
         {runs.some(({ runbook }) => isDemoId(runbook.id)) && <p className="s13 t2">{VERIFICATION.withoutDemo}</p>}
       </div>
       {dialog === 'checkpoint' && <CheckpointDialog onClose={close} />}
-      {dialog === 'match' && <CompareRecordDialog onClose={close} />}
+      {dialog === 'match' && <CompareAuditLogDialog onClose={close} />}
     </Card>
   );
 }

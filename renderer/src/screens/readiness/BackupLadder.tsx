@@ -1,4 +1,4 @@
-import { PROOF_LEVEL_NAMES, formatBytes, formatUtcDateTime } from '../../../../electron/contract/wording.ts';
+import { VERIFICATION_LEVEL_NAMES, formatBytes, formatUtcDateTime } from '../../../../electron/contract/wording.ts';
 import type { CSSProperties } from 'react';
 import type { CheckResult } from '../../../../electron/contract/readiness.ts';
 import { Meter } from '../../components/Measures.tsx';
@@ -17,7 +17,7 @@ export function LevelList({ levels }: { levels: readonly LadderLevel[] }) {
         const style: CSSProperties & Record<'--n', string> = { '--n': String(index) };
         return (
           <li key={one.level} style={style} className={CLASS[one.state]}>
-            <b>{one.name ?? PROOF_LEVEL_NAMES[one.level]}</b>
+            <b>{one.name ?? VERIFICATION_LEVEL_NAMES[one.level]}</b>
             <span className={`few-lines${one.state === 'failed' ? ' tx c-red' : ''}`} title={one.detail}>
               {one.detail}
             </span>

@@ -1,13 +1,13 @@
 /** Derives a backup's verification levels from the evidence of its check. */
 import type { CheckResult } from '../../../../electron/contract/readiness.ts';
-import { ProofLevel } from '../../../../electron/contract/vocabulary.ts';
+import { VerificationLevel } from '../../../../electron/contract/vocabulary.ts';
 import { countsAsBackup } from '../../components/Measures.tsx';
 import { BACKUP, LEVEL_MEANINGS } from './texts.ts';
 import { capitalize } from '../../../../electron/contract/wording.ts';
 import { describeRead, factsOf } from '../../../../electron/contract/backup-facts.ts';
 
 export interface LadderLevel {
-  level: ProofLevel;
+  level: VerificationLevel;
   /** Replaces the usual name of the level. */
   name?: string;
   /** `counts` means verified at a level high enough to count as a backup. */
@@ -16,14 +16,14 @@ export interface LadderLevel {
   detail: string;
 }
 
-export function verifiedLevel(check: Pick<CheckResult, 'evidence'>): ProofLevel | null {
+export function verifiedLevel(check: Pick<CheckResult, 'evidence'>): VerificationLevel | null {
   return factsOf(check.evidence).level ?? null;
 }
 
 /** Returns the number of verified levels, from 0 to 6. */
 function countVerifiedLevels(check: Pick<CheckResult, 'evidence'>): number {
   const level = verifiedLevel(check);
-  return level === null ? 0 : ProofLevel.options.indexOf(level) + 1;
+  return level === null ? 0 : VerificationLevel.options.indexOf(level) + 1;
 }
 
 /** Returns the backup check with the highest verification level. */
@@ -35,7 +35,7 @@ export function findBestVerified(checks: readonly CheckResult[]): CheckResult | 
 export function ladderLevels(check: Pick<CheckResult, 'evidence' | 'outcome'>): LadderLevel[] {
   const tried = new Map(factsOf(check.evidence).rungs?.map((one) => [one.level, one]));
   const reached = countVerifiedLevels(check);
-  return ProofLevel.options.map((level, index) => {
+  return VerificationLevel.options.map((level, index) => {
     const trial = tried.get(level);
     if (
       trial?.ok === false ||

@@ -1,7 +1,7 @@
 /** UI strings for the readiness checks on the system screen. */
 import type { ReactNode } from 'react';
 import type { CheckResult, Evidence, ReadinessReport } from '../../../../electron/contract/readiness.ts';
-import type { ProofLevel } from '../../../../electron/contract/vocabulary.ts';
+import type { VerificationLevel } from '../../../../electron/contract/vocabulary.ts';
 import {
   formatAgo,
   formatRoughDuration,
@@ -90,7 +90,7 @@ export const BACKUP = {
   withinTarget: (share: number, target: string) =>
     `${share < 0.01 ? 'less than 1' : Math.round(share * 100)} % of the ${target} RTO`,
 };
-export const LEVEL_MEANINGS: Readonly<Record<ProofLevel, string>> = {
+export const LEVEL_MEANINGS: Readonly<Record<VerificationLevel, string>> = {
   seen: 'backup exists',
   listed: 'contents can be listed',
   intact: 'checksums match',

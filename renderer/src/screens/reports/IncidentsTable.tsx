@@ -10,7 +10,7 @@ import { formatDayTime } from '../../wording.ts';
 import { RUNS } from '../audit-log/texts.ts';
 import { ListCard } from './ListCard.tsx';
 import { Figure } from './RunsTable.tsx';
-import { OUTAGE_LABELS, OUTAGES, runLabel } from './texts.ts';
+import { INCIDENT_LABELS, INCIDENTS, runLabel } from './texts.ts';
 
 type Measured = { achieved_s: number | null; target_s: number | null; met: boolean | null };
 
@@ -52,21 +52,21 @@ function Row({ outage, attempts, onExport }: RowProps) {
           {title}
         </ScreenLink>
         <div className="t3 s12">
-          {mode === 'live' ? '' : `${OUTAGES.rehearsed}, `}
-          {OUTAGES.attempts(attempts)}
+          {mode === 'live' ? '' : `${INCIDENTS.rehearsed}, `}
+          {INCIDENTS.attempts(attempts)}
         </div>
         <ol className="s12 t2">
           {attempts.map((attempt, index) => (
             <li key={attempt.id}>
               <ScreenLink className="attempt" to={{ screen: 'run', run: attempt.id }}>
-                {OUTAGES.attempt(index + 1, attempt.title, runLabel(attempt).word)}
+                {INCIDENTS.attempt(index + 1, attempt.title, runLabel(attempt).word)}
               </ScreenLink>
             </li>
           ))}
         </ol>
       </td>
       <td>
-        <StatusWord state={OUTAGE_LABELS[state]} />
+        <StatusWord state={INCIDENT_LABELS[state]} />
       </td>
       <td className="nw tn">{since}</td>
       <td>{rto === undefined ? '–' : <Figure figure={rto} />}</td>
@@ -74,10 +74,10 @@ function Row({ outage, attempts, onExport }: RowProps) {
       <td className="num nw">
         {run !== undefined && (
           <span className="row end">
-            <Button label={OUTAGES.reportOf(title, since)} to={{ screen: 'report', run }}>
+            <Button label={INCIDENTS.reportOf(title, since)} to={{ screen: 'report', run }}>
               {RUNS.report}
             </Button>
-            <Button label={OUTAGES.exportOf(title, since)} onPress={() => onExport(run)}>
+            <Button label={INCIDENTS.exportOf(title, since)} onPress={() => onExport(run)}>
               {RUNS.export}
             </Button>
           </span>
@@ -87,15 +87,15 @@ function Row({ outage, attempts, onExport }: RowProps) {
   );
 }
 
-interface OutagesTableProps extends Pick<RowProps, 'attempts' | 'onExport'> {
+interface IncidentsTableProps extends Pick<RowProps, 'attempts' | 'onExport'> {
   outages: readonly IncidentView[];
   shown: number;
 }
 
-export function OutagesTable({ outages, attempts, shown, onExport }: OutagesTableProps) {
+export function IncidentsTable({ outages, attempts, shown, onExport }: IncidentsTableProps) {
   const byOutage = Map.groupBy(attempts, ({ incident }) => incident?.id);
   return (
-    <ListCard className="runs" texts={OUTAGES} items={outages} shown={shown}>
+    <ListCard className="runs" texts={INCIDENTS} items={outages} shown={shown}>
       {(outage) => <Row key={outage.id} outage={outage} attempts={byOutage.get(outage.id) ?? []} onExport={onExport} />}
     </ListCard>
   );

@@ -18,7 +18,7 @@ import { VerificationReportDialog } from '../keys/dialogs/SheetDialog.tsx';
 import { HISTORY } from '../keys/texts.ts';
 import { formatMoment } from '../restore-test/texts.ts';
 import { AuditPackCard } from './AuditPackCard.tsx';
-import { OutagesTable } from './IncidentsTable.tsx';
+import { IncidentsTable } from './IncidentsTable.tsx';
 import { RestoreTests } from './RestoreTests.tsx';
 import { RunsTable } from './RunsTable.tsx';
 import { OTHER_RUNS, REPORTS, AUDIT_PACK, KEY_VERIFICATIONS } from './texts.ts';
@@ -125,7 +125,7 @@ export function ReportsScreen() {
         <FileResults {...files} />
         <AuditPackCard />
         {attempts.result !== null && (
-          <OutagesTable outages={outages} attempts={attempts.result.runs} shown={SHOWN_ROWS} onExport={onExport} />
+          <IncidentsTable outages={outages} attempts={attempts.result.runs} shown={SHOWN_ROWS} onExport={onExport} />
         )}
         <RunsTable texts={OTHER_RUNS} runs={others} shown={SHOWN_ROWS} onExport={onExport} />
         <RestoreTests shown={SHOWN_ROWS} />

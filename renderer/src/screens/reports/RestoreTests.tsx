@@ -3,7 +3,7 @@ import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
-import { formatMoment, proofStatus } from '../restore-test/texts.ts';
+import { formatMoment, restoreTestStatus } from '../restore-test/texts.ts';
 import { ListCard } from './ListCard.tsx';
 import { RESTORE_TESTS } from './texts.ts';
 
@@ -22,7 +22,7 @@ export function RestoreTests({ shown }: { shown: number }) {
             </ScreenLink>
           </td>
           <td>
-            <StatusWord state={proofStatus(proof)} />
+            <StatusWord state={restoreTestStatus(proof)} />
           </td>
           <td className="t2 anywhere">{proof.summary}</td>
           <td className="num nw t2">{formatMoment(proof.ended_at)}</td>

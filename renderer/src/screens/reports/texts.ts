@@ -71,7 +71,7 @@ export const KEY_VERIFICATIONS = {
 
 export const OTHER_RUNS = { title: 'Exercises and other runs', more: 'Show older runs' };
 
-export const OUTAGES = {
+export const INCIDENTS = {
   title: 'Incidents',
   more: 'Show older incidents',
   columns: ['Incident', 'Status', 'Started, UTC', 'Recovery time (RTO)', 'Data loss (RPO)', { hidden: 'Actions' }],
@@ -88,7 +88,7 @@ export const OUTAGES = {
   exportOf: (title: string, time: string) => `Export evidence bundle for ${title}, ${time}`,
 };
 
-export const OUTAGE_LABELS: Readonly<Record<IncidentView['state'], StatusLabel>> = {
+export const INCIDENT_LABELS: Readonly<Record<IncidentView['state'], StatusLabel>> = {
   open: { word: 'Open', shape: 'needs', tone: 'amber' },
   closed: { word: 'Closed', shape: 'confirmed', tone: 'grey' },
 };

@@ -24,7 +24,7 @@ import { useDroppedOrPastedBackup } from './DropZone.tsx';
 const MAX_BARS = 60;
 
 /** Charts the backup sizes, so that a sudden drop is visible before any restore. */
-function CopiesCard({ backup }: { backup: RecognisedBackup }) {
+function RestorePointsCard({ backup }: { backup: RecognisedBackup }) {
   const shown = backup.copies.slice(0, MAX_BARS).reverse();
   const oldest = shown[0];
   const newest = shown.at(-1);
@@ -150,7 +150,7 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
           )}
         </div>
         <div className="prove-column">
-          {backup !== null && <CopiesCard backup={backup} />}
+          {backup !== null && <RestorePointsCard backup={backup} />}
           <OtherBackups dropped={others} backup={backup} />
         </div>
       </div>

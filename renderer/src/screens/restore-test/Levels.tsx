@@ -1,4 +1,4 @@
-import { ProofLevel } from '../../../../electron/contract/vocabulary.ts';
+import { VerificationLevel } from '../../../../electron/contract/vocabulary.ts';
 import { LevelList } from '../readiness/BackupLadder.tsx';
 import type { LadderLevel } from '../readiness/ladder.ts';
 import { BACKUP } from '../readiness/texts.ts';
@@ -6,7 +6,7 @@ import { LEVEL_TASKS } from '../../../../electron/contract/restore-test.ts';
 
 /** Returns the levels before a test. Only the existence of the backup is verified at this point. */
 export function pendingLevels(seen: string): LadderLevel[] {
-  return ProofLevel.options.map((level) => {
+  return VerificationLevel.options.map((level) => {
     if (level === 'seen') return { level, state: 'proven', detail: seen };
     return { level, state: 'open', detail: LEVEL_TASKS[level] };
   });

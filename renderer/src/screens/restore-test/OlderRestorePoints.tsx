@@ -7,12 +7,12 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { SelectField } from '../../components/Fields.tsx';
 import { useState } from 'react';
-import { OLDER, proofStatus } from './texts.ts';
+import { OLDER, restoreTestStatus } from './texts.ts';
 import { useReopening } from './use-reopening.tsx';
 import { ownTables } from '../../../../electron/contract/restore-test.ts';
 
 /** Offers a search of older backups if the test failed or a table is empty. */
-export function OlderCopies({ view }: { view: RestoreTestView }) {
+export function OlderRestorePoints({ view }: { view: RestoreTestView }) {
   const { proof, search } = view;
   const { client } = useEngine();
   const { go } = useNavigation();
@@ -43,7 +43,7 @@ export function OlderCopies({ view }: { view: RestoreTestView }) {
                 <ScreenLink className="link grow" to={{ screen: 'proof', id }}>
                   {copy.name}
                 </ScreenLink>
-                <StatusWord state={proofStatus({ outcome, level: 'restored' })} />
+                <StatusWord state={restoreTestStatus({ outcome, level: 'restored' })} />
               </p>
             ))}
         </div>

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import type { RestoreTestView } from '../../../../electron/contract/restore-test-methods.ts';
-import { type BackupProof, groupTables, type TableGroup } from '../../../../electron/contract/restore-test.ts';
+import { type RestoreTest, groupTables, type TableGroup } from '../../../../electron/contract/restore-test.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import type { Route, ScreenProps } from '../../app/route.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
@@ -22,23 +22,23 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { parseLimit, ProposedChecks, useChecks } from './ProposedChecks.tsx';
 import { Levels } from './Levels.tsx';
 import { NightlyNotice } from './NightlyNotice.tsx';
-import { OlderCopies } from './OlderRestorePoints.tsx';
+import { OlderRestorePoints } from './OlderRestorePoints.tsx';
 import { OtherBackups } from './OtherBackups.tsx';
-import { KEEP, proofStatus, RESULT, TREE, TEMPLATE, formatCount, formatMoment, TABLES } from './texts.ts';
+import { KEEP, restoreTestStatus, RESULT, TREE, TEMPLATE, formatCount, formatMoment, TABLES } from './texts.ts';
 import { ComparisonCard } from './ComparisonCard.tsx';
 import { topicOfTest } from '../../../../electron/contract/troubleshooting.ts';
 import { Troubleshooting } from '../../components/Troubleshooting.tsx';
 import '../audit-log/audit-log.css';
 
-function isRestored({ outcome, level }: BackupProof): boolean {
+function isRestored({ outcome, level }: RestoreTest): boolean {
   return (outcome === 'pass' || outcome === 'warn') && level !== null && countsAsBackup(level);
 }
 
-function routeToBackup({ backup: { source } }: BackupProof): Route {
+function routeToBackup({ backup: { source } }: RestoreTest): Route {
   return { screen: 'prove', at: [source.at], source };
 }
 
-function CheckResults({ checks }: Pick<BackupProof, 'checks'>) {
+function CheckResults({ checks }: Pick<RestoreTest, 'checks'>) {
   if (checks.length === 0) return null;
   return (
     <Card title={RESULT.checks}>
@@ -155,7 +155,7 @@ function RecordedTest({ view, reload }: { view: RestoreTestView; reload(): void 
     <Page className="prove">
       <PageHead
         {...RESULT.head(proof, isGood)}
-        badge={proof.outcome !== 'pass' && <StatusWord badge state={proofStatus(proof)} />}
+        badge={proof.outcome !== 'pass' && <StatusWord badge state={restoreTestStatus(proof)} />}
       >
         <Button to={{ screen: 'proof', id, report: true }}>{RESULT.page}</Button>
         {!isGood && <PrimaryButton id={`again ${id}`} label={RESULT.again} to={routeToBackup(proof)} />}
@@ -185,7 +185,7 @@ function RecordedTest({ view, reload }: { view: RestoreTestView; reload(): void 
           <TestFacts view={view} />
         </div>
         <div className="prove-column">
-          {view.search !== null && <OlderCopies view={view} />}
+          {view.search !== null && <OlderRestorePoints view={view} />}
           <OtherBackups backup={backup} />
           {canKeep && (
             <Card title={KEEP.checks}>
@@ -193,7 +193,7 @@ function RecordedTest({ view, reload }: { view: RestoreTestView; reload(): void 
             </Card>
           )}
           <CheckResults checks={proof.checks.filter(({ is_sample }) => is_sample !== true)} />
-          {view.search === null && <OlderCopies view={view} />}
+          {view.search === null && <OlderRestorePoints view={view} />}
           {isGood && starter !== null && <TemplateCard {...starter} id={id} />}
         </div>
       </div>

@@ -31,7 +31,7 @@ function ChooseBackup() {
   );
 }
 
-export function ProveScreen({ route }: ScreenProps<'prove'>) {
+export function TestBackupScreen({ route }: ScreenProps<'prove'>) {
   if (route.progress === true) return <TestProgress />;
   const [at, ...others] = route.at ?? [];
   return at === undefined ? <ChooseBackup /> : <ChosenBackup first={{ ...route.source, at }} others={others} />;

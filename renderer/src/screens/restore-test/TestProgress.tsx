@@ -1,15 +1,15 @@
 /** Shows the progress of a restore test, then navigates to its result or explains why there is none. */
 import { TaskPage, useTask } from '../../components/LongTask.tsx';
 import { useEffect, useState } from 'react';
-import type { ProveActivity } from '../../../../electron/contract/restore-test-methods.ts';
+import type { RestoreTestActivity } from '../../../../electron/contract/restore-test-methods.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { useNavigation } from '../../app/navigation.ts';
 import { PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useQuery, useEngineEvents } from '../../engine-context.ts';
-import { PROVING, STOP } from './texts.ts';
+import { TESTING, STOP } from './texts.ts';
 
-function Ended({ activity: { task, source, proof, error, was_stopped } }: { activity: ProveActivity }) {
+function Ended({ activity: { task, source, proof, error, was_stopped } }: { activity: RestoreTestActivity }) {
   const { go } = useNavigation();
   useQuery('prove.dismiss', {});
   const result = error === null && !was_stopped ? proof : null;
@@ -19,10 +19,10 @@ function Ended({ activity: { task, source, proof, error, was_stopped } }: { acti
   if (result !== null) return null;
   return (
     <Page className="prove">
-      <PageHead {...(was_stopped ? STOP.stopped : { title: PROVING.failed[task] })}>
+      <PageHead {...(was_stopped ? STOP.stopped : { title: TESTING.failed[task] })}>
         <PrimaryButton
           id="back to backup"
-          label={PROVING.back}
+          label={TESTING.back}
           to={
             task === 'restore' || proof === null
               ? { screen: 'prove', at: [source.at], source }
@@ -41,7 +41,7 @@ export function TestProgress() {
   const activity = query.result?.activity;
   const task = useTask('restore');
   // Keep the result in local state, because the engine discards it once it has been shown.
-  const [ended, setEnded] = useState<ProveActivity | null>(null);
+  const [ended, setEnded] = useState<RestoreTestActivity | null>(null);
   if (ended === null && activity?.state === 'ended') setEnded(activity);
   if (ended !== null) return <Ended activity={ended} />;
   if (task !== undefined)
@@ -50,11 +50,11 @@ export function TestProgress() {
         <TaskPage task={task} />
       </Page>
     );
-  if (activity !== null) return <LoadingPage texts={PROVING.loading} error={query.error} />;
+  if (activity !== null) return <LoadingPage texts={TESTING.loading} error={query.error} />;
   return (
     <Page>
-      <PageHead {...PROVING.interrupted}>
-        <PrimaryButton id="choose backup" label={PROVING.chooseAgain} to={{ screen: 'prove' }} />
+      <PageHead {...TESTING.interrupted}>
+        <PrimaryButton id="choose backup" label={TESTING.chooseAgain} to={{ screen: 'prove' }} />
       </PageHead>
     </Page>
   );

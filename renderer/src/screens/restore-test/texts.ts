@@ -2,7 +2,7 @@
 import type { ProposedCheck } from '../../../../electron/contract/proposed-check.ts';
 import {
   unitsOf,
-  type BackupProof,
+  type RestoreTest,
   type DatedRestorePoint,
   type RecognisedBackup,
   type TableGroup,
@@ -21,7 +21,7 @@ import { formatHourMinute, formatShortDay } from '../../wording.ts';
 import { describeNodeOutcome, type RestoreTestNode } from '../../../../electron/contract/restore-test-tree.ts';
 import {
   type Comparison,
-  type CopyChange,
+  type BackupChange,
   findAlarm,
   needsAccepting,
   RANSOMWARE,
@@ -34,7 +34,7 @@ const named = (name: string): string => capitalize(name);
 const sentence = (text: string): string => toSentence(text);
 const holdsFiles = (backup: Pick<RecognisedBackup, 'engine' | 'units'>): boolean => unitsOf(backup).item === 'file';
 
-export function proofStatus({ outcome, level }: Pick<BackupProof, 'outcome' | 'level'>): StatusLabel {
+export function restoreTestStatus({ outcome, level }: Pick<RestoreTest, 'outcome' | 'level'>): StatusLabel {
   if (outcome === 'fail') return RESULT_STATUS.failed;
   if (outcome === 'unknown' || level === null || !countsAsBackup(level)) return RESULT_STATUS.inconclusive;
   return outcome === 'warn' ? { shape: 'needs', tone: 'amber', word: 'Verified with warning' } : RESULT_STATUS.verified;
@@ -132,7 +132,7 @@ export const PICK = {
   scan: 'Scan QR code…',
 };
 
-export const PROVING = {
+export const TESTING = {
   loading: { title: CHOOSE.title, loading: 'Starting restore…' },
   failed: { restore: 'The restore failed to start', search: 'The search could not be completed' },
   back: 'Back to backup',
@@ -151,7 +151,7 @@ export const TREE = {
   label: 'Backup contents',
   columns: ['Contents', 'Result', 'Details'],
   status: (node: RestoreTestNode): StatusLabel => ({
-    ...proofStatus({ outcome: node.outcome, level: 'restored' }),
+    ...restoreTestStatus({ outcome: node.outcome, level: 'restored' }),
     word: describeNodeOutcome(node),
   }),
 };
@@ -160,10 +160,10 @@ export const COMPARED = {
   title: ({ before }: Comparison) =>
     before === null ? 'Suspicious files' : `Compared with the backup from ${formatMoment(before.made_at)} UTC`,
   columns: ['Metric', { numeric: 'Previous' }, { numeric: 'Current' }, { numeric: 'Change' }],
-  changed: ({ kind }: CopyChange): StatusLabel =>
+  changed: ({ kind }: BackupChange): StatusLabel =>
     kind === 'ransomware'
       ? { shape: 'failed', tone: 'red', word: RANSOMWARE }
-      : { ...proofStatus({ outcome: 'warn', level: 'restored' }), word: 'Changed' },
+      : { ...restoreTestStatus({ outcome: 'warn', level: 'restored' }), word: 'Changed' },
   accepted: { shape: 'sensed', tone: 'green', word: 'Accepted' } as const,
   intended: 'Mark as expected…',
   question: 'Accept these changes?',
@@ -187,7 +187,7 @@ export const TABLES = {
 
 export const RESULT = {
   loading: { title: 'Restore test', loading: 'Loading restore test…' },
-  head: ({ backup, outcome, summary, evidence, comparison }: BackupProof, isRestored: boolean) => {
+  head: ({ backup, outcome, summary, evidence, comparison }: RestoreTest, isRestored: boolean) => {
     const took = factsOf(evidence).restore_ms;
     const restored = `was restored${took === undefined ? '' : ` in ${formatElapsed(took)}`}`;
     const done = factsOf(evidence).streamed === true ? `was ${describeRead(factsOf(evidence))}` : restored;
@@ -199,12 +199,12 @@ export const RESULT = {
       outcome === 'fail' ? 'failed the restore test' : isRestored ? done : 'could not be verified on this laptop';
     return { title: `${named(backup.name)} ${verdict}`, detail: sentence(summary) };
   },
-  copy: ({ copy }: BackupProof) => `${copy.name}, ${formatBytes(copy.size)}, created ${formatMoment(copy.made_at)} UTC`,
+  copy: ({ copy }: RestoreTest) => `${copy.name}, ${formatBytes(copy.size)}, created ${formatMoment(copy.made_at)} UTC`,
   ransomware: 'Do not restore this backup. Isolate the server and protect older backups from rotation.',
   failed: 'Do not rely on this backup. Check the backup job and find the last good restore point.',
   unknown:
     'The test did not finish, for the reason shown above. This does not mean that the backup is corrupt. Run the test again.',
-  tested: ({ by, ended_at, choice: { words } }: BackupProof) =>
+  tested: ({ by, ended_at, choice: { words } }: RestoreTest) =>
     `Tested by ${by}, ${formatMoment(ended_at)} UTC.${words === undefined ? '' : ` The restore point was selected at random from the auditor’s seed “${words}”.`}`,
   removed: 'The temporary data was deleted. The backup was not modified.',
   projected: (time: string) => `${time}. Estimates from a small sample tend to be too high.`,

@@ -15,7 +15,7 @@ import { hasOpenTerminal } from './unplanned/use-run-tools.ts';
 import type { RunSession } from './use-run.ts';
 import { findFailedChecks } from '../../../../electron/contract/failed-checks.ts';
 import { HEALTH } from '../health/texts.ts';
-import { CORRECT_OUTAGE } from '../start/texts.ts';
+import { CORRECT_INCIDENT_START } from '../start/texts.ts';
 import { OtherAnswers } from './walk/WalkQuestion.tsx';
 
 interface ActionBarProps {
@@ -64,7 +64,7 @@ function moreItems({ view, step, tools, onDialog }: ActionBarProps, can: Allowed
       letter: 'U',
       run: open({ kind: 'tell', audience }),
     },
-    { id: 'outage-time', label: CORRECT_OUTAGE.open, run: open({ kind: 'outage-time' }) },
+    { id: 'outage-time', label: CORRECT_INCIDENT_START.open, run: open({ kind: 'outage-time' }) },
     { id: 'dead', label: ACTIONS.servicesDown, run: open({ kind: 'dead' }) },
     {
       id: 'abort',

@@ -25,7 +25,7 @@ import { findFailedChecks } from '../../../../electron/contract/failed-checks.ts
 import { LiveOutput } from './LiveOutput.tsx';
 import { NoReturnWarning } from './dialogs/NoReturnWarning.tsx';
 import { isWorking, watchedStep } from './stages/stage-steps.ts';
-import { LinePanel } from './stages/StagePanel.tsx';
+import { StagePanel } from './stages/StagePanel.tsx';
 import { WatchedStep } from './stages/WatchedStep.tsx';
 import { inlineConfirmation } from './next-action.ts';
 import { ApprovalQuestion } from './questions/ApprovalQuestion.tsx';
@@ -257,9 +257,9 @@ export function CurrentStep(props: CurrentStepProps) {
           </>
         )}
         {step !== null && (
-          <LinePanel view={view} step={step} onSelect={onSelect}>
+          <StagePanel view={view} step={step} onSelect={onSelect}>
             <Body run={run} view={view} step={step} onDialog={onDialog} />
-          </LinePanel>
+          </StagePanel>
         )}
         {watched?.state !== 'running' && beside}
       </div>

@@ -6,7 +6,7 @@ import { ActionBar } from './ActionBar.tsx';
 import { takesNoCommands } from './allowed-actions.ts';
 import { Reminder } from './comms/Reminder.tsx';
 import { CurrentStep } from './CurrentStep.tsx';
-import { LineList } from './stages/StageList.tsx';
+import { StageList } from './stages/StageList.tsx';
 import { StepFormContext } from './step-form.ts';
 import { DETAILS } from './texts.ts';
 import type { RunControls } from './use-run-controls.ts';
@@ -44,7 +44,7 @@ export function RunPanes({ controls, list, heading, result, hasActions, isCovere
   const covered = isCovered || dialog.isOpen || run.onResumed !== null;
   return (
     <StepFormContext value={answers}>
-      {list ?? <LineList {...current} onSelect={look} />}
+      {list ?? <StageList {...current} onSelect={look} />}
       <CurrentStep {...current} heading={heading} outcome={outcome} result={result} onSelect={look} covered={covered}>
         {hasActions && (
           <ActionBar {...current} action={action} answer={answers.current} tools={tools} onPress={press} />

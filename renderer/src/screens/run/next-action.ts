@@ -1,7 +1,7 @@
 /** Pure functions that determine the primary action of the run screen. */
 import type { RunCommand, RunView, StepView } from '../../../../electron/contract/run.ts';
 import { isFinalRunStatus } from '../../../../electron/contract/run/final-status.ts';
-import { cannotBeUndone, linesOfRun, type RunLine } from '../../../../electron/contract/run/stages.ts';
+import { cannotBeUndone, stagesOfRun, type RunStage } from '../../../../electron/contract/run/stages.ts';
 import { suspectValues } from '../../../../electron/contract/run/sort-values.ts';
 import { NEXT_ACTION, RUN } from './texts.ts';
 import { STEP_PARAMS, TOOLS } from './unplanned/texts.ts';
@@ -62,10 +62,10 @@ function resumeAction({ id, mode }: RunView): NextAction {
  * Returns the stage that Enter starts at this step. An irreversible step is started on its own, with its command
  * visible.
  */
-export function lineStartedBy(view: RunView, step: StepView): RunLine | undefined {
+export function lineStartedBy(view: RunView, step: StepView): RunStage | undefined {
   if (step.waiting_for !== 'start' || step.starts_line !== true || (cannotBeUndone(step) && !step.simulated))
     return undefined;
-  return linesOfRun(view, 0).find(({ steps }) => steps.includes(step));
+  return stagesOfRun(view, 0).find(({ steps }) => steps.includes(step));
 }
 
 /** Returns the confirmation to show, if any. Without `pace: lines`, every command already waits for Enter. */

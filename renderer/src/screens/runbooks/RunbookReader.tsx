@@ -1,7 +1,7 @@
 /** Shows a runbook's steps, prerequisites and lint results. */
 import { Fragment } from 'react';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
-import { linesOfRunbook } from '../../../../electron/contract/run/stages.ts';
+import { stagesOfRunbook } from '../../../../electron/contract/run/stages.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
@@ -60,7 +60,7 @@ function Parts({ runbook: { parts = [], part_of }, onSelect }: { runbook: Runboo
 }
 
 export function RunbookDocument({ runbook, numbers }: { runbook: Runbook; numbers: ReadonlyMap<string, number> }) {
-  const lines = linesOfRunbook(runbook);
+  const lines = stagesOfRunbook(runbook);
   return (
     <div className="doc">
       <Prose text={runbook.introduction} />

@@ -2,7 +2,7 @@
  * Computes the summary at the top of a runbook. The requirements and effects of a called runbook are attributed to the
  * calling step.
  */
-import { linesOfRunbook } from '../../../../electron/contract/run/stages.ts';
+import { stagesOfRunbook } from '../../../../electron/contract/run/stages.ts';
 import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
 import type { StepBlock } from '../../../../electron/contract/step.ts';
 import { approvalText } from './texts.ts';
@@ -59,7 +59,7 @@ export function summariseRunbook(runbook: Runbook, called: readonly Runbook[]) {
         ? (param.prompt ?? name)
         : [],
     ),
-    lines: linesOfRunbook(runbook).map(({ steps, ...line }) => ({
+    lines: stagesOfRunbook(runbook).map(({ steps, ...line }) => ({
       ...line,
       range: rangeOf(line.id),
       noReturn: steps.some((step) => liveBlocksOf(step, called).some((block) => block.point_of_no_return === true)),

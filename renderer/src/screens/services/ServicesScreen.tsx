@@ -13,7 +13,7 @@ import { useNow } from '../../use-now.ts';
 import { formatDayTime } from '../../wording.ts';
 import { Dependents } from './Dependents.tsx';
 import './services.css';
-import { DOWN, OUTAGE, SAVE_STATUS, SERVICES, UP, dependentsText, outageTitle } from './texts.ts';
+import { DOWN, OUTAGE, SAVE_STATUS, SERVICES, UP, dependentsText, serviceStatusTitle } from './texts.ts';
 
 function DependencyTable({
   lines,
@@ -100,7 +100,7 @@ export function ServicesScreen() {
     view?.marked == null ? OUTAGE.introduction : OUTAGE.saved(view.marked.by, formatDayTime(view.marked.at, now));
   return (
     <Page>
-      <PageHead title={outageTitle(view)} detail={detail}>
+      <PageHead title={serviceStatusTitle(view)} detail={detail}>
         {changed && <Button onPress={() => setDraft(null)}>{OUTAGE.undoChanges}</Button>}
         <PrimaryButton
           id={`outage ${down.join(' ')}`}

@@ -38,7 +38,7 @@ export const DEPENDENT_KINDS = { step: 'Step', check: 'Check', secret: 'Secret',
 export const DOWN = { word: 'Down', shape: 'dead', tone: 'red' } as const;
 export const UP = { word: 'Up', shape: 'alive', tone: 'green' } as const;
 
-export function outageTitle(view: ServiceStatusView | null): string {
+export function serviceStatusTitle(view: ServiceStatusView | null): string {
   if (view === null) return 'Services';
   const down = view.lifelines.filter((line) => line.dead).length;
   return down === 0 ? 'No services marked as down' : `${pluralize(down, 'service is', 'services are')} down`;

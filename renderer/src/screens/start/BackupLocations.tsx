@@ -1,6 +1,6 @@
 /** Says where the backups were found, and searches a folder for those that have moved. */
 import { useState } from 'react';
-import { type CopySlot, describeSearch } from '../../../../electron/contract/restore-points.ts';
+import { type RestorePointSlot, describeSearch } from '../../../../electron/contract/restore-points.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -23,7 +23,7 @@ interface BackupLocationsProps {
   onSelect(locations: string[]): void;
 }
 
-function stateOf({ found, chosen, copies }: CopySlot): keyof typeof TONES | undefined {
+function stateOf({ found, chosen, copies }: RestorePointSlot): keyof typeof TONES | undefined {
   if (chosen?.standing === 'failed' && chosen.is_tampered !== true) return 'failed';
   return found === 'usual' && copies.some(({ location }) => location !== undefined) ? 'several' : found;
 }

@@ -4,7 +4,7 @@ import { Notice } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime, systemName } from '../../wording.ts';
 import { focusNextAnswer } from './answer-focus.ts';
-import { OutageField } from './IncidentStartField.tsx';
+import { IncidentStartField } from './IncidentStartField.tsx';
 import type { DraftProps } from './start-draft.ts';
 import { JOIN, OUTAGE, START } from './texts.ts';
 import type { PreparedPlan } from './use-recovery-plan.ts';
@@ -20,7 +20,7 @@ export function IncidentFields({ plan, draft, onChange }: IncidentFieldsProps) {
       {plan.isOutageKept ? (
         <p>{OUTAGE.kept(Date.parse(plan.since), now)}</p>
       ) : (
-        <OutageField
+        <IncidentStartField
           isCompact
           optional={mode !== 'live'}
           value={outage}

@@ -8,7 +8,7 @@ import './start.css';
 import { parseTypedTime } from '../../../../electron/contract/typed-time.ts';
 
 /** A timestamp, '' if the field is empty, or null if the input is invalid or in the future. */
-export type OutageInput = string | null;
+export type IncidentStartInput = string | null;
 
 /**
  * Quick picks, because the exact start time is rarely known. "Now" is not offered, as it would understate the recovery
@@ -18,27 +18,27 @@ const ESTIMATES_S = [600, 1800, 3600];
 const CLOCKS = { local: { parse: parseLocalTime, format: toLocalText }, utc: { parse: parseUtc, format: toUtcText } };
 type ClockName = keyof typeof CLOCKS;
 
-interface OutageFieldProps {
+interface IncidentStartFieldProps {
   /** An exercise can measure from the start of the run instead. */
   optional?: boolean;
   autoFocus?: boolean;
   /** Fits on one line, and explains the format only after invalid input. */
   isCompact?: boolean;
-  value: OutageInput;
-  onChange(value: OutageInput): void;
+  value: IncidentStartInput;
+  onChange(value: IncidentStartInput): void;
   /** Called after a quick pick is selected. */
   onEstimate?(): void;
 }
 
 /** Inputs for the incident start in local time and UTC. The two fields are kept in sync. */
-export function OutageField({
+export function IncidentStartField({
   optional = false,
   autoFocus = false,
   isCompact = false,
   value,
   onChange,
   onEstimate,
-}: OutageFieldProps) {
+}: IncidentStartFieldProps) {
   const now = useNow();
   const zone = timeZoneName(now);
   const [typed, setTyped] = useState<{ clock: ClockName; text: string; isFuture: boolean } | null>(null);

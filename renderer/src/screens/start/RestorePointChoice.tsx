@@ -1,7 +1,7 @@
 /** Lists a backup's restore points with their creation time, expected data loss and verification status. */
 import { type ReactNode, useId, useState } from 'react';
 import {
-  type CopySlot,
+  type RestorePointSlot,
   describeBackupSize,
   isLateBackup,
   isLatestOfLocation,
@@ -27,7 +27,7 @@ function toneOf(copy: OfferedRestorePoint) {
 }
 
 interface RestorePointChoiceProps {
-  slot: CopySlot;
+  slot: RestorePointSlot;
   value: string;
   /** Incident start in epoch milliseconds, or null if it is not set. */
   since: number | null;

@@ -2,13 +2,13 @@
 import type { StartReasons } from '../../../../electron/contract/incident-start.ts';
 import type { RunPreparation } from '../../../../electron/contract/run-methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
-import type { OutageInput } from './IncidentStartField.tsx';
+import type { IncidentStartInput } from './IncidentStartField.tsx';
 import { MISSING } from './texts.ts';
 
 type Keyed<T> = Readonly<Record<string, T>>;
 
 export interface StartDraft {
-  outage: OutageInput;
+  outage: IncidentStartInput;
   what: string;
   /** Null follows the signs of tampering. */
   isAttack: boolean | null;

@@ -3,7 +3,7 @@ import { createElement, type ReactNode } from 'react';
 import type { IncidentOutlook } from '../../../../electron/contract/incident-start.ts';
 import type { IncidentMode } from '../../../../electron/contract/incident-view.ts';
 import {
-  type CopySlot,
+  type RestorePointSlot,
   type OfferedRestorePoint,
   describeLateBackup,
   secondsLostWith,
@@ -187,7 +187,7 @@ export const SNAPSHOT = {
 };
 
 export const COPIES = {
-  legend: ({ title, before }: CopySlot, now: number) =>
+  legend: ({ title, before }: RestorePointSlot, now: number) =>
     `Restore points for ${title}${before === undefined ? '' : ` before ${formatDayTime(before, now)}`}, UTC`,
   made: ({ made_at }: OfferedRestorePoint, now: number) => formatDayTime(made_at, now),
   lost: (copy: OfferedRestorePoint, since: number) => {
@@ -252,7 +252,7 @@ export const OUTAGE = {
   optional: 'Leave empty to measure from the start of the run.',
 };
 
-export const CORRECT_OUTAGE = {
+export const CORRECT_INCIDENT_START = {
   open: 'Correct incident start…',
   dialog: { title: 'Correct incident start', label: 'Save start time' },
   introduction: (outage: string | null, isOfIncident: boolean) =>

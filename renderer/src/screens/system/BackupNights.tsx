@@ -12,7 +12,7 @@ import { formatShortDay } from '../../wording.ts';
 import { NIGHTS, verifiedBackupLabel } from './texts.ts';
 
 /** Returns the restore test ID for a backup whose latest test failed, or null if there is none. */
-export function lastFailedProof(backups: readonly BackupHistory[]): string | null {
+export function lastFailedTest(backups: readonly BackupHistory[]): string | null {
   const lastTests = backups.map(({ nights }) => nights.findLast(({ state }) => state !== 'untried'));
   return lastTests.find((night) => night?.state === 'failed' && night.proof !== null)?.proof ?? null;
 }

@@ -9,7 +9,7 @@ import { systemName } from '../../wording.ts';
 import { CheckAllButton } from '../readiness/Checks.tsx';
 import type { ReadinessQuery } from '../readiness/use-readiness.ts';
 import type { PrerequisiteActions } from './use-prerequisites.ts';
-import { lastFailedProof } from './BackupNights.tsx';
+import { lastFailedTest } from './BackupNights.tsx';
 import { CARDS, PLAN_ONLY, SNAPSHOT, SYSTEM } from './texts.ts';
 import { MarkUpButton } from '../home/MarkUpButton.tsx';
 import { EXAMPLES } from '../home/texts.ts';
@@ -41,7 +41,7 @@ interface HeadProps {
 
 export function OverviewHead({ system, runbooks, row, view, readiness, actions, onRehearse, onTab }: HeadProps) {
   const { report } = readiness;
-  const failed = view === null ? null : lastFailedProof(view.backups);
+  const failed = view === null ? null : lastFailedTest(view.backups);
   const name = systemName(system);
   const isPlan = row?.plan_only !== undefined;
   const action = isPlan ? 'rehearse' : row?.fix?.action;

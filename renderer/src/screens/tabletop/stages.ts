@@ -1,7 +1,7 @@
 /** Groups the runbook's steps into stages for the tabletop outline. */
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { isFinalStepStatus } from '../../../../electron/contract/run/final-status.ts';
-import { linesOfRun } from '../../../../electron/contract/run/stages.ts';
+import { stagesOfRun } from '../../../../electron/contract/run/stages.ts';
 
 export interface Stage {
   id: string;
@@ -15,7 +15,7 @@ export interface Stage {
 }
 
 export function stagesOf(view: Pick<RunView, 'phases' | 'steps' | 'spans'>): Stage[] {
-  const lines = linesOfRun(view, 0);
+  const lines = stagesOfRun(view, 0);
   return view.phases.flatMap(({ id, title, budget_s }) => {
     const steps = view.steps.filter(({ phase }) => phase === id);
     const taken = steps.filter(({ off_path }) => off_path !== true);

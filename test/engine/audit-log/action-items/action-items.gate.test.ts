@@ -9,7 +9,7 @@ import {
 } from '../../../../electron/engine/audit-log/action-items/action-items.ts';
 import { actionItemWarnings } from '../../../../electron/engine/audit-log/action-items/warnings.ts';
 import { loadRunbook } from '../../../support/load-runbook.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { openLab, step, type RunLab } from '../../../support/run-lab.ts';
 import { parseYamlOrThrow } from '../../../../electron/engine/base/files/read-yaml.ts';
 import { readReport } from '../../../../electron/engine/reports/run-report/read-report.ts';
@@ -91,7 +91,7 @@ describe('a finding', () => {
     });
     expect(findings.raise({ ...LATE, run }).id).toBe('the-key-came-late-2');
     expect(lab.events(run, 'finding.raised')).toHaveLength(2);
-    expect(await verifyRecord(lab.dataDir)).toMatchObject({ ok: true });
+    expect(await verifyAuditLog(lab.dataDir)).toMatchObject({ ok: true });
   });
 
   it('is updated with a name and reason, and keeps its history', async () => {

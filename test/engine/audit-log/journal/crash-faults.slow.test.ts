@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { testProgram } from '../../../support/test-programs.ts';
 
@@ -73,7 +73,7 @@ async function readBack(dir: string): Promise<string[]> {
     .map(({ seq, id, type }) => `ack ${seq} ${id} ${type}`);
   journal.append({ type: 'run.noted', run: 'r1', actor: 'engine', data: {} });
   journal.close();
-  expect((await verifyRecord(dir)).problems).toEqual([]);
+  expect((await verifyAuditLog(dir)).problems).toEqual([]);
   return present;
 }
 
@@ -188,7 +188,7 @@ describe.skipIf(!mayMount)('on a disk that is really full', () => {
       acknowledged.push(append().seq);
       expect([...journal.events({ types: ['run.noted'] })].map(({ seq }) => seq)).toEqual(acknowledged);
       journal.close();
-      expect((await verifyRecord(dir)).problems).toEqual([]);
+      expect((await verifyAuditLog(dir)).problems).toEqual([]);
     } finally {
       execFileSync('umount', [disk]);
     }

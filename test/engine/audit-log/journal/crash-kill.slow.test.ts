@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { seededRandom } from '../../../support/record/random.ts';
 import { testProgram } from '../../../support/test-programs.ts';
@@ -57,7 +57,7 @@ async function killWritersOf(dir: string, instants: Map<string, number>): Promis
     const said = await killOne(dir);
     for (const line of said) acknowledged.add(line);
     instants.set(lastType(said), (instants.get(lastType(said)) ?? 0) + 1);
-    expect((await verifyRecord(dir)).problems).toEqual([]);
+    expect((await verifyAuditLog(dir)).problems).toEqual([]);
   }
   const journal = openJournal({ dataDir: dir, clock: systemClock() });
   for (const { seq, id, type } of journal.events()) acknowledged.delete(`ack ${seq} ${id} ${type}`);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { linesPrintedBefore, writeImage } from '../../../support/record/power-loss.ts';
 import { seededRandom } from '../../../support/record/random.ts';
@@ -83,12 +83,12 @@ describe('after a power cut at any instant', () => {
       const acknowledged = said.some((line) => line.startsWith('ack '));
       if (acknowledged)
         alarms.push(
-          ...(await verifyRecord(image)).problems.map(({ kind, message }) => `as it lay: ${kind} ${message}`),
+          ...(await verifyAuditLog(image)).problems.map(({ kind, message }) => `as it lay: ${kind} ${message}`),
         );
       lost.push(...lostEvents(image, said));
       if (random.chance(0.2))
         alarms.push(
-          ...(await verifyRecord(image)).problems.map(({ kind, message }) => `opened again: ${kind} ${message}`),
+          ...(await verifyAuditLog(image)).problems.map(({ kind, message }) => `opened again: ${kind} ${message}`),
         );
     });
     expect({ lost, alarms }).toEqual({ lost: [], alarms: [] });

@@ -28,7 +28,7 @@ import {
 } from '../../../../electron/engine/audit-log/journal/protect-device-key.ts';
 import { openWrappedKey } from '../../../../electron/engine/audit-log/journal/wrap-device-key.ts';
 import { createSystemKeychain } from '../../../../electron/engine/base/secrets/keychain.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { hasKeyring, keyringSession } from '../../../support/keyring-session.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { setClock, type SetClock } from '../../../support/set-clock.ts';
@@ -86,7 +86,7 @@ async function unlock(journal: Journal, passphrase: string): Promise<void> {
 }
 
 async function expectWhole(): Promise<void> {
-  expect((await verifyRecord(dir)).problems).toEqual([]);
+  expect((await verifyAuditLog(dir)).problems).toEqual([]);
 }
 
 /** Creates an audit log with a passphrase-protected device key, and closes it. */
@@ -368,7 +368,7 @@ describe('an interrupted change of key protection', () => {
           journal.checkpoint('it signs');
           journal.close();
           expect(readdirSync(join(data, 'keys')).sort()).toEqual(['device.sealed', 'device.vkey']);
-          expect((await verifyRecord(data)).problems).toEqual([]);
+          expect((await verifyAuditLog(data)).problems).toEqual([]);
           rmSync(data, { recursive: true });
           expect(call).toBeLessThan(80);
         }

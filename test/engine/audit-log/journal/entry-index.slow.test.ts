@@ -25,7 +25,7 @@ import { openJournal } from '../../../../electron/engine/audit-log/journal/open-
 import { openJournalReader } from '../../../../electron/engine/audit-log/journal/read-journal.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { VERSION } from '../../../../electron/engine/base/platform/version.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { forgeIndexFile } from '../../../support/record/index-files.ts';
 import { callCommand } from '../../../support/call-command.ts';
 import { seededRandom } from '../../../support/record/random.ts';
@@ -235,11 +235,11 @@ describe('an index that cannot be written', () => {
 
 describe('a forged index', () => {
   it('hides entries, but is detected by audit-log verify and before evidence is signed', async () => {
-    const verified = await verifyRecord(dir);
+    const verified = await verifyAuditLog(dir);
     const verify = () => callCommand({ env: {}, cwd: root }, 'audit-log', 'verify', '--data-dir', dir);
     expect(await verify()).toMatchObject({ status: 0 });
     forgeIndexFile(dir, 'entries', hideTestA);
-    expect(await verifyRecord(dir)).toEqual(verified);
+    expect(await verifyAuditLog(dir)).toEqual(verified);
     expect(await verify()).toMatchObject({ status: 1, stdout: expect.stringContaining('its index was modified') });
     const journal = open();
     expect([...journal.events({ types: ['test.a'] })]).toEqual([]);

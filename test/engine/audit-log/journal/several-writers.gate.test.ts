@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import type { Journal, NewEvent } from '../../../../electron/engine/audit-log/journal/journal.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
-import { verifyRecordInChild } from '../../../../electron/engine/audit-log/verify/verify-in-child.ts';
+import { verifyAuditLogInChild } from '../../../../electron/engine/audit-log/verify/verify-in-child.ts';
 import { testProgram } from '../../../support/test-programs.ts';
 
 let dataDir: string;
@@ -38,7 +38,7 @@ it('keeps every acknowledged entry of three processes in one chain that verifies
   // Check that the writers actually overlapped.
   const spans = lines.map((own) => [own[0], own.at(-1)].map((line) => Number(line?.split(' ')[1])));
   expect(spans.some(([first = 0]) => spans.some(([from = 0, to = 0]) => from < first && first < to))).toBe(true);
-  expect(await verifyRecordInChild(dataDir, { anchors: [] }, process.execPath)).toMatchObject({ ok: true });
+  expect(await verifyAuditLogInChild(dataDir, { anchors: [] }, process.execPath)).toMatchObject({ ok: true });
 });
 
 it("shows another process's entries on the next read, and reports each once", () => {

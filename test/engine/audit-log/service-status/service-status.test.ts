@@ -6,9 +6,9 @@ import type { DataFolderOptions } from '../../../../electron/engine/data-folder/
 import { openDataFolder, type DataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { readDataFolder } from '../../../../electron/engine/data-folder/open/read-data-folder.ts';
 import {
-  saveOutageStatus,
+  saveServiceStatus,
   createServiceStatusView,
-  readOutageStatus,
+  readServiceStatus,
 } from '../../../../electron/engine/audit-log/service-status/service-status.ts';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
@@ -67,7 +67,7 @@ describe('service status', () => {
   it('fails a check while its dependency is down, regardless of its last result', async () => {
     await checkKit();
     expect(data.readiness.view(book())).toMatchObject({ state: 'READY', dependencies: [] });
-    saveOutageStatus(data.journal, [book()], ['store'], 'Priya Raman');
+    saveServiceStatus(data.journal, [book()], ['store'], 'Priya Raman');
     expect(data.readiness.view(book())).toMatchObject({
       state: 'NOT_READY',
       checks: [
@@ -79,14 +79,14 @@ describe('service status', () => {
       ],
       dependencies: [{ on: 'store', because: 'marked' }],
     });
-    saveOutageStatus(data.journal, [book()], [], 'Priya Raman');
+    saveServiceStatus(data.journal, [book()], [], 'Priya Raman');
     expect(data.readiness.view(book())).toMatchObject({ state: 'READY', checks: [{ outcome: 'pass' }] });
   });
 
   it('does not run a check against a service that is down', async () => {
-    saveOutageStatus(data.journal, [book()], ['store'], 'Priya Raman');
+    saveServiceStatus(data.journal, [book()], ['store'], 'Priya Raman');
     await checkKit();
-    saveOutageStatus(data.journal, [book()], [], 'Priya Raman');
+    saveServiceStatus(data.journal, [book()], [], 'Priya Raman');
     expect(data.readiness.view(book())).toMatchObject({
       state: 'NEEDS_VERIFICATION',
       checks: [{ outcome: 'unknown' }],
@@ -98,13 +98,13 @@ describe('service status', () => {
       by: 'Priya Raman',
       reason: 'It lies on the table.',
     });
-    saveOutageStatus(data.journal, [book()], ['store'], 'Priya Raman');
+    saveServiceStatus(data.journal, [book()], ['store'], 'Priya Raman');
     expect(data.readiness.view(book()).checks).toMatchObject([{ outcome: 'overridden' }]);
   });
 
   it('raises no alarm if there is a fallback', async () => {
     await checkKit();
-    saveOutageStatus(data.journal, [book()], ['road'], 'Priya Raman');
+    saveServiceStatus(data.journal, [book()], ['road'], 'Priya Raman');
     expect(data.readiness.view(book())).toMatchObject({
       state: 'READY',
       dependencies: [{ on: 'road', dependents: [{ otherwise: 'Look through the glass.' }] }],
@@ -114,7 +114,7 @@ describe('service status', () => {
   it("applies to a new live run along with the scenario's losses, but not to a rehearsal", async () => {
     await checkKit();
     await data.people.enroll({ name: 'Priya Raman', roles: ['operator'], passphrase: 'copper lantern harbour tide' });
-    saveOutageStatus(data.journal, [book()], ['road'], 'Priya Raman');
+    saveServiceStatus(data.journal, [book()], ['road'], 'Priya Raman');
     const live = await data.runs.start(
       { id: 'lanterns', mode: 'live', params: {}, operator: 'Priya Raman', acknowledge_unsigned: 'in a hurry' },
       'step',
@@ -124,11 +124,11 @@ describe('service status', () => {
     expect(data.runs.view(rehearsal.id).dead).toEqual(['tower']);
     const played = await data.runs.start({ id: 'lanterns', mode: 'rehearsal', params: {}, dead: ['store'] }, 'step');
     expect(data.runs.view(played.id).dead).toEqual(['tower', 'store']);
-    expect(readOutageStatus(data.journal).dead).toEqual(['road']);
+    expect(readServiceStatus(data.journal).dead).toEqual(['road']);
   });
 
   it('is the same for a read-only process', () => {
-    saveOutageStatus(data.journal, [book()], ['store', 'road', 'store'], ' Priya Raman ');
+    saveServiceStatus(data.journal, [book()], ['store', 'road', 'store'], ' Priya Raman ');
     const reader = readDataFolder(options);
     expect(reader.outage()).toMatchObject({ dead: ['road', 'store'], marked: { by: 'Priya Raman' } });
     expect(reader.readiness(book()).state).toBe('NOT_READY');
@@ -136,8 +136,8 @@ describe('service status', () => {
   });
 
   it('lists down services first with their dependents, and includes those no longer used', () => {
-    saveOutageStatus(data.journal, [book()], ['road', 'tower'], 'Priya Raman');
-    const view = createServiceStatusView([book()], readOutageStatus(data.journal));
+    saveServiceStatus(data.journal, [book()], ['road', 'tower'], 'Priya Raman');
+    const view = createServiceStatusView([book()], readServiceStatus(data.journal));
     expect(view.lifelines.map(({ id, dead, runbooks }) => [id, dead, runbooks.length])).toEqual([
       ['road', true, 1],
       ['tower', true, 0],
@@ -147,22 +147,22 @@ describe('service status', () => {
 
   it('rejects an unknown service name, and suggests a match', () => {
     expect(() => {
-      saveOutageStatus(data.journal, [book()], ['stor'], 'Priya Raman');
+      saveServiceStatus(data.journal, [book()], ['stor'], 'Priya Raman');
     }).toThrow(`${TEXTS.noRunbookDepends} stor.`);
-    expect(readOutageStatus(data.journal).marked).toBeNull();
+    expect(readServiceStatus(data.journal).marked).toBeNull();
     try {
-      saveOutageStatus(data.journal, [book()], ['stor'], 'Priya Raman');
+      saveServiceStatus(data.journal, [book()], ['stor'], 'Priya Raman');
     } catch (error) {
       expect(error).toMatchObject({ code: 'not-found', hint: 'Did you mean store?' });
     }
     expect(() => {
-      saveOutageStatus(data.journal, [book()], ['pantheon'], 'Priya Raman');
+      saveServiceStatus(data.journal, [book()], ['pantheon'], 'Priya Raman');
     }).toThrow(expect.objectContaining({ hint: 'Use one of the known services: road, store, tower.' }));
   });
 
   it('refuses a mark without a name', () => {
     expect(() => {
-      saveOutageStatus(data.journal, [book()], ['store'], ' ');
+      saveServiceStatus(data.journal, [book()], ['store'], ' ');
     }).toThrow('Your name is required.');
   });
 });

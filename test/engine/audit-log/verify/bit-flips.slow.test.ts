@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Journal } from '../../../../electron/engine/audit-log/journal/journal.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { flipAll } from '../../../support/record/flip-all.ts';
 import { setClock } from '../../../support/set-clock.ts';
 import { PYTHON } from '../../../support/python.ts';
@@ -46,7 +46,7 @@ it.each([
   'a single flipped bit of %s/%s is detected, or no entry has changed',
   async (image, name, step) => {
     const dir = join(root, image);
-    expect(await verifyRecord(dir)).toMatchObject({ ok: true, entries: 5 });
+    expect(await verifyAuditLog(dir)).toMatchObject({ ok: true, entries: 5 });
     const { flips, passed, otherHead } = await flipAll('record', dir, name, isLong ? 1 : step);
     console.log(
       `${image}/${name}: ${flips} flips, ${flips - passed.length} detected, ${passed.length} changed no entry`,

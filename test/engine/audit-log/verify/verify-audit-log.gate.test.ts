@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { RecordVerification } from '../../../../electron/contract/audit-log.ts';
+import type { AuditLogVerification } from '../../../../electron/contract/audit-log.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
-import { verifyRecordInChild } from '../../../../electron/engine/audit-log/verify/verify-in-child.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLogInChild } from '../../../../electron/engine/audit-log/verify/verify-in-child.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { setClock } from '../../../support/set-clock.ts';
 import { PYTHON } from '../../../support/python.ts';
 
@@ -27,7 +27,7 @@ function build(name: string): string[] {
   return anchor === '' ? [] : [anchor];
 }
 
-function kinds(verification: RecordVerification): string[] {
+function kinds(verification: AuditLogVerification): string[] {
   return [...new Set(verification.problems.map((problem) => problem.kind))].sort();
 }
 
@@ -35,7 +35,7 @@ describe('an audit log written by another program', () => {
   it.each(['good', 'clock-back-explained', 'clock-back-across-boots-explained'])(
     'verifies if valid: %s',
     async (name) => {
-      const found = await verifyRecord(dir, { anchors: build(name) });
+      const found = await verifyAuditLog(dir, { anchors: build(name) });
       expect(found).toMatchObject({ ok: true, problems: [], checkpoints: 2 });
       expect(found.head.size).toBe(found.entries);
       expect(found.head.hash).toMatch(/^[0-9a-f]{64}$/u);
@@ -89,7 +89,7 @@ describe('an audit log written by another program', () => {
     ['blob-changed', ['blob.digest']],
     ['blob-longer', ['blob.size']],
   ])('fails verification if invalid: %s', async (name, expected) => {
-    const found = await verifyRecord(dir, { anchors: build(name) });
+    const found = await verifyAuditLog(dir, { anchors: build(name) });
     expect(kinds(found)).toEqual(expected);
     expect(found.ok).toBe(false);
     for (const { message } of found.problems) expect(message).toMatch(/^.*\.$/u);
@@ -98,7 +98,7 @@ describe('an audit log written by another program', () => {
   it('is read from a copy: not one byte of the folder changes, planted triggers or not', async () => {
     build('trigger');
     const before = snapshot(dir);
-    await verifyRecord(dir);
+    await verifyAuditLog(dir);
     expect(snapshot(dir)).toEqual(before);
   });
 });
@@ -135,7 +135,7 @@ describe('an audit log written by Blackstart', () => {
     const { words, size } = write(7);
     const paper = join(root, 'paper.txt');
     writeFileSync(paper, `  ${size}\n${words.toUpperCase().replaceAll(' ', '\n')}\n`);
-    expect(await verifyRecord(dir, { anchors: [paper] })).toMatchObject({ ok: true, entries: 11, checkpoints: 1 });
+    expect(await verifyAuditLog(dir, { anchors: [paper] })).toMatchObject({ ok: true, entries: 11, checkpoints: 1 });
   });
 
   it('is verified from another process during writes, and the writer keeps its lock', async () => {
@@ -143,9 +143,9 @@ describe('an audit log written by Blackstart', () => {
     journal.append({ type: 'step.intent', run: 'r1', actor: 'engine', data: {} });
     journal.checkpoint('x');
     expect(existsSync(join(dir, 'journal.sqlite-wal'))).toBe(true);
-    expect(await verifyRecordInChild(dir)).toMatchObject({ ok: true, entries: 3 });
+    expect(await verifyAuditLogInChild(dir)).toMatchObject({ ok: true, entries: 3 });
     journal.append({ type: 'step.result', run: 'r1', actor: 'engine', data: {} });
-    expect(await verifyRecordInChild(dir)).toMatchObject({ ok: true, entries: 4 });
+    expect(await verifyAuditLogInChild(dir)).toMatchObject({ ok: true, entries: 4 });
     journal.close();
   });
 
@@ -155,13 +155,13 @@ describe('an audit log written by Blackstart', () => {
     cpSync(dir, join(root, 'copy'), { recursive: true });
     journal.close();
     rmSync(join(root, 'copy/journal.sqlite-wal'));
-    expect(kinds(await verifyRecord(join(root, 'copy')))).toContain('head.ahead');
+    expect(kinds(await verifyAuditLog(join(root, 'copy')))).toContain('head.ahead');
   });
 
   it("fails verification against another log's anchor", async () => {
     write(3);
     execFileSync(PYTHON, [BUILDER, join(root, 'other'), 'good']);
-    expect(kinds(await verifyRecord(dir, { anchors: [join(root, 'anchor.note')] }))).toEqual(
+    expect(kinds(await verifyAuditLog(dir, { anchors: [join(root, 'anchor.note')] }))).toEqual(
       expect.arrayContaining(['anchor.foreign']),
     );
   });
@@ -169,14 +169,14 @@ describe('an audit log written by Blackstart', () => {
 
 describe('a verification error', () => {
   it('is reported for a missing audit log or anchor', async () => {
-    await expect(verifyRecord(dir)).rejects.toMatchObject({ code: 'not-found' });
-    await expect(verifyRecordInChild(dir)).rejects.toMatchObject({ code: 'not-found' });
+    await expect(verifyAuditLog(dir)).rejects.toMatchObject({ code: 'not-found' });
+    await expect(verifyAuditLogInChild(dir)).rejects.toMatchObject({ code: 'not-found' });
     build('good');
-    await expect(verifyRecord(dir, { anchors: [join(root, 'none')] })).rejects.toMatchObject({ code: 'not-found' });
+    await expect(verifyAuditLog(dir, { anchors: [join(root, 'none')] })).rejects.toMatchObject({ code: 'not-found' });
   });
 
   it('is reported if the verifier cannot run', async () => {
-    await expect(verifyRecordInChild(dir, {}, '/nonexistent/node')).rejects.toMatchObject({
+    await expect(verifyAuditLogInChild(dir, {}, '/nonexistent/node')).rejects.toMatchObject({
       code: 'internal',
       message: expect.stringMatching(/failed to run/u),
     });
@@ -185,6 +185,6 @@ describe('a verification error', () => {
   it('is reported for an anchor that is not a signed note', async () => {
     build('good');
     writeFileSync(join(root, 'odd.txt'), 'my cat\n');
-    expect(kinds(await verifyRecord(dir, { anchors: [join(root, 'odd.txt')] }))).toEqual(['anchor.unreadable']);
+    expect(kinds(await verifyAuditLog(dir, { anchors: [join(root, 'odd.txt')] }))).toEqual(['anchor.unreadable']);
   });
 });

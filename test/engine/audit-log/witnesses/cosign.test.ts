@@ -16,7 +16,7 @@ import {
   signerFromSeed,
 } from '../../../../electron/engine/base/signed-note/note.ts';
 import { createPeople } from '../../../../electron/engine/audit-log/people/people.ts';
-import { matchRecord } from '../../../../electron/engine/audit-log/verify/match-audit-log.ts';
+import { matchAuditLog } from '../../../../electron/engine/audit-log/verify/match-audit-log.ts';
 import { setClock } from '../../../support/set-clock.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 
@@ -125,9 +125,9 @@ describe('a witnessed audit log', () => {
     const { note } = here.checkpoint('test');
     const seen = await cosignCheckpoint(witness(), { note, trusted: trusted() });
     const dataDir = join(root, 'here');
-    const stranger = await matchRecord(dataDir, seen.note);
+    const stranger = await matchAuditLog(dataDir, seen.note);
     expect(() => recordWitnessedCheckpoint(here, seen.note, stranger)).toThrow('No known witness');
-    recordWitnessedCheckpoint(here, seen.note, await matchRecord(dataDir, seen.note, [seen.vkey]));
+    recordWitnessedCheckpoint(here, seen.note, await matchAuditLog(dataDir, seen.note, [seen.vkey]));
     expect(listWitnesses(here)).toEqual([{ name: second.device.name, size: 2, at: expect.any(String) }]);
   });
 
@@ -138,7 +138,7 @@ describe('a witnessed audit log', () => {
       /(\u2014 device\/\S+ \S{20})(\S)(\S+)\n$/u,
       (_all, before: string, letter: string, rest: string) => `${before}${letter === 'A' ? 'B' : 'A'}${rest}\n`,
     );
-    const match = await matchRecord(join(root, 'here'), forged, [seen.vkey]);
+    const match = await matchAuditLog(join(root, 'here'), forged, [seen.vkey]);
     expect(match).toMatchObject({ answer: 'differs', message: expect.stringContaining('is invalid') });
     expect(() => recordWitnessedCheckpoint(here, forged, match)).toThrow(expect.objectContaining({ code: 'refused' }));
   });

@@ -20,7 +20,7 @@ import {
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { BackupProof } from '../../../../electron/contract/restore-test.ts';
+import { RestoreTest } from '../../../../electron/contract/restore-test.ts';
 import { BackupRestore } from '../../../../electron/contract/restore.ts';
 import { listFiles, namesInFolder } from '../../../../electron/engine/base/files/file-access.ts';
 import { ENGINES } from '../../../../electron/engine/detection/formats/registry.ts';
@@ -70,9 +70,9 @@ function fingerprint(folder: string): string[] {
   });
 }
 
-const Answer = z.object({ outcome: z.string(), proofs: z.array(BackupProof) });
+const Answer = z.object({ outcome: z.string(), proofs: z.array(RestoreTest) });
 
-async function prove(folder: string): Promise<{ outcome: string; proofs: BackupProof[]; said: string }> {
+async function prove(folder: string): Promise<{ outcome: string; proofs: RestoreTest[]; said: string }> {
   // Backdate the files, because a file written seconds ago may still be growing and is treated differently.
   const anHourAgo = Date.now() / 1000 - 3600;
   for (const { path } of listFiles(folder)) utimesSync(path, anHourAgo, anHourAgo);
@@ -118,7 +118,7 @@ function testSample(engine: string, sample: Sample): void {
     return existsSync(vital.path) || files.length > 1 ? copy : null;
   }
 
-  async function expectSound(folder: string): Promise<BackupProof[]> {
+  async function expectSound(folder: string): Promise<RestoreTest[]> {
     const { outcome, proofs, said } = await prove(folder);
     expect(sample.sound ?? ['pass'], said).toContain(outcome);
     if (outcome === 'pass') expect(proofs.flatMap(({ tables }) => tables.map(({ rows }) => rows))).toContain(ITEMS);

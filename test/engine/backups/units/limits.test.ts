@@ -7,7 +7,7 @@ import { readManifest } from '../../../../electron/engine/detection/applications
 import { Inventory } from '../../../../electron/engine/restore/consistency/inventory.ts';
 import { InventoryTaker } from '../../../../electron/engine/restore/consistency/inventory-taker.ts';
 import { findMissingFiles } from '../../../../electron/engine/restore/consistency/missing-files.ts';
-import { startScratchServer } from '../../../../electron/engine/backups/contents/temp-server.ts';
+import { startTempServer } from '../../../../electron/engine/backups/contents/temp-server.ts';
 import { requireAnswer, runProgram } from '../../../../electron/engine/backups/core/run-program.ts';
 import { FORMATS } from '../../../../electron/engine/detection/formats/registry.ts';
 import { makeBench } from '../../../support/probe.ts';
@@ -40,13 +40,13 @@ describe('a temporary server', () => {
   } as const;
 
   it('that makes no progress leaves the backup not verified', async () => {
-    const start = startScratchServer({ ...silentStandIn, isReady: () => false, progress: () => 1 });
+    const start = startTempServer({ ...silentStandIn, isReady: () => false, progress: () => 1 });
     await expect(start).rejects.toMatchObject({ name: 'InconclusiveError', reason: 'timeout' });
   });
 
   it('has no timeout while it makes progress', async () => {
     let done = 0;
-    const server = await startScratchServer({ ...silentStandIn, isReady: () => done > 3, progress: () => (done += 1) });
+    const server = await startTempServer({ ...silentStandIn, isReady: () => done > 3, progress: () => (done += 1) });
     await server.stop();
     expect(done).toBe(4);
   });

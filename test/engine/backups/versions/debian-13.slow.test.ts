@@ -8,7 +8,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { BackupProof } from '../../../../electron/contract/restore-test.ts';
+import { RestoreTest } from '../../../../electron/contract/restore-test.ts';
 import { ensureBuilt } from '../../../../scripts/build.mjs';
 import { ROOT } from '../../../../scripts/places.mjs';
 import { ensureSystemPackages } from '../../../../scripts/system-packages.mjs';
@@ -37,11 +37,11 @@ const MAKE_BACKUPS = String.raw`
   mkdir files; for n in $(seq 3); do seq $((n * 9000)) > files/$n.txt; done
   borg init -e none borg; borg create -C zstd borg::monday files`;
 
-const Answer = z.object({ proofs: z.tuple([BackupProof]) });
+const Answer = z.object({ proofs: z.tuple([RestoreTest]) });
 
 describe.runIf(canMakeRoots)('the programs of Debian 13', () => {
   let root: CleanRoot;
-  const prove = (name: string): BackupProof => {
+  const prove = (name: string): RestoreTest => {
     const { stdout } = root.run(`/opt/node /opt/build/engine/blackstart.mjs prove ${name} --json --data-dir data`);
     return Answer.parse(JSON.parse(stdout)).proofs[0];
   };

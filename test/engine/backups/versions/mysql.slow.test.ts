@@ -4,10 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  type ScratchMariaDb,
-  startScratchMariaDb,
-} from '../../../../electron/engine/databases/mysql/server/temp-mariadb.ts';
+import { type TempMariaDb, startTempMariaDb } from '../../../../electron/engine/databases/mysql/server/temp-mariadb.ts';
 import { listAddedServers } from '../../../../electron/engine/backups/servers/added-servers.ts';
 import { pinnedBuilds, seriesOf } from '../../../../electron/engine/backups/servers/pinned-builds.ts';
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';
@@ -28,13 +25,13 @@ for (const series of isLongRun ? ALL_SERIES : ALL_SERIES.slice(-1))
   describe(`MySQL ${series}`, () => {
     let place: CommandFolder;
     let bench: Bench;
-    let source: ScratchMariaDb;
+    let source: TempMariaDb;
     const dump = (...options: string[]): Buffer =>
       execFileSync(source.dumpCommand([]).argv[0] ?? '', [`--defaults-file=${source.options}`, ...options]);
     beforeAll(async () => {
       [place, bench] = [await folderWithServer(`mysql@${series}`), makeBench()];
       const [mysql = null] = listAddedServers(place.data, 'mysql');
-      source = await startScratchMariaDb(bench.context(), bench.folder, { mysql });
+      source = await startTempMariaDb(bench.context(), bench.folder, { mysql });
       await source.query(`CREATE DATABASE shop; USE shop; ${SHOP}`, 'mysql');
       mkdirSync(join(place.folder, 'nas'));
       writeFileSync(join(place.folder, 'nas/shop.sql'), dump('--routines', '--databases', 'shop'));

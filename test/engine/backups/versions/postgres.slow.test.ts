@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { withAddedServers } from '../../../../electron/engine/databases/postgres/server/find-postgres.ts';
 import {
-  type ScratchPostgres,
-  startScratchPostgres,
+  type TempPostgres,
+  startTempPostgres,
 } from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import type { DumpItems } from '../../../../electron/engine/databases/postgres/dump/dump-item.ts';
 import { openDump, openOrFail } from '../../../../electron/engine/databases/postgres/dump/open-dump.ts';
@@ -94,7 +94,7 @@ function copyTruncated(path: string): string {
 function testVersion(major: number | null): void {
   let place: CommandFolder;
   let bench: Bench;
-  let source: ScratchPostgres;
+  let source: TempPostgres;
   let env: Record<string, string>;
   let expectedRows: string;
   const shell = (line: string, ...args: string[]): string =>
@@ -120,7 +120,7 @@ function testVersion(major: number | null): void {
     place = major === null ? commandFolder() : await folderWithServer(`postgres@${major}`);
     bench = makeBench();
     env = { ...bench.context().env, PATH: withAddedServers(process.env['PATH'] ?? '', place.data).join(':') };
-    source = await startScratchPostgres(bench.context({ env }), { database: 'shop', major: major ?? undefined });
+    source = await startTempPostgres(bench.context({ env }), { database: 'shop', major: major ?? undefined });
     await source.query(SHOP);
     const tables = ['customers', 'orders (id, customer, token)', 'visits_all'];
     const copied = shell(`psql -X ${tables.map((table) => `-c 'COPY ${table} TO STDOUT'`).join(' ')}`);

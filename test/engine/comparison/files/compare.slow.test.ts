@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { BackupToProve } from '../../../../electron/contract/check.ts';
+import { BackupToTest } from '../../../../electron/contract/check.ts';
 import type { ComparisonRow } from '../../../../electron/contract/production-comparison.ts';
 import { HOUR_MS } from '../../../../electron/contract/wording.ts';
 import type { RestoredFiles } from '../../../../electron/engine/backups/core/restored-files.ts';
@@ -87,7 +87,7 @@ class Volume {
 
   async open<T>(references: MeasuredFiles[], look: (files: RestoredFiles) => Promise<T>): Promise<T[]> {
     const results: T[] = [];
-    const { engine = 'tar', ...probe } = BackupToProve.parse({ kind: 'backup', level: 'restored', ...this.backup });
+    const { engine = 'tar', ...probe } = BackupToTest.parse({ kind: 'backup', level: 'restored', ...this.backup });
     await verifyBackup(
       { ...probe, engine },
       bench.context({ streamsFiles: true, digestsFile: sampledIn(references) }),

@@ -12,7 +12,7 @@ import type { DataFolder } from '../../../../electron/engine/data-folder/open/op
 import { runReadinessChecks } from '../../../../electron/engine/data-folder/open/run-readiness-checks.ts';
 import { databaseItem } from '../../../../electron/engine/databases/core/database-reading.ts';
 import { recordBaseline } from '../../../../electron/engine/features/refresh/record-baseline.ts';
-import { proveOfferedRestorePoint } from '../../../../electron/engine/features/test-and-restore/test-offered-restore-point.ts';
+import { testOfferedRestorePoint } from '../../../../electron/engine/features/test-and-restore/test-offered-restore-point.ts';
 import { SnapshotChecks } from '../../../../electron/engine/snapshots/checks/snapshot-checks.ts';
 import { type CommandFolder, commandFolder } from '../../../support/command-folder.ts';
 import { measureLocalDatabase } from '../../../support/measure-databases.ts';
@@ -169,7 +169,7 @@ it('finds encrypted files for their system, and for all systems if none restores
 
 it('applies the same rules to the test before a recovery', async () => {
   const test = (id: string) =>
-    proveOfferedRestorePoint(folder, { id, check: 'backup-host', copy: 'host.tar', by: 'Ida' });
+    testOfferedRestorePoint(folder, { id, check: 'backup-host', copy: 'host.tar', by: 'Ida' });
   run('rm -r home archive/letters/??.txt');
   backUp();
   const tidied = await test('clinic');

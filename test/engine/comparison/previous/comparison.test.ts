@@ -2,13 +2,13 @@
 import { randomBytes } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { compareCopies } from '../../../../electron/engine/comparison/previous/compare-counts.ts';
+import { compareBackupCounts } from '../../../../electron/engine/comparison/previous/compare-counts.ts';
 import type { Counts } from '../../../../electron/engine/comparison/previous/counts.ts';
 import { looksLikeNoise } from '../../../../electron/engine/backups/core/looks-like-noise.ts';
 import { measureFiles } from '../../../../electron/engine/comparison/previous/measure-files.ts';
 
 const changes = (before: Counts, now: Counts): string[] =>
-  compareCopies(
+  compareBackupCounts(
     { name: 'a', madeMs: 0, size: 1, counts: before },
     { name: 'b', madeMs: 1, size: 1, counts: now },
   ).changes.map(({ kind }) => kind);
@@ -113,8 +113,8 @@ it('treats random bytes without an image or archive signature as noise', async (
 
 it('lists the tables that it does not compare, and compares the total', () => {
   const copy = (jobs: number, users: number) => ({ name: 'a', madeMs: 0, size: 1, counts: database({ jobs, users }) });
-  expect(compareCopies(copy(5000, 3), copy(0, 3)).changes).toMatchObject([{ kind: 'fewer' }]);
-  expect(compareCopies(copy(5000, 900), copy(0, 900))).toMatchObject({
+  expect(compareBackupCounts(copy(5000, 3), copy(0, 3)).changes).toMatchObject([{ kind: 'fewer' }]);
+  expect(compareBackupCounts(copy(5000, 900), copy(0, 900))).toMatchObject({
     changes: [],
     left_out: [{ name: 'jobs', before: 5000, now: 0 }],
   });

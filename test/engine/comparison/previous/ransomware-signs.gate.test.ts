@@ -1,8 +1,11 @@
 /** Tests which changes between two nightly backups are signs of ransomware and which are normal. */
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { compareCopies, examineFirstCopy } from '../../../../electron/engine/comparison/previous/compare-counts.ts';
-import type { CountedCopy } from '../../../../electron/engine/comparison/previous/counts.ts';
+import {
+  compareBackupCounts,
+  examineFirstBackup,
+} from '../../../../electron/engine/comparison/previous/compare-counts.ts';
+import type { CountedBackup } from '../../../../electron/engine/comparison/previous/counts.ts';
 import { measureFiles } from '../../../../electron/engine/comparison/previous/measure-files.ts';
 import { FileSample, type SampledFile } from '../../../../electron/engine/backups/core/file-sample.ts';
 
@@ -25,7 +28,7 @@ function files(pattern: string, count: number, content: Content = prose, from = 
   }));
 }
 
-async function measure(...lists: SampledFile[][]): Promise<CountedCopy> {
+async function measure(...lists: SampledFile[][]): Promise<CountedBackup> {
   const all = [...files('site/index.php', 1), ...lists.flat()].toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const sample = new FileSample<SampledFile>();
   for (const file of all) sample.offer(file.name, file.head.length)?.push(file);
@@ -42,8 +45,8 @@ async function measure(...lists: SampledFile[][]): Promise<CountedCopy> {
   return { name: 'site.tar', madeMs: 0, size: 1, counts };
 }
 
-const raisesAlarm = (before: CountedCopy, now: CountedCopy): boolean =>
-  compareCopies(before, now).changes.some(({ kind }) => kind === 'ransomware');
+const raisesAlarm = (before: CountedBackup, now: CountedBackup): boolean =>
+  compareBackupCounts(before, now).changes.some(({ kind }) => kind === 'ransomware');
 
 const INVOICES = files('site/up/#.pdf', 60);
 const CODE = files('site/lib/#.php', 5000);
@@ -92,5 +95,5 @@ it.each([
   ['unreadable documents', [files('site/#.pdf', 9, noise)], 'noise'],
   ['files that say that they are encrypted', [files('site/#.pdf.enc', 9, noise)], undefined],
 ])('a first backup with %s', async (_, lists, kind) => {
-  expect(examineFirstCopy(await measure(...lists))?.changes[0]?.kind).toBe(kind);
+  expect(examineFirstBackup(await measure(...lists))?.changes[0]?.kind).toBe(kind);
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { expect, it, onTestFinished } from 'vitest';
 import type { BackupEngine } from '../../../../electron/contract/check.ts';
-import { startScratchPostgres } from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
+import { startTempPostgres } from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { verifyBackup } from '../../../../electron/engine/restore/verify/verify-backup.ts';
 import { startMariaDbSource } from '../../../support/mariadb.ts';
 import { startSource } from '../../../support/postgres.ts';
@@ -78,7 +78,7 @@ it('compares PostgreSQL dumps', { timeout: TIMEOUT_MS }, async () => {
 it.runIf(isLongRun)('compares physical PostgreSQL backups', { timeout: TIMEOUT_MS }, async () => {
   const bench = openBench();
   const settings = { wal_level: 'replica', max_wal_senders: '4' };
-  const server = await startScratchPostgres(bench.context(), { database: 'ampora', settings });
+  const server = await startTempPostgres(bench.context(), { database: 'ampora', settings });
   onTestFinished(() => server.stop());
   await server.query(POSTGRES_SHOP);
   await expectOnlyAttackToFail(bench, 'postgres-files', POSTGRES_CHANGES, async (sql, path) => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { generateIdentity } from 'age-encryption';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { SheetReadBack } from '../../../../electron/engine/keys/register/read-back.ts';
-import { requireKey, viewEscrowKey } from '../../../../electron/engine/keys/register/register.ts';
+import { requireKey, viewRecoveryKey } from '../../../../electron/engine/keys/register/register.ts';
 import { linesOfPage, typedPage } from '../../../support/paper-sheets.ts';
 import { CUSTODIANS } from '../../../support/record/kept-work.ts';
 import {
@@ -40,7 +40,7 @@ async function holdsSheets(image: Image): Promise<void> {
 
 const holdsRegister = (image: Image): Promise<void> =>
   afterRestart(image, async ({ escrow: { host }, journal }) => {
-    const view = viewEscrowKey(journal, 'shop', Date.now());
+    const view = viewRecoveryKey(journal, 'shop', Date.now());
     if (view === null) return expect(image.said, 'the key is lost').not.toContain('enrolled');
     expect(view.alarms.map(({ kind }) => kind)).toContain('unfinished');
     const readBack = new SheetReadBack(host, 'shop');

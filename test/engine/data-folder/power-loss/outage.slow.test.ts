@@ -2,7 +2,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { closeLastOutage, OPEN_WORK, OPERATOR } from '../../../support/record/kept-work.ts';
 import { afterRestart, traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
@@ -14,7 +14,7 @@ const LOOK = { id: 'look', kind: 'manual', confirm: 'It is {{colour}}', budget: 
 
 async function holdsUnplanned(image: Image): Promise<void> {
   const { disk, said } = image;
-  expect((await verifyRecord(join(disk, 'data'))).problems, 'the record is damaged').toEqual([]);
+  expect((await verifyAuditLog(join(disk, 'data'))).problems, 'the record is damaged').toEqual([]);
   await afterRestart(image, async ({ incidents, runs }) => {
     const [run] = incidents.runs();
     if (run === undefined) return expect(said, 'the run is lost').not.toContain('started');

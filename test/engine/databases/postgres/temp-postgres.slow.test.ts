@@ -7,8 +7,8 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
-import { startScratchPostgres } from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
-import { removeLeftoverScratchFolders } from '../../../../electron/engine/backups/contents/temp-folder.ts';
+import { startTempPostgres } from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
+import { removeLeftoverServerFolders } from '../../../../electron/engine/backups/contents/temp-folder.ts';
 import { startSource } from '../../../support/postgres.ts';
 import { makeBench, type Bench } from '../../../support/probe.ts';
 import type { OpenedContent } from '../../../../electron/engine/backups/core/context.ts';
@@ -46,7 +46,7 @@ async function until(holds: () => boolean): Promise<void> {
 
 describe('a scratch server', () => {
   it('listens only on a private socket, and cleans up when stopped once or twice', async () => {
-    const server = await startScratchPostgres(bench.context(), { database: 'lanterns' });
+    const server = await startTempPostgres(bench.context(), { database: 'lanterns' });
     expect(await server.query("SELECT current_database(), current_setting('listen_addresses'), NULL, 'ä'")).toBe(
       'lanterns\t\t\\N\tä',
     );
@@ -66,7 +66,7 @@ describe('a scratch server', () => {
   it('is empty when it is unpacked from a copy of an earlier one', async () => {
     const identifiers: string[] = [];
     for (let round = 0; round < 3; round++) {
-      const server = await startScratchPostgres(bench.context());
+      const server = await startTempPostgres(bench.context());
       await server.query('CREATE ROLE lamplighter; CREATE TABLE wicks ()');
       identifiers.push(await server.query('SELECT system_identifier FROM pg_control_system()'));
       await server.stop();
@@ -75,7 +75,7 @@ describe('a scratch server', () => {
   });
 
   it('runs alongside another one', async () => {
-    const both = await Promise.all([startScratchPostgres(bench.context()), startScratchPostgres(bench.context())]);
+    const both = await Promise.all([startTempPostgres(bench.context()), startTempPostgres(bench.context())]);
     expect(await Promise.all(both.map((server) => server.query('SELECT 1')))).toEqual(['1', '1']);
     await Promise.all(both.map((server) => server.stop()));
     expect(ownFolders()).toEqual([]);
@@ -83,7 +83,7 @@ describe('a scratch server', () => {
 
   it('is removed if its start is cancelled', async () => {
     const stop = new AbortController();
-    const start = startScratchPostgres(bench.context({ signal: stop.signal }));
+    const start = startTempPostgres(bench.context({ signal: stop.signal }));
     await until(() => ownFolders().length > 0);
     stop.abort();
     await expect(start).rejects.toThrow();
@@ -103,18 +103,18 @@ describe('a scratch server', () => {
     const [line] = await once(child.stdout, 'data');
     const folder = dirname(String(line).trim());
     expect(serversIn(folder).length).toBeGreaterThan(0);
-    removeLeftoverScratchFolders();
+    removeLeftoverServerFolders();
     expect(existsSync(folder)).toBe(true);
     child.kill('SIGKILL');
     await once(child, 'exit');
-    removeLeftoverScratchFolders();
+    removeLeftoverServerFolders();
     expect(existsSync(folder)).toBe(false);
     await until(() => serversIn(folder).length === 0);
   });
 
   it('does not clean up anything that a running process owns', async () => {
-    const server = await startScratchPostgres(bench.context());
-    removeLeftoverScratchFolders();
+    const server = await startTempPostgres(bench.context());
+    removeLeftoverServerFolders();
     expect(await server.query('SELECT 1')).toBe('1');
     await server.stop();
   });

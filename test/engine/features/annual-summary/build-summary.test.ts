@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { buildYear } from '../../../../electron/engine/features/annual-summary/build-summary.ts';
+import { buildAnnualSummary } from '../../../../electron/engine/features/annual-summary/build-summary.ts';
 import { smallRunbook } from '../../../support/run-view.ts';
 
 const yearWith = (added: string | null) =>
-  buildYear([], [smallRunbook()], { from: '2026-01-01', to: '2026-12-31' }, [], () => added);
+  buildAnnualSummary([], [smallRunbook()], { from: '2026-01-01', to: '2026-12-31' }, [], () => added);
 
 it.each([
   ['2026-12-20', []],

@@ -43,7 +43,7 @@ let files: string;
 
 const onLaptop = (...args: string[]) => laptop.run(...args, '--vault-passphrase-env', 'VAULT');
 const onServer = (...args: string[]) => server.run(...args);
-const runNight = async () => NightlyResult.parse(JSON.parse((await onServer('prove', '--all', '--json')).stdout));
+const runNightly = async () => NightlyResult.parse(JSON.parse((await onServer('prove', '--all', '--json')).stdout));
 const readStatus = async () => Status.parse(JSON.parse((await laptop.run('status', '--json')).stdout));
 const snapshotsOf = ({ data }: CommandFolder): string[] => new SnapshotCatalog(data).ids('shop');
 
@@ -111,7 +111,7 @@ describe('the published kit', { timeout: 180_000 }, () => {
     const id = await storeSample(server, 'A=2', Date.now() - 60_000);
     new SnapshotCatalog(server.data).recordAccepted('shop', id);
     // Only the new image is uploaded, because the laptop's keeps its ciphertext.
-    expect((await runNight()).published).toMatchObject({ number: 2, uploaded_bytes: expect.closeTo(300_000, -5.5) });
+    expect((await runNightly()).published).toMatchObject({ number: 2, uploaded_bytes: expect.closeTo(300_000, -5.5) });
     expect((await readStatus()).systems[0]?.prerequisites.backups.state).toBe('not-checked');
 
     expect(await fetchKit()).toMatchObject({
@@ -139,7 +139,7 @@ describe('the published kit', { timeout: 180_000 }, () => {
   it('uploads little after a night without changes', async () => {
     const secret = join(published, 'secrets', 'shop', 'token.age');
     const before = readFileSync(secret);
-    expect((await runNight()).published?.uploaded_bytes).toBeLessThan(100_000);
+    expect((await runNightly()).published?.uploaded_bytes).toBeLessThan(100_000);
     expect(readFileSync(secret)).toEqual(before);
   });
 
@@ -181,7 +181,7 @@ describe('the published kit', { timeout: 180_000 }, () => {
     await vi.waitFor(() => expect(readdirSync(join(repository, 'locks'))).not.toEqual([]), 30_000);
     upload.kill('SIGKILL');
     await new Promise((ended) => upload.on('close', ended));
-    expect((await runNight()).published).toMatchObject({ number: 4 });
+    expect((await runNightly()).published).toMatchObject({ number: 4 });
     expect(await fetchKit()).toMatchObject({ status: 0, kit: { number: 4 } });
   });
 
@@ -205,7 +205,7 @@ describe('the published kit', { timeout: 180_000 }, () => {
   it('drops the snapshots of later kits after an attack', async () => {
     const attackedAt = new Date().toISOString();
     const planted = await storeSample(server, 'A=backdoor', Date.now() - 86_400_000);
-    await runNight();
+    await runNightly();
     await fetchKit();
     expect(snapshotsOf(laptop)).toContain(planted);
     expect(await fetchKit('--before', attackedAt)).toMatchObject({ kit: { number: 4 } });
@@ -234,7 +234,7 @@ describe('the published kit', { timeout: 180_000 }, () => {
     expect(added.status, added.stdout + added.stderr).toBe(0);
     await addSmallSystem(server, 'wiki');
     await onServer('credentials', 'set', 'shop/token', '--value-file', server.write('token', 'the second token'));
-    await runNight();
+    await runNightly();
     rmSync(marker, { force: true });
 
     const { status, stdout } = await onLaptop('kit', 'fetch');
@@ -253,7 +253,7 @@ describe('the published kit', { timeout: 180_000 }, () => {
       unreviewed: [],
     });
     expect(readFileSync(join(files, 'shop.runbook.md'), 'utf8')).toContain('touch');
-    await runNight();
+    await runNightly();
     await fetchKit();
     expect((await readStatus()).systems.flatMap((row) => (row.tested_by ? row.system : [])).toSorted()).toEqual([
       'shop',

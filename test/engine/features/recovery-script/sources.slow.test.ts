@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { SNAPSHOT_CREDENTIAL } from '../../../../electron/contract/snapshot.ts';
 import {
   requirePostgres,
-  startScratchPostgres,
+  startTempPostgres,
 } from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { ArchivingServer } from '../../../support/archiving-server.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
@@ -315,7 +315,7 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
 
   async function intoDatabase({ recover }: ReturnType<typeof laptop>, recovery: Recovery): Promise<string> {
     const bench = makeBench();
-    const target = await startScratchPostgres(bench.context(), { database: 'postgres' });
+    const target = await startTempPostgres(bench.context(), { database: 'postgres' });
     onTestFinished(() => target.stop().then(bench.remove));
     await recover({
       ...recovery,

@@ -16,14 +16,14 @@ const BASE = {
   status: 'verified',
 } as const;
 
-function paramsOf(fields: Partial<TimelineTrack>, kind: 'before' | 'until', given = {}, isOutage = false) {
+function paramsOf(fields: Partial<TimelineTrack>, kind: 'before' | 'until', given = {}, isDeclaredIncident = false) {
   const track = { title: 'db', param: 'copy', runbook: 'shop', check: null, points: [], wal: null, problem: null };
   const tracks = [{ ...track, is_leading: true, ...fields }];
   const system = { system: 'shop', title: '', runbook: 'shop', rpo_s: null, tracks, snapshots: [], suspicions: [] };
   return limitUnlisted(
     system,
     { selected: { snapshot: 'first' }, given },
-    { kind, at: Date.parse(START), isOutage },
+    { kind, at: Date.parse(START), isDeclaredIncident },
     NOW,
   );
 }

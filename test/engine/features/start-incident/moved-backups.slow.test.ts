@@ -9,7 +9,7 @@ import { checkIncident } from '../../../../electron/engine/features/start-incide
 import { prepareIncident } from '../../../../electron/engine/features/start-incident/prepare-incident.ts';
 import { setUpKit } from '../../../../electron/engine/features/kit/set-up-kit.ts';
 import { locateBackups } from '../../../../electron/engine/features/test-and-restore/locate-backups.ts';
-import { proveOfferedRestorePoint } from '../../../../electron/engine/features/test-and-restore/test-offered-restore-point.ts';
+import { testOfferedRestorePoint } from '../../../../electron/engine/features/test-and-restore/test-offered-restore-point.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { createCompany, START } from './company.ts';
 
@@ -42,7 +42,7 @@ it('fails the pre-flight check until the backups are located, and then restores 
     only: ['backup-files'],
   });
   expect(checks.find(({ id }) => id === 'backup-files')?.outcome).toBe('warn');
-  await proveOfferedRestorePoint(folder, {
+  await testOfferedRestorePoint(folder, {
     id: 'shop-restore',
     check: 'backup-files',
     copy: (await slotWith())?.copies[1]?.name ?? '',

@@ -14,7 +14,7 @@ import type { ProcessContext } from '../../../../electron/cli/terminal.ts';
 import { NOTHING_SAID } from '../../../../electron/contract/closing.ts';
 import { judgePreflight } from '../../../../electron/contract/incident-check.ts';
 import { listKeepOffers } from '../../../../electron/contract/keep-offers.ts';
-import { closeOutage } from '../../../../electron/engine/features/after-incident/close-incident.ts';
+import { concludeIncident } from '../../../../electron/engine/features/after-incident/close-incident.ts';
 import { checkIncident } from '../../../../electron/engine/features/start-incident/check-incident.ts';
 import { prepareIncident } from '../../../../electron/engine/features/start-incident/prepare-incident.ts';
 import { formatStages } from '../../../../electron/engine/features/system-plan/format-stages.ts';
@@ -136,7 +136,7 @@ describe.runIf(CAN_RUN_SSHD)('one new host', () => {
     expect(runOf('wiki').params['health_check_address']).toBe('http://127.0.0.1:8003/health');
 
     const keep = listKeepOffers(folder.incidents.runs(id)).map((offer) => offer.id);
-    await closeOutage(folder, { id, by: 'kim', answers: NOTHING_SAID, keep });
+    await concludeIncident(folder, { id, by: 'kim', answers: NOTHING_SAID, keep });
     for (const system of SYSTEMS) {
       const text = readFileSync(at('books', system, 'system.yaml'), 'utf8');
       expect(text).toContain(`port: ${host.port}`);

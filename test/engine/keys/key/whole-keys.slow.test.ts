@@ -12,9 +12,9 @@ import type { OpenedKey } from '../../../../electron/engine/keys/key/key.ts';
 import { openKey } from '../../../../electron/engine/keys/key/open-key.ts';
 import { detectKeyFormat } from '../../../../electron/engine/keys/key/recognise-format.ts';
 import { readSample, toSample } from '../../../../electron/engine/keys/verify/known-answer.ts';
-import { proveOpenpgp } from '../../../../electron/engine/keys/verify/test-openpgp.ts';
-import { proveSamples } from '../../../../electron/engine/keys/verify/test-samples.ts';
-import { enrollKey, proveKey, describeKmsKey } from '../../../../electron/engine/keys/quorum/ask-quorum.ts';
+import { testOpenpgp } from '../../../../electron/engine/keys/verify/test-openpgp.ts';
+import { testSamples } from '../../../../electron/engine/keys/verify/test-samples.ts';
+import { enrollKey, testKey, describeKmsKey } from '../../../../electron/engine/keys/quorum/ask-quorum.ts';
 import { flipped } from '../../../support/shares.ts';
 import { TEXTS } from '../../../support/texts.ts';
 import { useCheapCommitmentsStandIn } from '../../../support/scrypt.ts';
@@ -221,7 +221,7 @@ describe('a valid key', () => {
 
   it.each(['rsa', 'ecdsa', 'ed25519'])('from OpenSSH matches only its own public key: %s', async (kind) => {
     const answer = KnownAnswer.parse({ kind: 'public-key-match' });
-    const proof = (name: string) => proveSamples(answer, file(`ssh-${kind}`), [toSample(file(name))], 0);
+    const proof = (name: string) => testSamples(answer, file(`ssh-${kind}`), [toSample(file(name))], 0);
     expect(await proof(`ssh-${kind}.pub`)).toMatchObject({ verdict: 'opens', strength: 'authenticated' });
     expect((await proof('rsa.pub')).verdict).toBe('refused');
   });
@@ -229,7 +229,7 @@ describe('a valid key', () => {
   it('that only the age CLI supports is not reported as wrong', async () => {
     for (const secret of [file('ssh-ed25519'), Buffer.from('AGE-PLUGIN-YUBIKEY-1QQQQ')])
       expect(
-        await proveSamples(
+        await testSamples(
           KnownAnswer.parse({ kind: 'age' }),
           secret,
           [toSample(Buffer.from('age-encryption.org/v1\n'))],
@@ -363,10 +363,10 @@ describe('an age identity', () => {
     const trials = [{ id: 'canary', answer, samples: [readSample(at('sealed.age'), answer)] }];
     const enrolled = await enrollKey({ format: 'age', bytes: file('age.txt') });
     expect(
-      await proveKey({ format: 'age', bytes: file('age.txt') }, { keyCommitment: enrolled.key, trials }),
+      await testKey({ format: 'age', bytes: file('age.txt') }, { keyCommitment: enrolled.key, trials }),
     ).toMatchObject({ ok: true, level: 'L4', key: { state: 'match' }, shares: [] });
     expect(
-      await proveKey({ format: 'age', bytes: file('age2.txt') }, { keyCommitment: enrolled.key, trials }),
+      await testKey({ format: 'age', bytes: file('age2.txt') }, { keyCommitment: enrolled.key, trials }),
     ).toMatchObject({ ok: false, level: null, key: { state: 'mismatch' } });
   });
 });
@@ -393,7 +393,7 @@ describe('the age test vectors (C2SP CCTV)', () => {
         head.get('compressed') === 'zlib' ? inflateSync(vector.subarray(end + 2)) : vector.subarray(end + 2);
       judged++;
       const answer = KnownAnswer.parse({ kind: 'age', identity: identity === undefined ? 'passphrase' : 'identity' });
-      const found = await proveSamples(answer, Buffer.from(identity ?? passphrase ?? ''), [toSample(sealedFile)], 0);
+      const found = await testSamples(answer, Buffer.from(identity ?? passphrase ?? ''), [toSample(sealedFile)], 0);
       const shouldOpen = head.get('expect') === 'success';
       if ((found.verdict === 'opens') !== shouldOpen)
         wrong.push(`${name}: ${head.get('expect') ?? ''}, ${found.verdict}`);
@@ -447,10 +447,10 @@ describe('an OpenPGP key', () => {
     const answer = KnownAnswer.parse({ kind: 'openpgp', file: 'message.gpg' });
     const samples = [readSample(at('message.gpg'), answer)];
     expect(
-      await proveKey({ format: 'openpgp', bytes: file('open.asc') }, { trials: [{ id: 'message', answer, samples }] }),
+      await testKey({ format: 'openpgp', bytes: file('open.asc') }, { trials: [{ id: 'message', answer, samples }] }),
     ).toMatchObject({ ok: true, level: 'L4', proofs: [{ proof: { verdict: 'opens', strength: 'authenticated' } }] });
     expect(
-      await proveKey(
+      await testKey(
         { format: 'openpgp', bytes: file('locked.gpg'), passphrase: Buffer.from('geheim') },
         { trials: [{ id: 'message', answer, samples }] },
       ),
@@ -467,7 +467,7 @@ it('an RFC 9580 message, which gpg cannot read, is not reported as corrupt', () 
     Buffer.alloc(59, 9),
   ]);
   const beside = { passphrase: null, programs: process.env['PATH'] ?? '' };
-  expect(proveOpenpgp(Buffer.from('geheim'), toSample(message), beside)).toMatchObject({
+  expect(testOpenpgp(Buffer.from('geheim'), toSample(message), beside)).toMatchObject({
     opens: null,
     detail: expect.stringContaining('RFC 9580'),
   });
@@ -506,7 +506,7 @@ describe('a raw key', () => {
   });
 
   it('is not verified without a commitment, unless a sample confirms it', async () => {
-    expect(await proveKey({ format: 'raw', bytes: randomBytes(32) }, {})).toMatchObject({
+    expect(await testKey({ format: 'raw', bytes: randomBytes(32) }, {})).toMatchObject({
       ok: false,
       key: { state: 'unproven' },
     });
@@ -561,17 +561,17 @@ describe('a CBC sample with an authentication code', () => {
   it('from openssl decrypts with its key, and fails if any bit is altered', async () => {
     const answer = KnownAnswer.parse({ kind: 'cbc-hmac', key: { encoding: 'raw' } });
     const sample = sealed();
-    expect(await proveSamples(answer, key, [toSample(sample)], 0)).toMatchObject({
+    expect(await testSamples(answer, key, [toSample(sample)], 0)).toMatchObject({
       verdict: 'opens',
       strength: 'authenticated',
     });
     for (let bit = 0; bit < sample.length * 8; bit++)
-      expect((await proveSamples(answer, key, [toSample(flipped(sample, bit))], 0)).verdict).toBe('refused');
-    expect((await proveSamples(answer, flipped(key, 300), [toSample(sample)], 0)).verdict).not.toBe('opens');
-    expect((await proveSamples(answer, flipped(key, 3), [toSample(sample)], 0)).verdict).toBe('refused');
+      expect((await testSamples(answer, key, [toSample(flipped(sample, bit))], 0)).verdict).toBe('refused');
+    expect((await testSamples(answer, flipped(key, 300), [toSample(sample)], 0)).verdict).not.toBe('opens');
+    expect((await testSamples(answer, flipped(key, 3), [toSample(sample)], 0)).verdict).toBe('refused');
     expect(
       (
-        await proveSamples(
+        await testSamples(
           KnownAnswer.parse({ kind: 'cbc-hmac', key: { encoding: 'raw' }, layout: 'iv:16,ct,mac:8' }),
           key,
           [toSample(sample)],
@@ -587,18 +587,18 @@ describe('a sample that a command verifies', () => {
     writeFileSync(at('vault.sh'), '#!/bin/sh\nread -r key || :; test "$key" = "open sesame"\n', { mode: 0o755 });
     const answer = KnownAnswer.parse({ kind: 'command', run: [at('vault.sh')], stdin: 'secret' });
     const trials = [{ id: 'vault', answer, samples: [toSample(Buffer.from('vault.sh'))] }];
-    expect(await proveKey({ format: 'passphrase', bytes: Buffer.from('open sesame') }, { trials })).toMatchObject({
+    expect(await testKey({ format: 'passphrase', bytes: Buffer.from('open sesame') }, { trials })).toMatchObject({
       ok: true,
       level: 'L4',
       proofs: [{ proof: { verdict: 'opens', strength: 'structural' } }],
     });
-    expect(await proveKey({ format: 'passphrase', bytes: Buffer.from('open barley') }, { trials })).toMatchObject({
+    expect(await testKey({ format: 'passphrase', bytes: Buffer.from('open barley') }, { trials })).toMatchObject({
       ok: false,
       proofs: [{ proof: { verdict: 'refused' } }],
     });
     const anything = KnownAnswer.parse({ kind: 'command', run: ['/bin/true'], stdin: 'secret' });
     expect(
-      await proveKey(
+      await testKey(
         { format: 'passphrase', bytes: Buffer.from('open sesame') },
         { trials: [{ id: 'any', answer: anything, samples: [toSample(Buffer.from('x'))] }] },
       ),

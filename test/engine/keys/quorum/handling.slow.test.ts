@@ -12,7 +12,7 @@ import {
   enrollKey,
   enrollShares,
   obtainKey,
-  proveKey,
+  testKey,
   verifyShares,
 } from '../../../../electron/engine/keys/quorum/ask-quorum.ts';
 import type { ShareSet } from '../../../../electron/engine/keys/quorum/quorum.ts';
@@ -89,8 +89,8 @@ describe.runIf(process.platform === 'linux')('the escrow child process', () => {
 
   it('that returns no response is an error, never a verdict', async () => {
     const { set } = await marked();
-    await expect(proveKey(set, {}, { nodePath: '/bin/false' })).rejects.toThrow('exited without a result');
-    await expect(proveKey(set, {}, { nodePath: '/bin/true' })).rejects.toThrow('exited without a result');
+    await expect(testKey(set, {}, { nodePath: '/bin/false' })).rejects.toThrow('exited without a result');
+    await expect(testKey(set, {}, { nodePath: '/bin/true' })).rejects.toThrow('exited without a result');
   });
 
   it('does not echo its input if the request is malformed', async () => {
@@ -154,9 +154,9 @@ describe('verdicts and errors', () => {
     };
     const folder = mkdtempSync(join(tmpdir(), 'handling-'));
     await hear(verifyShares(set, question.shareCommitments));
-    await hear(proveKey(set, question));
-    await hear(proveKey({ ...set, scheme: 'ssss' }, question));
-    await hear(proveKey({ ...set, scheme: 'slip39' }, question));
+    await hear(testKey(set, question));
+    await hear(testKey({ ...set, scheme: 'ssss' }, question));
+    await hear(testKey({ ...set, scheme: 'slip39' }, question));
     await hear(enrollShares({ ...set, scheme: 'horcrux', method: null }));
     await hear(
       enrollShares({
@@ -174,7 +174,7 @@ describe('verdicts and errors', () => {
           ...(first === undefined ? {} : { passphrase: first.bytes }),
         }),
       );
-    await hear(proveKey({ format: 'passphrase', bytes: secrets[0] ?? Buffer.alloc(0) }, question));
+    await hear(testKey({ format: 'passphrase', bytes: secrets[0] ?? Buffer.alloc(0) }, question));
     await hear(combineToFile(set, question, { path: join(folder, 'none', 'key') }));
     await hear(obtainKey(set, question).then(({ verdict }) => verdict));
     expect(said).toHaveLength(15);

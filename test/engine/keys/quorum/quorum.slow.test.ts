@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type {
   EnrolledShares,
-  EscrowVerdict,
+  KeyTestVerdict,
   ShareCommitment,
   ShareScheme,
 } from '../../../../electron/contract/recovery-keys.ts';
@@ -18,7 +18,7 @@ import {
   readShareFile,
   loadTrial,
   verifyShares,
-  proveKey,
+  testKey,
 } from '../../../../electron/engine/keys/quorum/ask-quorum.ts';
 import { commitKey, commitmentMethodFor } from '../../../../electron/engine/keys/quorum/commitment.ts';
 import { examineShares } from '../../../../electron/engine/keys/quorum/examine.ts';
@@ -57,7 +57,7 @@ function setOf(scheme: ShareScheme, shares: readonly Uint8Array[], threshold: nu
 const commitments = (): ShareCommitment[] => enrolled.shares.map((share) => share.commitment);
 
 /** Runs the same verification in-process, to avoid spawning a child for each case. */
-async function examined(set: ShareSet, asked: Partial<LoadedKeyCheck>): Promise<EscrowVerdict> {
+async function examined(set: ShareSet, asked: Partial<LoadedKeyCheck>): Promise<KeyTestVerdict> {
   const source = {
     scheme: set.scheme,
     threshold: set.threshold,
@@ -261,7 +261,7 @@ describe('L1, a single custodian', () => {
 
 describe('L3, a quorum', () => {
   it('reconstructs the committed key in a separate child process', async () => {
-    const verdict = await proveKey(setOf('vault', vaults.slice(2)), {
+    const verdict = await testKey(setOf('vault', vaults.slice(2)), {
       shareCommitments: commitments(),
       keyCommitment: enrolled.key,
     });
@@ -480,7 +480,7 @@ describe('L4, the reconstructed key on samples', () => {
   });
 
   it('decrypts them without leaving the child process', async () => {
-    const verdict = await proveKey(setOf('vault', vaults.slice(0, 3)), {
+    const verdict = await testKey(setOf('vault', vaults.slice(0, 3)), {
       shareCommitments: commitments(),
       keyCommitment: enrolled.key,
       trials: [sampled('oldest', SECRET), sampled('newest', SECRET)],

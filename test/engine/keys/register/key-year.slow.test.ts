@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { Encrypter, generateIdentity, identityToRecipient } from 'age-encryption';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { EscrowView, VerificationRecord } from '../../../../electron/contract/key-register.ts';
+import { KeysView, VerificationRecord } from '../../../../electron/contract/key-register.ts';
 import { NightlyResult } from '../../../../electron/contract/nightly.ts';
 import { PaperAlone } from '../../../../electron/contract/paper-alone.ts';
 import { SinglePoint } from '../../../../electron/contract/single-points.ts';
-import { YearReport } from '../../../../electron/contract/annual-summary.ts';
+import { AnnualSummary } from '../../../../electron/contract/annual-summary.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../../../support/command-folder.ts';
 import { vaultShares } from '../../../support/escrow-material.ts';
 import { ageBackup, typedPage } from '../../../support/paper-sheets.ts';
@@ -19,7 +19,7 @@ import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../../../supp
 useCheapScryptStandIn();
 useCheapCommitmentsStandIn();
 
-const Status = EscrowView.omit({ ceremony: true }).extend({ paper_alone: PaperAlone });
+const Status = KeysView.omit({ ceremony: true }).extend({ paper_alone: PaperAlone });
 const Systems = z.object({ systems: z.array(z.object({ system: z.string(), single_points: z.array(SinglePoint) })) });
 const LONG = { timeout: 180_000 };
 
@@ -137,7 +137,7 @@ it('links a key to the system whose backup it decrypts, until it changes', LONG,
 });
 
 async function keyGaps(...period: string[]): Promise<string[]> {
-  const { gaps } = YearReport.parse((await here.run('report', 'year', '--json', ...period)).json());
+  const { gaps } = AnnualSummary.parse((await here.run('report', 'year', '--json', ...period)).json());
   return gaps.flatMap(({ kind, text }) => (kind === 'key' ? text : []));
 }
 

@@ -1,21 +1,21 @@
 /** Tests the register view over time: what is due, which quorums are reachable, and what raises an alarm. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type EscrowKeyView, findSplitDetails } from '../../../../electron/contract/key-register.ts';
+import { type RecoveryKeyView, findSplitDetails } from '../../../../electron/contract/key-register.ts';
 import type { JournalEvent, NewEvent } from '../../../../electron/engine/audit-log/journal/journal.ts';
-import { toEscrowEvent } from '../../../../electron/engine/keys/register/register.ts';
-import type { EscrowRegisterState } from '../../../../electron/engine/keys/register/register-state.ts';
+import { toKeyEvent } from '../../../../electron/engine/keys/register/register.ts';
+import type { KeyRegisterState } from '../../../../electron/engine/keys/register/register-state.ts';
 import { emptyRegisterState, reduceRegisterEvents } from '../../../../electron/engine/keys/register/reduce-register.ts';
 import { renderCalendarFile } from '../../../../electron/engine/data-folder/exercises/calendar-file.ts';
 import { listDueCeremonies } from '../../../../electron/engine/data-folder/exercises/due-ceremonies.ts';
 import { binomial } from '../../../../electron/engine/keys/register/quorum-view.ts';
-import { escrowView } from '../../../../electron/engine/keys/register/view-register.ts';
+import { keysView } from '../../../../electron/engine/keys/register/view-register.ts';
 import { TEXTS } from '../../../support/texts.ts';
 
 const BEGIN = '2026-01-10T09:00:00.000Z';
 const DIGEST = 'ab'.repeat(32);
 const NAMES = ['Anders', 'Mei', 'Olu', 'Katrin', 'David'];
 const place = { key: 'k', version: 1, generation: 1 };
-let registerState: EscrowRegisterState;
+let registerState: KeyRegisterState;
 
 function say(wall: string, ...events: NewEvent[]): void {
   reduceRegisterEvents(
@@ -31,7 +31,7 @@ function enrol(
   const at = { ...place, version: change.version ?? 1, generation: change.generation ?? 1 };
   say(
     wall,
-    toEscrowEvent('escrow.enrolled', {
+    toKeyEvent('escrow.enrolled', {
       ...at,
       why: change.why ?? 'first',
       title: 'K',
@@ -49,7 +49,7 @@ function enrol(
       periods: { share: '6mo', quorum: '1y' },
       by: 'x',
     }),
-    toEscrowEvent('escrow.shares', {
+    toKeyEvent('escrow.shares', {
       ...at,
       shares: NAMES.map((_, index) => ({
         slot: `share ${index + 1}`,
@@ -64,7 +64,7 @@ function enrol(
       })),
     }),
     ...NAMES.map((custodian, index) =>
-      toEscrowEvent('escrow.custody', {
+      toKeyEvent('escrow.custody', {
         ...at,
         x: index + 1,
         by: 'x',
@@ -77,7 +77,7 @@ function enrol(
 function looked(wall: string, id: string, shares: readonly (readonly [number, 'match' | 'no-match'])[]): void {
   say(
     wall,
-    toEscrowEvent('escrow.verified', {
+    toKeyEvent('escrow.verified', {
       id,
       ...place,
       purpose: 'routine',
@@ -88,7 +88,7 @@ function looked(wall: string, id: string, shares: readonly (readonly [number, 'm
       run: null,
       record: { sha256: DIGEST, size: 1 },
     }),
-    toEscrowEvent('escrow.verified-shares', {
+    toKeyEvent('escrow.verified-shares', {
       id,
       shares: shares.map(([x, result]) => ({
         x,
@@ -111,7 +111,7 @@ function opened(
 ): void {
   say(
     wall,
-    toEscrowEvent('escrow.samples', {
+    toKeyEvent('escrow.samples', {
       id: wall,
       key: 'k',
       version,
@@ -127,8 +127,8 @@ function opened(
   );
 }
 
-function viewAt(wall: string): EscrowKeyView {
-  const [key] = escrowView(registerState, Date.parse(wall), []).keys;
+function viewAt(wall: string): RecoveryKeyView {
+  const [key] = keysView(registerState, Date.parse(wall), []).keys;
   if (key === undefined) throw new Error('no key');
   return key;
 }
@@ -140,13 +140,13 @@ beforeEach(() => {
 
 describe('an unsplit key', () => {
   const whole = { key: 'w', version: 1, generation: 1 };
-  const ofWhole = (wall: string): EscrowKeyView | undefined =>
-    escrowView(registerState, Date.parse(wall), []).keys.find(({ key }) => key === 'w');
+  const ofWhole = (wall: string): RecoveryKeyView | undefined =>
+    keysView(registerState, Date.parse(wall), []).keys.find(({ key }) => key === 'w');
 
   beforeEach(() => {
     say(
       BEGIN,
-      toEscrowEvent('escrow.enrolled', {
+      toKeyEvent('escrow.enrolled', {
         ...whole,
         why: 'first',
         title: 'W',
@@ -170,7 +170,7 @@ describe('an unsplit key', () => {
   function brought(wall: string, quorum: boolean): void {
     say(
       wall,
-      toEscrowEvent('escrow.verified', {
+      toKeyEvent('escrow.verified', {
         id: wall,
         ...whole,
         purpose: 'routine',
@@ -199,7 +199,7 @@ describe('an unsplit key', () => {
   });
 
   it('reports when all its versions are retired', () => {
-    say('2026-03-01T00:00:00Z', toEscrowEvent('escrow.retired', { key: 'w', version: 1, reason: 'r', by: 'x' }));
+    say('2026-03-01T00:00:00Z', toKeyEvent('escrow.retired', { key: 'w', version: 1, reason: 'r', by: 'x' }));
     expect(ofWhole('2026-03-02T00:00:00Z')).toMatchObject({
       state: 'good',
       due: [],
@@ -257,7 +257,7 @@ describe('shares', () => {
     say(
       BEGIN,
       ...NAMES.slice(0, 3).map((custodian) =>
-        toEscrowEvent('escrow.away', { custodian, away: true, until: '2026-02-10', by: 'x' }),
+        toKeyEvent('escrow.away', { custodian, away: true, until: '2026-02-10', by: 'x' }),
       ),
     );
     expect(viewAt('2026-02-10T12:00:00Z').versions[0]?.quorum).toMatchObject({
@@ -270,14 +270,14 @@ describe('shares', () => {
   });
 
   it('of a former custodian no longer count and require a re-split; enough of them turn the key red', () => {
-    say(BEGIN, toEscrowEvent('escrow.custodian-revoked', { custodian: 'Mei', reason: 'left', by: 'x' }));
+    say(BEGIN, toKeyEvent('escrow.custodian-revoked', { custodian: 'Mei', reason: 'left', by: 'x' }));
     const one = viewAt('2026-01-11T00:00:00Z');
     expect(one.alarms).toContainEqual(expect.objectContaining({ kind: 'custodian-left', severity: 'warning' }));
     expect(one.due.find(({ level }) => level === 'L3')?.at).toBe('2027-01-10T09:00:00.000Z');
     say(
       BEGIN,
       ...['Olu', 'David'].map((custodian) =>
-        toEscrowEvent('escrow.custodian-revoked', { custodian, reason: 'left', by: 'x' }),
+        toKeyEvent('escrow.custodian-revoked', { custodian, reason: 'left', by: 'x' }),
       ),
     );
     expect(viewAt('2026-01-11T00:00:00Z').alarms).toContainEqual(
@@ -292,7 +292,7 @@ describe('shares', () => {
     ]);
     say(
       '2026-03-01T00:00:00.000Z',
-      toEscrowEvent('escrow.custody', {
+      toKeyEvent('escrow.custody', {
         ...place,
         x: 1,
         by: 'x',
@@ -353,7 +353,7 @@ describe('the matrix', () => {
     enrol('2026-02-03T00:00:00.000Z', { version: 2, why: 'rotation' });
     say(
       '2026-02-04T00:00:00.000Z',
-      toEscrowEvent('escrow.fingerprint', { key: 'k', set: 'daily', fingerprint: 'SHA256:AA BB', by: 'x' }),
+      toKeyEvent('escrow.fingerprint', { key: 'k', set: 'daily', fingerprint: 'SHA256:AA BB', by: 'x' }),
     );
     expect(viewAt('2026-02-05T00:00:00Z').alarms.map(({ kind }) => kind)).not.toContain('silent-rotation'); // There is nothing to compare with.
   });
@@ -361,7 +361,7 @@ describe('the matrix', () => {
   it('shows a rehearsal that used the key as L5, until a later backup does not decrypt', () => {
     const run = { run: 'r1', actor: 'engine' };
     say('2026-02-01T00:00:00Z', {
-      ...toEscrowEvent('escrow.samples', {
+      ...toKeyEvent('escrow.samples', {
         id: 'a',
         key: 'k',
         version: 1,
@@ -391,7 +391,7 @@ describe('generations', () => {
     expect(viewAt('2026-02-02T00:00:00Z').alarms).toContainEqual(expect.objectContaining({ kind: 'not-destroyed' }));
     say(
       '2026-02-03T00:00:00.000Z',
-      toEscrowEvent('escrow.destroyed', { ...place, shares: [1, 2, 3, 4, 5], how: 'shredded', by: 'x', witness: 'y' }),
+      toKeyEvent('escrow.destroyed', { ...place, shares: [1, 2, 3, 4, 5], how: 'shredded', by: 'x', witness: 'y' }),
     );
     const view = viewAt('2026-02-04T00:00:00Z');
     expect(view.alarms.map(({ kind }) => kind)).not.toContain('not-destroyed');
@@ -434,12 +434,12 @@ describe('the calendar', () => {
 });
 
 describe('a lost sheet and a leaver', () => {
-  const lose = (x: number) => say(BEGIN, toEscrowEvent('escrow.lost', { ...place, x, reason: 'moved', by: 'x' }));
+  const lose = (x: number) => say(BEGIN, toKeyEvent('escrow.lost', { ...place, x, reason: 'moved', by: 'x' }));
   const advice = () => viewAt(BEGIN).alarms.filter(({ remedy }) => remedy !== undefined);
 
   beforeEach(() => {
     lose(1);
-    say(BEGIN, toEscrowEvent('escrow.custodian-revoked', { custodian: 'Mei', reason: 'left', by: 'x' }));
+    say(BEGIN, toKeyEvent('escrow.custodian-revoked', { custodian: 'Mei', reason: 'left', by: 'x' }));
   });
 
   it('are counted together, and call for a re-split below the threshold', () => {

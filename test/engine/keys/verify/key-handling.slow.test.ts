@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { KnownAnswer } from '../../../../electron/contract/known-answer.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
-import { proveKnownAnswer, toSample } from '../../../../electron/engine/keys/verify/known-answer.ts';
+import { testKnownAnswer, toSample } from '../../../../electron/engine/keys/verify/known-answer.ts';
 import { listOwnChildren, type OwnChild } from '../../../support/own-children.ts';
 
 /** The tests search for this marker in every encoding in which a key could leak. */
@@ -22,7 +22,7 @@ const SAMPLE = toSample(Buffer.from('00'.repeat(40)));
 describe.runIf(process.platform === 'linux')('the key child process', () => {
   it('keeps the key out of its arguments and environment, and leaves no core dump', async () => {
     const before = new Set(listOwnChildren('known-answer-child').map((child) => child.pid));
-    const proof = proveKnownAnswer({ answer: SLOW, secret: Buffer.from(MARKER), samples: [SAMPLE], now: 0 });
+    const proof = testKnownAnswer({ answer: SLOW, secret: Buffer.from(MARKER), samples: [SAMPLE], now: 0 });
     const seen: OwnChild[] = [];
     let done = false;
     void proof.finally(() => (done = true));
@@ -49,7 +49,7 @@ describe.runIf(process.platform === 'linux')('the key child process', () => {
   it('exits when the request is cancelled', async () => {
     const before = new Set(listOwnChildren('known-answer-child').map((child) => child.pid));
     const stop = new AbortController();
-    const proof = proveKnownAnswer(
+    const proof = testKnownAnswer(
       { answer: SLOW, secret: Buffer.from(MARKER), samples: [SAMPLE], now: 0 },
       { signal: stop.signal },
     );
@@ -62,13 +62,13 @@ describe.runIf(process.platform === 'linux')('the key child process', () => {
 
   it('that does not respond is an error, never a verdict', async () => {
     await expect(
-      proveKnownAnswer(
+      testKnownAnswer(
         { answer: SLOW, secret: Buffer.from(MARKER), samples: [SAMPLE], now: 0 },
         { nodePath: '/bin/false' },
       ),
     ).rejects.toThrow('exited without a result');
     await expect(
-      proveKnownAnswer({ answer: SLOW, secret: Buffer.from(MARKER), samples: [SAMPLE], now: 0 }, { timeoutMs: 300 }),
+      testKnownAnswer({ answer: SLOW, secret: Buffer.from(MARKER), samples: [SAMPLE], now: 0 }, { timeoutMs: 300 }),
     ).rejects.toThrow('exited without a result');
   });
 });

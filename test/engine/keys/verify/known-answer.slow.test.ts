@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { z } from 'zod';
-import { type KeyDerivation, type KeyProof, KnownAnswer } from '../../../../electron/contract/known-answer.ts';
+import { type KeyDerivation, type KeyTestResult, KnownAnswer } from '../../../../electron/contract/known-answer.ts';
 import { deriveKey } from '../../../../electron/engine/keys/verify/derive-key.ts';
-import { proveKnownAnswer, readSample, toSample } from '../../../../electron/engine/keys/verify/known-answer.ts';
-import { proveSamples } from '../../../../electron/engine/keys/verify/test-samples.ts';
+import { testKnownAnswer, readSample, toSample } from '../../../../electron/engine/keys/verify/known-answer.ts';
+import { testSamples } from '../../../../electron/engine/keys/verify/test-samples.ts';
 import { decryptInChild } from '../../../../electron/engine/keys/verify/decrypt-in-child.ts';
 
 const SECRET = 'correct horse battery staple';
@@ -30,8 +30,8 @@ function proof(
   secret: string | Buffer,
   samples: (string | Buffer)[],
   now = NOW,
-): Promise<KeyProof> {
-  return proveKnownAnswer({
+): Promise<KeyTestResult> {
+  return testKnownAnswer({
     answer: KnownAnswer.parse(answer),
     secret: Buffer.from(secret),
     samples: samples.map((sample) => toSample(Buffer.from(sample))),
@@ -46,12 +46,7 @@ async function verdict(
   sample: string | Buffer,
   now = NOW,
 ): Promise<string> {
-  const found = await proveSamples(
-    KnownAnswer.parse(answer),
-    Buffer.from(secret),
-    [toSample(Buffer.from(sample))],
-    now,
-  );
+  const found = await testSamples(KnownAnswer.parse(answer), Buffer.from(secret), [toSample(Buffer.from(sample))], now);
   return `${found.verdict} ${found.strength}`;
 }
 
@@ -298,7 +293,7 @@ describe('a file encrypted by openssl', () => {
     const sealed = openssl(['-aes-256-cbc', '-md', 'sha256'], gzip);
     let paddingPassed = 0;
     for (let number = 0; number < 2000; number++) {
-      const found = await proveSamples(
+      const found = await testSamples(
         KnownAnswer.parse(answer),
         Buffer.from(`wrong ${number}`),
         [toSample(sealed)],
@@ -336,7 +331,7 @@ describe('a file encrypted by openssl', () => {
     writeFileSync(path, openssl(['-aes-256-cbc', '-pbkdf2'], large));
     const answer = KnownAnswer.parse({ kind: 'openssl-enc', magic: 'gzip' });
     const judge = async (secret: string): Promise<string> =>
-      (await proveKnownAnswer({ answer, secret: Buffer.from(secret), samples: [readSample(path, answer)], now: NOW }))
+      (await testKnownAnswer({ answer, secret: Buffer.from(secret), samples: [readSample(path, answer)], now: NOW }))
         .verdict;
     expect(await judge(SECRET)).toBe('opens');
     expect(await judge('another')).toBe('refused');
@@ -351,7 +346,7 @@ describe('a file encrypted by openssl', () => {
     writeFileSync(path, openssl(['-aes-256-cbc', '-pbkdf2', '-a'], large));
     const answer = KnownAnswer.parse({ kind: 'openssl-enc', magic: 'gzip', encoding: 'base64' });
     expect(
-      (await proveKnownAnswer({ answer, secret: Buffer.from(SECRET), samples: [readSample(path, answer)], now: NOW }))
+      (await testKnownAnswer({ answer, secret: Buffer.from(SECRET), samples: [readSample(path, answer)], now: NOW }))
         .verdict,
     ).toBe('opens');
     expect(await decryptBackupFile({ answer, secret: Buffer.from(SECRET), from: path, to })).toBeNull();
@@ -429,10 +424,10 @@ describe('a file encrypted by age', () => {
     const sample = readSample(path, answer);
     expect(sample.head.length).toBeLessThan(sample.size);
     expect(
-      (await proveKnownAnswer({ answer, secret: Buffer.from(ours.secret), samples: [sample], now: NOW })).verdict,
+      (await testKnownAnswer({ answer, secret: Buffer.from(ours.secret), samples: [sample], now: NOW })).verdict,
     ).toBe('opens');
     expect(
-      (await proveKnownAnswer({ answer, secret: Buffer.from(theirs.secret), samples: [sample], now: NOW })).verdict,
+      (await testKnownAnswer({ answer, secret: Buffer.from(theirs.secret), samples: [sample], now: NOW })).verdict,
     ).toBe('refused');
   });
 
@@ -444,7 +439,7 @@ describe('a file encrypted by age', () => {
     const answer = KnownAnswer.parse({ kind: 'age' });
     expect(
       (
-        await proveKnownAnswer({
+        await testKnownAnswer({
           answer,
           secret: Buffer.from(ours.secret),
           samples: [readSample(path, answer)],

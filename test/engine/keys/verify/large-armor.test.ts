@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { KnownAnswer } from '../../../../electron/contract/known-answer.ts';
 import { readSample } from '../../../../electron/engine/keys/verify/known-answer.ts';
-import { proveSamples } from '../../../../electron/engine/keys/verify/test-samples.ts';
+import { testSamples } from '../../../../electron/engine/keys/verify/test-samples.ts';
 
 const ANSWER = KnownAnswer.parse({ kind: 'age' });
 const LINE = `${'A'.repeat(64)}\n`;
@@ -42,15 +42,15 @@ describe('an armored age file of more than 64 MiB', () => {
   it('is verified by its header and end marker', async () => {
     const whole = readSample(await largeFile('whole.asc', '-----END AGE ENCRYPTED FILE-----\n'), ANSWER);
     expect(whole.head.length).toBe(1024 * 1024);
-    expect(await proveSamples(ANSWER, Buffer.from(identity), [whole], 0)).toMatchObject({
+    expect(await testSamples(ANSWER, Buffer.from(identity), [whole], 0)).toMatchObject({
       verdict: 'opens',
       strength: 'authenticated',
     });
-    expect((await proveSamples(ANSWER, Buffer.from(await generateX25519Identity()), [whole], 0)).verdict).toBe(
+    expect((await testSamples(ANSWER, Buffer.from(await generateX25519Identity()), [whole], 0)).verdict).toBe(
       'refused',
     );
     const cut = readSample(await largeFile('cut.asc', ''), ANSWER);
-    expect(await proveSamples(ANSWER, Buffer.from(identity), [cut], 0)).toMatchObject({
+    expect(await testSamples(ANSWER, Buffer.from(identity), [cut], 0)).toMatchObject({
       verdict: 'refused',
       detail: 'the armored age file is truncated: its last line is missing',
     });
@@ -63,7 +63,7 @@ describe('an armored age file of more than 64 MiB', () => {
     ftruncateSync(file, 65 * 1024 * 1024);
     writeSync(file, '-----END AGE ENCRYPTED FILE-----\n', 65 * 1024 * 1024);
     closeSync(file);
-    expect(await proveSamples(ANSWER, Buffer.from(identity), [readSample(path, ANSWER)], 0)).toMatchObject({
+    expect(await testSamples(ANSWER, Buffer.from(identity), [readSample(path, ANSWER)], 0)).toMatchObject({
       verdict: 'refused',
       detail: 'the armored age file is corrupt',
     });

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
 import { createPeople, type People } from '../../../../electron/engine/audit-log/people/people.ts';
-import { verifyRecordInChild } from '../../../../electron/engine/audit-log/verify/verify-in-child.ts';
+import { verifyAuditLogInChild } from '../../../../electron/engine/audit-log/verify/verify-in-child.ts';
 import type { LiveRun } from '../../../../electron/engine/recovery/run/manager/live-run.ts';
 import { readRunFacts } from '../../../../electron/engine/reports/run-report/run-facts.ts';
 import { finish, openLab, step, type LabOptions, type RunLab } from '../../../support/run-lab.ts';
@@ -80,7 +80,7 @@ describe('an approval', () => {
     await live.whenIdle();
     expect(live.view()).toMatchObject({ state: 'succeeded', steps: [{ state: 'succeeded' }] });
     expect(live.view().steps[0]?.human_s).toBeGreaterThan(0);
-    expect((await verifyRecordInChild(lab.dataDir, { anchors: [] }, process.execPath)).problems).toEqual([]);
+    expect((await verifyAuditLogInChild(lab.dataDir, { anchors: [] }, process.execPath)).problems).toEqual([]);
   });
 
   it('is followed by a checkpoint', async () => {

@@ -13,7 +13,7 @@ import type { RunCommand } from '../../../../electron/contract/run.ts';
 import { judgeRun } from '../../../../electron/contract/run/outcome.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
-import { closeOutage } from '../../../../electron/engine/features/after-incident/close-incident.ts';
+import { concludeIncident } from '../../../../electron/engine/features/after-incident/close-incident.ts';
 import { incidentReportText } from '../../../../electron/engine/features/after-incident/export-report.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
@@ -190,7 +190,7 @@ describe('another restore point', () => {
 it('leaves a system down that the operator says does not work, although its health check passed', async () => {
   const { data } = await begin(makeFolder(), { works: { run: ['true'] } }, [HEALTH_CHECK, ASK]);
   const answers = { ...NOTHING_SAID, works: { shop: 'no' } } as const;
-  expect((await closeOutage(data, { id: 'last', by: 'Olga', reason: 'It is late', answers })).left_down).toEqual([
+  expect((await concludeIncident(data, { id: 'last', by: 'Olga', reason: 'It is late', answers })).left_down).toEqual([
     'shop',
   ]);
   expect(data.incidents.listCurrent()).toEqual(data.incidents.list().slice(0, 1));

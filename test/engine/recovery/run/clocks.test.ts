@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { clockEventsDuring } from '../../../../electron/engine/recovery/run/manager/clock-changes.ts';
 import { readRunView, readRunViews } from '../../../../electron/engine/recovery/run/manager/read-runs.ts';
 import { readRunFacts } from '../../../../electron/engine/reports/run-report/run-facts.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { openLab, step, type RunLab } from '../../../support/run-lab.ts';
 import { setClock } from '../../../support/set-clock.ts';
 
@@ -41,7 +41,7 @@ describe('a clock change', () => {
     expect(readRunView(lab.journal, 'last', clock, lab.dataDir).lookout).toEqual([expect.stringContaining(words)]);
     expect(readRunViews(lab.journal, clock, lab.dataDir)[0]?.lookout).toEqual([expect.stringContaining(words)]);
     await lab.close();
-    expect(await verifyRecord(lab.dataDir)).toMatchObject({ ok: true, problems: [] });
+    expect(await verifyAuditLog(lab.dataDir)).toMatchObject({ ok: true, problems: [] });
   });
 
   it('does not affect step durations, which use the monotonic clock', async () => {
@@ -80,7 +80,7 @@ describe('a laptop that reboots with an earlier time', () => {
     await finish(again, run);
     expect(again.runs.view(run).lookout).toEqual([expect.stringContaining('restarted with its clock 2 h behind')]);
     await again.close();
-    expect(await verifyRecord(again.dataDir)).toMatchObject({ ok: true, problems: [] });
+    expect(await verifyAuditLog(again.dataDir)).toMatchObject({ ok: true, problems: [] });
     rmSync(first.folder, { recursive: true, force: true });
   });
 });

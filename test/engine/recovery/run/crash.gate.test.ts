@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { findSurvivors } from '../../../../electron/engine/base/tool/find-survivors.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { finish, openLab, step, writeBook, type RunLab } from '../../../support/run-lab.ts';
 import { testProgram } from '../../../support/test-programs.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
@@ -288,6 +288,6 @@ describe('killed at random instants', () => {
     }
     expect(existsSync(join(folder, 'data', 'journal.sqlite'))).toBe(true);
     await lab.close();
-    expect((await verifyRecord(join(folder, 'data'))).problems).toEqual([]);
+    expect((await verifyAuditLog(join(folder, 'data'))).problems).toEqual([]);
   }
 });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { JournalEvent } from '../../../../electron/engine/audit-log/journal/journal.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { finish, openLab, step, type RunLab } from '../../../support/run-lab.ts';
 import {
   mayMount,
@@ -72,7 +72,7 @@ async function holds(run: string): Promise<void> {
   expect(seen).toEqual(expect.arrayContaining(acknowledged.map(({ seq, id }) => `${seq} ${id}`)));
   expect(lab.events(run).filter(({ type }) => type === 'run.finished')).toHaveLength(1);
   await lab.close();
-  expect((await verifyRecord(lab.dataDir)).problems).toEqual([]);
+  expect((await verifyAuditLog(lab.dataDir)).problems).toEqual([]);
 }
 
 describe.skipIf(!mayMount)('a disk that fills up during a run', () => {
@@ -206,7 +206,7 @@ describe.skipIf(!mayMountImage)('a disk that fails during a run and becomes read
         await finish(lab, again, { failures: { long: [{ do: 'done', reason: 'it had ended, I looked', by: 'Kim' }] } }),
       ).toMatchObject({ exit: 0, state: 'succeeded' });
       await lab.close();
-      expect((await verifyRecord(lab.dataDir)).problems).toEqual([]);
+      expect((await verifyAuditLog(lab.dataDir)).problems).toEqual([]);
     } finally {
       failing.remove();
     }

@@ -11,12 +11,12 @@ import { terminalName } from '../../../../electron/contract/run/unplanned.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { type DataFolder, openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
-import { closeOutage } from '../../../../electron/engine/features/after-incident/close-incident.ts';
+import { concludeIncident } from '../../../../electron/engine/features/after-incident/close-incident.ts';
 import { incidentReportText } from '../../../../electron/engine/features/after-incident/export-report.ts';
 import type { NewEvent } from '../../../../electron/engine/audit-log/journal/journal.ts';
 import { VERIFY_SCRIPT } from '../../../../electron/engine/audit-log/journal/verify-script.ts';
 import { verifyBundle } from '../../../../electron/engine/audit-log/verify/verify-bundle.ts';
-import { verifyRecordInChild } from '../../../../electron/engine/audit-log/verify/verify-in-child.ts';
+import { verifyAuditLogInChild } from '../../../../electron/engine/audit-log/verify/verify-in-child.ts';
 import { parseAnswers } from '../../../../electron/engine/recovery/run/manager/answers.ts';
 import { renderReport } from '../../../../electron/engine/reports/run-report/render-report.ts';
 import { PYTHON } from '../../../support/python.ts';
@@ -100,7 +100,7 @@ async function begin(data: DataFolder, mode: Mode = 'live', params = {}): Promis
 }
 
 const problemsOf = async ({ dataDir }: DataFolder): Promise<string[]> =>
-  (await verifyRecordInChild(dataDir, { anchors: [] }, process.execPath)).problems.map(({ kind }) => kind);
+  (await verifyAuditLogInChild(dataDir, { anchors: [] }, process.execPath)).problems.map(({ kind }) => kind);
 
 /** Returns the problems that each verifier finds in a run's bundle, normalised to the same format. */
 async function bundleProblemsOf(data: DataFolder, run: string): Promise<{ own: string[]; python: string[] }> {
@@ -389,7 +389,7 @@ it('a second attempt joins the incident, keeps its time, and appears in the same
   const second = await attempt('green', '1 min ago');
   const { id } = first.view().incident ?? expect.fail('no outage');
   expect(second.view()).toMatchObject({ incident: { id }, outage_at: first.view().outage_at, rto: { met: false } });
-  await closeOutage(data, { id, by: OLGA.person, answers: { ...NOTHING_SAID, works: { test: 'yes' } } });
+  await concludeIncident(data, { id, by: OLGA.person, answers: { ...NOTHING_SAID, works: { test: 'yes' } } });
   const page = await incidentReportText(data, id, 'html');
   expect(page).toContain('Test was down for 1 h 30 min. Service is restored.');
   expect(page).toMatch(
@@ -425,6 +425,6 @@ budget: 1m
   const file = writeBook(join(folder, 'first'), 'book', added + ASK, FRONT);
   const keep = listKeepOffers([view]).map((offer) => offer.id);
   expect(keep).toHaveLength(1);
-  await closeOutage(data, { id, by: OLGA.person, answers: { ...NOTHING_SAID, works: { test: 'yes' } }, keep });
+  await concludeIncident(data, { id, by: OLGA.person, answers: { ...NOTHING_SAID, works: { test: 'yes' } }, keep });
   expect(readFileSync(file, 'utf8').match(/id: added-\d+/gu)).toEqual(['id: added-1']);
 });

@@ -7,7 +7,7 @@ import { NOTHING_SAID } from '../../../../electron/contract/closing.ts';
 import { IncidentReport } from '../../../../electron/engine/recovery/incident/incident-schema.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
-import { closeOutage } from '../../../../electron/engine/features/after-incident/close-incident.ts';
+import { concludeIncident } from '../../../../electron/engine/features/after-incident/close-incident.ts';
 import { incidentReportText } from '../../../../electron/engine/features/after-incident/export-report.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
@@ -73,7 +73,7 @@ it('has the attempts of every system, and is signed by the operator of any of th
   await finish(shop);
   await expect(sign(shop, 'olga', 'witness')).rejects.toMatchObject({ code: 'refused' });
   const open = [{ title: 'Order a second server', owner: 'Piet', due: null }];
-  await closeOutage(data, { id, by: 'Olga', passphrase: PASSPHRASE, answers: { ...NOTHING_SAID, open } });
+  await concludeIncident(data, { id, by: 'Olga', passphrase: PASSPHRASE, answers: { ...NOTHING_SAID, open } });
   expect(data.reports.verify(Buffer.from(await html()))).toMatchObject({
     ok: true,
     run: shop,

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { DataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { isFile } from '../../../../electron/engine/base/files/file-access.ts';
 import { attempt } from '../../../../electron/engine/base/platform/attempt.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { wikiRunbook, wikiStep } from '../../../support/command-folder.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { afterRestart, traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';
@@ -20,7 +20,7 @@ function countSignatures({ reports }: DataFolder, read: () => Uint8Array): numbe
 }
 
 async function holdsSignatures(image: Image): Promise<void> {
-  const { problems } = await verifyRecord(join(image.disk, 'data'));
+  const { problems } = await verifyAuditLog(join(image.disk, 'data'));
   expect(problems, 'the record is damaged').toEqual([]);
   await afterRestart(image, async (folder) => {
     const { reports, runs } = folder;

@@ -11,7 +11,7 @@ import { systemClock } from '../../../../electron/engine/base/platform/clock.ts'
 import { openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { confirmItem } from '../../../../electron/engine/features/return-to-normal/confirm-item.ts';
 import { findNormalList } from '../../../../electron/engine/features/return-to-normal/find-item.ts';
-import { closeOutage } from '../../../../electron/engine/features/after-incident/close-incident.ts';
+import { concludeIncident } from '../../../../electron/engine/features/after-incident/close-incident.ts';
 import { incidentReportText } from '../../../../electron/engine/features/after-incident/export-report.ts';
 import { IncidentConductor } from '../../../../electron/engine/features/start-incident/conductor.ts';
 import { listRestoredSecrets } from '../../../../electron/engine/rebuild/restored-secrets.ts';
@@ -113,7 +113,7 @@ it('raises each secret once, as soon as the data is restored, and names it in th
   await settle();
   for (const run of data.runs.liveRuns()) await data.runs.executeCommand(run.id, { do: 'confirm', step: 'ask' });
   await settle();
-  await closeOutage(data, { id, by: 'Olga', passphrase: PASSPHRASE, answers: NOTHING_SAID });
+  await concludeIncident(data, { id, by: 'Olga', passphrase: PASSPHRASE, answers: NOTHING_SAID });
   expect(titles()).toEqual(raised);
 
   const html = await incidentReportText(data, id, 'html');

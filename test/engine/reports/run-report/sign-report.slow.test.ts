@@ -8,7 +8,7 @@ import type { Report } from '../../../../electron/contract/report.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { reportDigest, bytesToSign } from '../../../../electron/engine/reports/run-report/canonical-report.ts';
 import { toCanonicalJson } from '../../../../electron/engine/base/files/canonical-json.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { fullReport } from '../../../support/full-report.ts';
 import { openLab, step, type RunLab } from '../../../support/run-lab.ts';
 import { ReportFacts } from '../../../../electron/contract/report-facts.ts';
@@ -108,7 +108,7 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
     device = office.lab.journal.deviceSigner();
     html = Buffer.from(office.reader.fileOfRun(office.run, 'html').text);
     json = Buffer.from(office.reader.fileOfRun(office.run, 'json').text);
-    expect(await verifyRecord(office.lab.dataDir)).toMatchObject({ ok: true, problems: [] });
+    expect(await verifyAuditLog(office.lab.dataDir)).toMatchObject({ ok: true, problems: [] });
   });
 
   it('names them in its approval group, and the compliance officer as the one who signed off', () => {

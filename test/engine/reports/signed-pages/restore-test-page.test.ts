@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { afterAll, expect, test } from 'vitest';
-import type { BackupProof } from '../../../../electron/contract/restore-test.ts';
+import type { RestoreTest } from '../../../../electron/contract/restore-test.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
 import { signPaper } from '../../../../electron/engine/reports/signed-pages/paper.ts';
 import { restoreTestPaper } from '../../../../electron/engine/reports/signed-pages/restore-test-page.ts';
@@ -12,7 +12,7 @@ import { SHOP_PROOF } from './shop-restore-test.ts';
 const here = commandFolder();
 const auditor = commandFolder();
 const journal = openJournal({ dataDir: here.data, clock: systemClock() });
-const pageOf = (changed: Partial<BackupProof> = {}): string =>
+const pageOf = (changed: Partial<RestoreTest> = {}): string =>
   signPaper(journal, restoreTestPaper({ library: { runbooks: () => [] } }, { ...SHOP_PROOF, ...changed }));
 const verify = async (page: string) => here.run('report', 'verify', here.write('page.html', page));
 afterAll(() => {
@@ -49,7 +49,7 @@ test('another laptop needs the key', async () => {
   expect((await auditor.run('report', 'verify', file, '--trust', journal.device.vkey)).status).toBe(0);
 });
 
-test.each<[Partial<BackupProof>, string]>([
+test.each<[Partial<RestoreTest>, string]>([
   [{ outcome: 'fail' }, 'failed its restore test'],
   [{ outcome: 'unknown' }, 'is not verified'],
   [{ level: 'intact' }, 'is not verified'],

@@ -1,6 +1,6 @@
-import type { BackupProof } from '../../../../electron/contract/restore-test.ts';
+import type { RestoreTest } from '../../../../electron/contract/restore-test.ts';
 
-export const SHOP_PROOF: BackupProof = {
+export const SHOP_PROOF: RestoreTest = {
   id: 'p1',
   backup: {
     source: { at: '/nas/shop' },

@@ -13,7 +13,7 @@ import { readKitState } from '../../../../electron/engine/runbooks/kit/kit-state
 import { judgeKitRunbooks } from '../../../../electron/engine/runbooks/kit/judge-kit.ts';
 import { recoverImport } from '../../../../electron/engine/runbooks/kit/recover-import.ts';
 import { parseVerifier } from '../../../../electron/engine/base/signed-note/note.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { countStrayKitEntries, diskFolder, kitFiles, makeStick, type KitStick } from '../../../support/kit-stick.ts';
 import { testProgram } from '../../../support/test-programs.ts';
 
@@ -87,7 +87,7 @@ describe('an interrupted import', () => {
       expect(countStrayKitEntries(dataDir), point).toBe(0);
       expect(readKitState(journal), point).toMatchObject({ inPlace: { number: which === newer ? 8 : 7 }, open: null });
       journal.close();
-      expect((await verifyRecord(dataDir)).problems, point).toEqual([]);
+      expect((await verifyAuditLog(dataDir)).problems, point).toEqual([]);
       ends.push(`${point} ${signal ?? 'ended'} ${which === newer ? 'new' : 'old'}`);
     }
     console.log(ends.join('\n'));

@@ -20,7 +20,7 @@ import { KIT_EVENTS, readKitState } from '../../../../electron/engine/runbooks/k
 import { importKit, type KitImportRequest } from '../../../../electron/engine/runbooks/kit/import-kit.ts';
 import { kitRoot, kitsFolder } from '../../../../electron/engine/base/files/kit-folder.ts';
 import { parseVerifier, signNote } from '../../../../electron/engine/base/signed-note/note.ts';
-import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
+import { verifyAuditLog } from '../../../../electron/engine/audit-log/verify/verify-audit-log.ts';
 import { countStrayKitEntries, diskFolder, kitFiles, makeStick, type KitStick } from '../../../support/kit-stick.ts';
 import { mayMount, mountSmallDisk } from '../../../support/small-disk.ts';
 import type { ErrorReason } from '../../../../electron/contract/errors.ts';
@@ -91,7 +91,7 @@ describe('a kit from a USB drive', () => {
     expect(Buffer.from(journal.blobs.read(readKitState(journal).inPlace?.manifest.sha256 ?? '')).toString()).toBe(
       readFileSync(join(stick.folder, 'MANIFEST'), 'utf8'),
     );
-    expect((await verifyRecord(dataDir)).problems).toEqual([]);
+    expect((await verifyAuditLog(dataDir)).problems).toEqual([]);
   });
 
   it('replaces and removes the previous kit', async () => {

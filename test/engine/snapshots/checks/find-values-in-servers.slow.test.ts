@@ -2,7 +2,7 @@
 /** Runs the search for encrypted values on real servers. */
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
-import { startScratchMariaDb } from '../../../../electron/engine/databases/mysql/server/temp-mariadb.ts';
+import { startTempMariaDb } from '../../../../electron/engine/databases/mysql/server/temp-mariadb.ts';
 import { MYSQL } from '../../../../electron/engine/databases/mysql/server/dialect.ts';
 import { sampleEncryptedValues } from '../../../../electron/engine/snapshots/checks/master-key/find-values.ts';
 import { HIDDEN_COLUMNS, hideCiphertext } from '../../../support/hidden-ciphertext.ts';
@@ -26,7 +26,7 @@ it('searches every column and row in PostgreSQL', OPTIONS, async () => {
 });
 
 it('searches every column and row in MariaDB', OPTIONS, async () => {
-  const server = await startScratchMariaDb(openBench().context(), tmpdir());
+  const server = await startTempMariaDb(openBench().context(), tmpdir());
   onTestFinished(() => server.stop());
   await server.query(`CREATE DATABASE wiki; USE wiki; ${hideCiphertext('blob')}`, 'mysql');
   const { columns } = await sampleEncryptedValues(MYSQL, (sql) => server.query(sql, 'wiki'));

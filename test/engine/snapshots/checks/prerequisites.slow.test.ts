@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { BackupToProve, type RestoredTarget } from '../../../../electron/contract/check.ts';
+import { BackupToTest, type RestoredTarget } from '../../../../electron/contract/check.ts';
 import { EngineError } from '../../../../electron/contract/errors.ts';
 import type {
   DatabaseServer,
@@ -107,7 +107,7 @@ describe('Backups', () => {
 
   it('looks for a new database in the dump of its server', async () => {
     const into = { kind: 'postgres', name: 'postgres', all_databases: true } as const;
-    const backup = BackupToProve.parse({ kind: 'backup', level: 'restored', at: 'all.sql' });
+    const backup = BackupToTest.parse({ kind: 'backup', level: 'restored', at: 'all.sql' });
     const judge = async (databases: string[]) => {
       const probe = { restores: [{ into, check: 'backup-all', backup }] };
       const deployment = { data: data.map((one) => ({ ...one, size: 1 })), database_servers: [server] };

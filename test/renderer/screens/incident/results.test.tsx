@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { ClosingAnswers } from '../../../../electron/contract/closing.ts';
 import { formatDataLoss } from '../../../../electron/contract/wording.ts';
 import { StatusFields } from '../../../../renderer/src/screens/completion/close/StatusFields.tsx';
-import { OUTAGES } from '../../../../renderer/src/screens/reports/texts.ts';
+import { INCIDENTS } from '../../../../renderer/src/screens/reports/texts.ts';
 import { markupOf, textOf } from '../../../support/static-screen.tsx';
 import { Figures } from '../../../../renderer/src/screens/completion/Figures.tsx';
 import { summariseAttempt } from '../../../../electron/contract/summarise-incident.ts';
@@ -22,7 +22,7 @@ it.each<[ClosingAnswers['works'], string[]]>([
 
 it('does not count the systems of an incident as attempts', () => {
   const blog = { system: 'blog' };
-  expect([members, [...members, blog], [blog, blog]].map(OUTAGES.attempts)).toEqual([
+  expect([members, [...members, blog], [blog, blog]].map(INCIDENTS.attempts)).toEqual([
     '3 systems',
     '3 systems, 1 retry',
     '2 attempts',

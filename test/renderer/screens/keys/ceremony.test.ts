@@ -4,12 +4,12 @@ import {
   ShareResult,
   type CeremonyShare,
   type CeremonyView,
-  type EscrowKeyView,
+  type RecoveryKeyView,
   type NetworkStatus,
 } from '../../../../electron/contract/key-register.ts';
 import type { Person } from '../../../../electron/contract/audit-log.ts';
 import {
-  canProve,
+  canDecrypt,
   nextShare,
   initialPosition,
   stageOf,
@@ -27,10 +27,10 @@ import { isWholeKeyFormat } from '../../../../electron/contract/recovery-keys.ts
 import {
   coverageLabel,
   describeQuorum,
-  formatEscrowDueDate,
+  formatCeremonyDueDate,
   shareStatusLabel,
 } from '../../../../renderer/src/screens/keys/texts.ts';
-import { escrowKeyIdOf } from '../../../../renderer/src/screens/run/questions/SecretQuestion.tsx';
+import { recoveryKeyIdOf } from '../../../../renderer/src/screens/run/questions/SecretQuestion.tsx';
 
 function share(x: number, part: Partial<CeremonyShare> = {}): CeremonyShare {
   return {
@@ -147,10 +147,10 @@ describe('the ceremony state', () => {
   });
 
   it('reconstructs a key only from a quorum, and never in single-share verification', () => {
-    expect(canProve(ceremony({ entered: 1 }))).toBe(false);
-    expect(canProve(ceremony({ entered: 2 }))).toBe(true);
-    expect(canProve(ceremony({ entered: 3, goal: 'L1' }))).toBe(false);
-    expect(canProve(ceremony({ entered: 3, state: 'proven' }))).toBe(false);
+    expect(canDecrypt(ceremony({ entered: 1 }))).toBe(false);
+    expect(canDecrypt(ceremony({ entered: 2 }))).toBe(true);
+    expect(canDecrypt(ceremony({ entered: 3, goal: 'L1' }))).toBe(false);
+    expect(canDecrypt(ceremony({ entered: 3, state: 'proven' }))).toBe(false);
   });
 
   it('has a distinct message for every verdict, and is green only for a match', () => {
@@ -206,7 +206,7 @@ describe('an unsplit key', () => {
         ceremony({ ...whole, state: 'proven', shares: [share(1, { state: 'sealed', result: 'match' })] }),
       ),
     ).toEqual({ kind: 'end' });
-    expect(canProve(ceremony({ ...whole, shares: [share(1)] }))).toBe(false);
+    expect(canDecrypt(ceremony({ ...whole, shares: [share(1)] }))).toBe(false);
   });
 });
 
@@ -220,7 +220,7 @@ describe('who may begin a ceremony', () => {
     bag: null,
     seal: null,
   };
-  const view: Pick<EscrowKeyView, 'versions'> = {
+  const view: Pick<RecoveryKeyView, 'versions'> = {
     versions: [
       {
         version: 1,
@@ -320,9 +320,9 @@ describe("the register's labels", () => {
   });
 
   it('show days overdue, and are never green for an unchecked share', () => {
-    expect(formatEscrowDueDate('2026-11-12T00:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('9 days overdue');
-    expect(formatEscrowDueDate('2026-11-20T20:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('due now');
-    expect(formatEscrowDueDate('2026-12-24T00:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('24 Dec');
+    expect(formatCeremonyDueDate('2026-11-12T00:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('9 days overdue');
+    expect(formatCeremonyDueDate('2026-11-20T20:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('due now');
+    expect(formatCeremonyDueDate('2026-12-24T00:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('24 Dec');
     for (const state of ['overdue', 'failed', 'never', 'away', 'revoked', 'uncommitted', 'lost'] as const)
       expect(shareStatusLabel({ state, last: null, next_due: null }, 0).tone).not.toBe('green');
   });
@@ -344,6 +344,6 @@ it('gives a green mark only to the expected bag with an intact seal', () => {
 });
 
 it('finds the escrowed key among the sources of a secret', () => {
-  expect(escrowKeyIdOf(['env AMPORA_KEY', 'escrow ampora-master', 'prompt'])).toBe('ampora-master');
-  expect(escrowKeyIdOf(['prompt'])).toBeNull();
+  expect(recoveryKeyIdOf(['env AMPORA_KEY', 'escrow ampora-master', 'prompt'])).toBe('ampora-master');
+  expect(recoveryKeyIdOf(['prompt'])).toBeNull();
 });

@@ -68,10 +68,10 @@ export async function mirrorObjects(
     }
   };
   await Promise.all(Array.from({ length: AT_ONCE }, work));
-  return wrong ?? sumUpProofs(proofs);
+  return wrong ?? sumUpChecksums(proofs);
 }
 
-export function sumUpProofs(proofs: readonly LevelResult[]): LevelResult {
+export function sumUpChecksums(proofs: readonly LevelResult[]): LevelResult {
   const proven = proofs.filter(({ ok }) => ok === true).length;
   return proven < proofs.length || proven === 0
     ? levelUnverified('S3 checksums', `the store has checksums for ${proven} of ${proofs.length} objects`)

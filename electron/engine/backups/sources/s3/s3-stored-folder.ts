@@ -6,7 +6,7 @@ import type { LevelResult } from '../../core/ladder.ts';
 import { retry } from '../read-resuming.ts';
 import { changedWhileRead } from '../stored-file.ts';
 import type { FolderMember, StoredFolder } from '../stored-folder.ts';
-import { AT_ONCE, safeName, sumUpProofs } from './s3-mirror.ts';
+import { AT_ONCE, safeName, sumUpChecksums } from './s3-mirror.ts';
 import type { S3Store, StoredObject } from './s3-store.ts';
 import { storedObject } from './s3-stored-file.ts';
 
@@ -38,6 +38,6 @@ export function folderInStore(store: S3Store, prefix: string, objects: readonly 
       await Promise.all(Array.from({ length: AT_ONCE }, work)).finally(() => waiting.splice(0));
       return contents;
     },
-    proof: () => sumUpProofs([...proofs.values()]),
+    proof: () => sumUpChecksums([...proofs.values()]),
   };
 }

@@ -3,7 +3,7 @@
  */
 import { Evidence } from '../../../../contract/readiness.ts';
 import { type VerifyRequest, verifyBackup } from '../../../restore/verify/verify-backup.ts';
-import { proveNamedBackup } from '../../../restore/verify/verify-named.ts';
+import { testNamedBackup } from '../../../restore/verify/verify-named.ts';
 import {
   isRecognisedByContent,
   type NamedBackup,
@@ -18,8 +18,8 @@ import type { CheckVerdict } from '../../../backups/core/outcome.ts';
 export const probeBackup: ProbeRunner<'backup'> = (probe, context) => {
   const { engine } = probe;
   return engine === undefined || isRecognisedByContent(probe)
-    ? proveNamedBackup(probe, context, proveKnown)
-    : proveKnown({ ...probe, engine }, context, { isCheck: true, findPrevious: () => findPrevious(probe, context) });
+    ? testNamedBackup(probe, context, testKnown)
+    : testKnown({ ...probe, engine }, context, { isCheck: true, findPrevious: () => findPrevious(probe, context) });
 };
 
 async function findPrevious(probe: NamedBackup, context: ProbeContext): Promise<PreviousPoint | undefined> {
@@ -30,7 +30,7 @@ async function findPrevious(probe: NamedBackup, context: ProbeContext): Promise<
     : findPreviousPoint(backup, backup.copies[0]);
 }
 
-async function proveKnown(probe: BackupSpec, context: ProbeContext, request: VerifyRequest): Promise<CheckVerdict> {
+async function testKnown(probe: BackupSpec, context: ProbeContext, request: VerifyRequest): Promise<CheckVerdict> {
   // A recovery that has started does not wait for a second restore.
   const asked = context.outageMs === undefined ? request : { ...request, findPrevious: undefined };
   const { outcome, evidence, parts, comparison, ...result } = await verifyBackup(probe, context, asked);

@@ -2,15 +2,15 @@
  * The `escrow` probe checks the register for a reachable quorum and a current, successful verification. It does not
  * access any shares.
  */
-import { ESCROW_LEVEL_MEANINGS, EscrowLevel } from '../../../../contract/recovery-keys.ts';
-import type { EscrowKeyView, KeyVersionView } from '../../../../contract/key-register.ts';
+import { KEY_TEST_LEVEL_MEANINGS, KeyTestLevel } from '../../../../contract/recovery-keys.ts';
+import type { RecoveryKeyView, KeyVersionView } from '../../../../contract/key-register.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { toSentence, pluralize } from '../../../../contract/wording.ts';
 import { quorumSentences, describeAlarm } from '../../../keys/register/quorum-view.ts';
 import { warn, fail, unknown, pass } from '../../../backups/core/outcome.ts';
 import type { ProbeRunner } from '../probe.ts';
 
-const LADDER = EscrowLevel.options;
+const LADDER = KeyTestLevel.options;
 
 export const probeEscrow: ProbeRunner<'escrow'> = async (probe, context) => {
   const view = context.escrow?.(probe.key) ?? null;
@@ -48,22 +48,25 @@ export const probeEscrow: ProbeRunner<'escrow'> = async (probe, context) => {
 };
 
 function judgeLevel(
-  wanted: EscrowLevel,
-  view: EscrowKeyView,
+  wanted: KeyTestLevel,
+  view: RecoveryKeyView,
   current: KeyVersionView,
   evidence: Evidence,
 ): ProbeResult {
   const reached = levelOf(view, current);
   if (reached === null || LADDER.indexOf(reached) < LADDER.indexOf(wanted)) {
     return fail(
-      `Key ${view.key} is not verified at level ${wanted} (${ESCROW_LEVEL_MEANINGS[wanted]}). ${reached === null ? 'It has no valid verification' : `It is only verified that ${ESCROW_LEVEL_MEANINGS[reached]}`}.${wanted === 'L4' || wanted === 'L5' ? ' Test it against the oldest and the latest backup.' : ''}`,
+      `Key ${view.key} is not verified at level ${wanted} (${KEY_TEST_LEVEL_MEANINGS[wanted]}). ${reached === null ? 'It has no valid verification' : `It is only verified that ${KEY_TEST_LEVEL_MEANINGS[reached]}`}.${wanted === 'L4' || wanted === 'L5' ? ' Test it against the oldest and the latest backup.' : ''}`,
       { ...evidence, level: reached },
     );
   }
   const said = { ...evidence, level: reached };
   const warning = view.alarms.find(({ kind }) => kind !== 'never-proven' || wanted === 'L4');
   return warning === undefined
-    ? pass(`Verified for key ${view.key}: ${ESCROW_LEVEL_MEANINGS[reached]}. ${quorumSentences(current.quorum)}.`, said)
+    ? pass(
+        `Verified for key ${view.key}: ${KEY_TEST_LEVEL_MEANINGS[reached]}. ${quorumSentences(current.quorum)}.`,
+        said,
+      )
     : warn(toSentence(describeAlarm(warning, view)), said);
 }
 
@@ -71,7 +74,7 @@ function judgeLevel(
  * Returns the highest unexpired verification level. Uses the backup samples if there are any, otherwise the quorum and
  * shares.
  */
-function levelOf(view: EscrowKeyView, { version, quorum, shares, words }: KeyVersionView): EscrowLevel | null {
+function levelOf(view: RecoveryKeyView, { version, quorum, shares, words }: KeyVersionView): KeyTestLevel | null {
   const cells = view.matrix
     .filter((cell) => cell.version === version && cell.state !== 'bad' && cell.state !== 'none')
     .flatMap(({ level }) => level ?? []);
@@ -83,7 +86,7 @@ function levelOf(view: EscrowKeyView, { version, quorum, shares, words }: KeyVer
   return shares.some(({ seen }) => seen !== null) ? 'L0' : null;
 }
 
-function evidenceOf(view: EscrowKeyView, { version, generation, scheme, quorum, words }: KeyVersionView): Evidence {
+function evidenceOf(view: RecoveryKeyView, { version, generation, scheme, quorum, words }: KeyVersionView): Evidence {
   return {
     key: view.key,
     version,

@@ -1,10 +1,10 @@
 /** The `known-answer` probe checks that a secret decrypts a stored canary. */
 import { basename } from 'node:path';
-import type { KeyProof } from '../../../../contract/known-answer.ts';
+import type { KeyTestResult } from '../../../../contract/known-answer.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
-import { proveKnownAnswer, readSample, toSample } from '../../../keys/verify/known-answer.ts';
-import { proveByCommand } from '../test-key-by-command.ts';
-import { proveByGpg } from '../../../backups/core/test-key-by-gpg.ts';
+import { testKnownAnswer, readSample, toSample } from '../../../keys/verify/known-answer.ts';
+import { testKeyByCommand } from '../test-key-by-command.ts';
+import { testKeyByGpg } from '../../../backups/core/test-key-by-gpg.ts';
 import { fail, unknown, pass } from '../../../backups/core/outcome.ts';
 import type { ProbeRunner } from '../probe.ts';
 import { sampleOf } from '../../../keys/quorum/known-answer-sample.ts';
@@ -28,7 +28,7 @@ export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, conte
   };
   if (probe.answer.kind === 'command')
     return verdict(
-      await proveByCommand(probe.answer, secret.bytes(), context),
+      await testKeyByCommand(probe.answer, secret.bytes(), context),
       probe.secret,
       "the command's test data",
       evidence,
@@ -36,8 +36,8 @@ export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, conte
   if (named === null || sample === null)
     return unknown('refused', 'The check does not specify a sample. Add `file` to its `answer`.', evidence);
   if (probe.answer.kind === 'openpgp')
-    return verdict(await proveByGpg(secret.bytes(), sample, context), probe.secret, basename(sample), evidence);
-  const proof = await proveKnownAnswer(
+    return verdict(await testKeyByGpg(secret.bytes(), sample, context), probe.secret, basename(sample), evidence);
+  const proof = await testKnownAnswer(
     {
       answer: probe.answer,
       secret: secret.bytes(),
@@ -51,7 +51,7 @@ export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, conte
 
 const PUBLIC_KEY_IN_LINE = '(in the runbook)';
 
-function verdict(proof: KeyProof, secret: string, sample: string, about: Evidence): ProbeResult {
+function verdict(proof: KeyTestResult, secret: string, sample: string, about: Evidence): ProbeResult {
   const evidence: Evidence = {
     ...about,
     strength: proof.strength,

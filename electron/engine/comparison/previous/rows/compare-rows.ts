@@ -1,7 +1,7 @@
 /** Compares the rows of all databases in two backups, against the history of their series. */
 import { untaggedPattern } from '../../../backups/names/series.ts';
 import type { LocatedChange } from '../change.ts';
-import type { CountedCopy, DatabaseCounts } from '../counts.ts';
+import type { CountedBackup, DatabaseCounts } from '../counts.ts';
 import { judgeRows } from './judge-rows.ts';
 import { type MatchedTable, matchTables } from './match-rows.ts';
 import type { TableHistory } from './usual-changes.ts';
@@ -15,9 +15,9 @@ export interface DatabasePair {
 /** The earlier backups of a series. Their digests are only read if a table has changed a lot. */
 export interface SeriesPast {
   /** Returns the trusted backups up to the reference backup, oldest first. */
-  trusted(): (CountedCopy & { isAccepted: boolean })[];
+  trusted(): (CountedBackup & { isAccepted: boolean })[];
   /** Returns the previous backup, unless that is the reference backup. */
-  previous(): CountedCopy | undefined;
+  previous(): CountedBackup | undefined;
   /** Time of the first backup with an alarm since the reference backup. Waiting must not make its changes look usual. */
   alarmMs?: number | undefined;
   /** False if the restore of the current backup failed. */
@@ -26,7 +26,7 @@ export interface SeriesPast {
 
 export const NO_PAST: SeriesPast = { trusted: () => [], previous: () => undefined, isComplete: true };
 
-type PairDatabases = (before: CountedCopy, now: CountedCopy) => DatabasePair[];
+type PairDatabases = (before: CountedBackup, now: CountedBackup) => DatabasePair[];
 type TablesById = Map<string, MatchedTable>;
 
 /** The folders above a nested dump can have a new name every night. */
@@ -34,15 +34,15 @@ const idOf = (path: readonly string[], { name }: MatchedTable): string =>
   `${untaggedPattern(path.at(-1)?.replace(/^.*\//u, '') ?? '')}\0${name}`;
 
 export function compareRows(
-  [before, now]: readonly [CountedCopy, CountedCopy],
+  [before, now]: readonly [CountedBackup, CountedBackup],
   past: SeriesPast,
   pair: PairDatabases,
 ): { changes: LocatedChange[]; notCompared: string[] } {
-  const match = (from: CountedCopy, to: CountedCopy) =>
+  const match = (from: CountedBackup, to: CountedBackup) =>
     pair(from, to).flatMap(({ path, ...sides }) =>
       matchTables(sides.before, sides.now).map((table) => ({ path, table })),
     );
-  const index = (from: CountedCopy | undefined, to: CountedCopy | undefined): TablesById =>
+  const index = (from: CountedBackup | undefined, to: CountedBackup | undefined): TablesById =>
     new Map((from && to ? match(from, to) : []).map(({ path, table }) => [idOf(path, table), table]));
   const readSeries = () => {
     const trusted = past.trusted();

@@ -8,7 +8,7 @@ import { diskFull, saysDiskFull } from '../../../backups/core/laptop-faults.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { mongoCommands } from '../server/mongo-command.ts';
 import { queryMongo } from '../server/mongo-query.ts';
-import { startScratchMongoDb } from '../server/temp-mongodb.ts';
+import { startTempMongoDb } from '../server/temp-mongodb.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import { RestoreFailed } from '../../../backups/core/restored.ts';
 import { restoreOnMatchingServer } from '../../../backups/contents/matching-server.ts';
@@ -42,7 +42,7 @@ async function restoreOn(
   { dumpedFrom }: RestoreOptions,
 ): Promise<InspectedRestore> {
   context.progress('starting a temporary server');
-  const scratch = await startScratchMongoDb(context, typeof dump === 'string' ? dump : null, choice.image);
+  const scratch = await startTempMongoDb(context, typeof dump === 'string' ? dump : null, choice.image);
   let stream: SentStream | null = null;
   try {
     const command = mongoCommands(scratch.socket, context.signal);

@@ -13,14 +13,14 @@ import {
   ensureFolderFor,
 } from '../../../backups/contents/account.ts';
 import {
-  makeScratchFolder,
+  makeTempServerFolder,
   pinSocket,
-  removeLeftoverScratchFolders,
-  type ScratchFolder,
+  removeLeftoverServerFolders,
+  type TempServerFolder,
 } from '../../../backups/contents/temp-folder.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { runProgram } from '../../../backups/core/run-program.ts';
-import { readServerLog, startScratchServer, type ScratchServer } from '../../../backups/contents/temp-server.ts';
+import { readServerLog, startTempServer, type TempServer } from '../../../backups/contents/temp-server.ts';
 import { withoutNetwork } from '../../../backups/contents/isolation.ts';
 import { isIsolatedIn, ON_LAPTOP, startContainer } from '../../../backups/contents/server-runtime.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
@@ -30,7 +30,7 @@ import { listFiles } from '../../../base/files/file-access.ts';
 const START_MS = 60_000;
 const IN_IMAGE = { server: 'mongod', restorer: 'mongorestore' };
 
-export interface ScratchMongoDb {
+export interface TempMongoDb {
   socket: string;
   /** Where mongorestore finds the dump folder, if there is one. */
   dumpFolder: string | null;
@@ -52,11 +52,11 @@ export function findMongoDb(env: Readonly<Record<string, string>>): typeof IN_IM
  * @param dump the folder that mongorestore needs to read
  * @throws InconclusiveError `server-missing`
  */
-export async function startScratchMongoDb(
+export async function startTempMongoDb(
   context: BackupContext,
   dump: string | null,
   production?: ServerImage,
-): Promise<ScratchMongoDb> {
+): Promise<TempMongoDb> {
   if (production !== undefined) requireInImage(production, IN_IMAGE.restorer);
   const image = production ?? readAddedImage(context.dataDir, 'mongodb');
   const programs = image === null ? findMongoDb(context.env) : IN_IMAGE;
@@ -66,15 +66,15 @@ export async function startScratchMongoDb(
       `Only the structure and checksums of the dump were checked. Restoring it requires mongod and mongorestore. ${mongoDbAdvice()}`,
     );
   const account = serverAccount('MongoDB', ['mongodb', 'nobody']);
-  removeLeftoverScratchFolders(context.scratchDir);
-  const folder = makeScratchFolder(account, context.scratchDir, 'bs-mo');
+  removeLeftoverServerFolders(context.scratchDir);
+  const folder = makeTempServerFolder(account, context.scratchDir, 'bs-mo');
   const socket = join(folder.socketDir, 'm.sock');
   const env = { HOME: folder.base, LC_ALL: 'C', TZ: 'UTC' };
   const log = (): string => readServerLog(folder.log);
   let dumpFolder = dump;
   let clientSocket = socket;
   let runtime = ON_LAPTOP;
-  let server: ScratchServer | undefined;
+  let server: TempServer | undefined;
   const stop = async (): Promise<void> => {
     await runtime.stop();
     await server?.stop();
@@ -83,7 +83,7 @@ export async function startScratchMongoDb(
   try {
     if (image !== null && dump !== null) dumpFolder = await copyDump(dump, folder, account, context.signal);
     if (image !== null) runtime = await startContainer(context, image, { folder, account });
-    server = await startScratchServer({
+    server = await startTempServer({
       ...runtime.command(account, [programs.server, ...serverOptions(folder, socket)], {
         env,
         dieWithParent: true,
@@ -105,7 +105,7 @@ export async function startScratchMongoDb(
   }
   // mongorestore lowercases the address, so it must not include the random folder name.
   const client = [programs.restorer, `--uri=mongodb://${encodeURIComponent(relative(folder.base, socket))}`];
-  const mongorestore: ScratchMongoDb['mongorestore'] = (args, input) =>
+  const mongorestore: TempMongoDb['mongorestore'] = (args, input) =>
     runProgram(context, { ...runtime.command(null, [...client, ...args], { env }), cwd: folder.base, ...input });
   return { socket: clientSocket, dumpFolder, log, stop, mongorestore, isIsolated: isIsolatedIn(runtime) };
 }
@@ -113,7 +113,7 @@ export async function startScratchMongoDb(
 /** A container sees only the temporary folder. The copy keeps its name, which may be that of the database. */
 async function copyDump(
   dump: string,
-  { dataDir }: ScratchFolder,
+  { dataDir }: TempServerFolder,
   account: SystemAccount | null,
   signal: AbortSignal,
 ): Promise<string> {
@@ -129,7 +129,7 @@ async function copyDump(
   return copy;
 }
 
-function serverOptions({ dataDir }: ScratchFolder, socket: string): string[] {
+function serverOptions({ dataDir }: TempServerFolder, socket: string): string[] {
   return [
     `--dbpath=${dataDir}`,
     `--bind_ip=${socket}`,

@@ -1,7 +1,7 @@
 /** Loads the large tables of a dump into a temporary server side by side, and builds their secondary indexes last. */
 import { createReadStream } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import type { ScratchMariaDb } from '../server/temp-mariadb.ts';
+import type { TempMariaDb } from '../server/temp-mariadb.ts';
 import { type DumpRanges, listSessionPieces, type SessionPiece } from './table-ranges.ts';
 
 const MAX_SESSIONS = 4;
@@ -15,7 +15,7 @@ async function* readPieces(file: string, pieces: readonly SessionPiece[]): Async
 
 /** Returns what the clients have printed, or null if one has failed. The server then has only a part of the dump. */
 export async function loadByTable(
-  scratch: ScratchMariaDb,
+  scratch: TempMariaDb,
   database: string,
   file: string,
   { rest, tables }: DumpRanges,

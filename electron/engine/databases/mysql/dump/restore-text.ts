@@ -12,7 +12,7 @@ import { listSome } from '../../../backups/contents/list-some.ts';
 import { adaptDump } from '../server/adapt-dump.ts';
 import { findMariaDbGaps } from '../server/find-gaps.ts';
 import { canRestoreDumpOf, type MysqlServer, serverSeries, MYSQL_8_OR_NEWER } from '../server/mysql-server.ts';
-import { mariaDbErrorLine, type ScratchMariaDb, startScratchMariaDb } from '../server/temp-mariadb.ts';
+import { mariaDbErrorLine, type TempMariaDb, startTempMariaDb } from '../server/temp-mariadb.ts';
 import { withLoadProgress } from '../server/with-load-progress.ts';
 import type { RestoreOptions } from '../../../backups/formats/format.ts';
 import { loadByTable } from './load-by-table.ts';
@@ -63,7 +63,7 @@ async function restoreOn(
   let stop = async (): Promise<void> => rmSync(folder, { recursive: true, force: true });
   try {
     context.progress('starting a temporary server');
-    const scratch = await startScratchMariaDb(context, context.scratchDir, {
+    const scratch = await startTempMariaDb(context, context.scratchDir, {
       image: choice.image,
       mysql: dumpedFrom?.name === 'MySQL' ? findMySqlFor(dumpedFrom.series, context) : null,
     });
@@ -101,7 +101,7 @@ async function restoreOn(
   }
 }
 
-async function prepareServer(scratch: ScratchMariaDb, text: MysqlText): Promise<void> {
+async function prepareServer(scratch: TempMariaDb, text: MysqlText): Promise<void> {
   // The server rejects a view on another view if the underlying view's definer does not exist.
   await scratch.provideDefiners(text.definers);
   const databases = [OWN_DATABASE, ...text.expectedDatabases];
@@ -112,7 +112,7 @@ async function prepareServer(scratch: ScratchMariaDb, text: MysqlText): Promise<
 }
 
 /** Like `feed`. Returns null, without loading anything, if the dump has no large table that can be loaded apart. */
-async function feedByTable(file: string, scratch: ScratchMariaDb, context: BackupContext): Promise<string | null> {
+async function feedByTable(file: string, scratch: TempMariaDb, context: BackupContext): Promise<string | null> {
   if (statSync(file).size < MIN_TABLE_BYTES) return null;
   const ranges = await findTableRanges(createReadStream(file, { highWaterMark: 1024 ** 2, signal: context.signal }));
   if (ranges === null) return null;
@@ -123,7 +123,7 @@ async function feedByTable(file: string, scratch: ScratchMariaDb, context: Backu
 }
 
 /** Returns the client output, which consists of server warnings and can contain row data. */
-async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, context: BackupContext): Promise<string> {
+async function feed(file: string, text: MysqlText, scratch: TempMariaDb, context: BackupContext): Promise<string> {
   const outcome = await withLoadProgress(scratch, file, context, scratch.feed({ file }, OWN_DATABASE));
   if (!outcome.ok)
     throw (
@@ -135,7 +135,7 @@ async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, cont
 }
 
 /** The client also fails if the server or its container was killed, which does not indicate a bad dump. */
-async function findServerEnded(scratch: ScratchMariaDb, { signal }: BackupContext): Promise<InconclusiveError | null> {
+async function findServerEnded(scratch: TempMariaDb, { signal }: BackupContext): Promise<InconclusiveError | null> {
   const answer = await scratch.query('SELECT 1', 'information_schema').catch(() => null);
   signal.throwIfAborted();
   return answer === null ? serverEnded('it no longer responds') : null;
@@ -204,7 +204,7 @@ async function lineOf(path: string, wanted: number): Promise<string> {
 
 /** Returns `databases` sorted largest first. `database` is the requested one, or the first by default. */
 export async function listDatabases(
-  scratch: ScratchMariaDb,
+  scratch: TempMariaDb,
   wanted: string | undefined,
 ): Promise<{ database: string; databases: RestoredDatabase[] }> {
   const countTables = `SELECT count(*) FROM information_schema.tables WHERE table_schema = '${OWN_DATABASE}'`;
@@ -225,7 +225,7 @@ export async function listDatabases(
   return { database: wanted ?? databases[0].name, databases };
 }
 
-async function largestFirst(scratch: ScratchMariaDb, names: readonly string[]): Promise<string[]> {
+async function largestFirst(scratch: TempMariaDb, names: readonly string[]): Promise<string[]> {
   const sql =
     'SELECT table_schema FROM information_schema.tables GROUP BY 1 ORDER BY sum(table_rows) DESC, sum(data_length) DESC, 1';
   const filled = (await scratch.query(sql, 'mysql')).split('\n').filter((name) => names.includes(name));

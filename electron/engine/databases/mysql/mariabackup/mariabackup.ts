@@ -16,7 +16,7 @@ import { lastErrorLine, runProgram } from '../../../backups/core/run-program.ts'
 import { MYSQL_TABLES } from '../server/dialect.ts';
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
 import { parseServerVersion, serverSeries } from '../server/mysql-server.ts';
-import { type FillDataFolder, type ScratchMariaDb, startScratchMariaDb } from '../server/temp-mariadb.ts';
+import { type FillDataFolder, type TempMariaDb, startTempMariaDb } from '../server/temp-mariadb.ts';
 import { findStoredTables } from '../server/table-files.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { FaultError } from '../../../backups/core/fault.ts';
@@ -94,7 +94,7 @@ async function restoreIn(
   const series = `MariaDB ${dumpedFrom?.series ?? ''}`;
   const program =
     image === undefined ? await requireMariabackup(series, context) : await requireWorkingImage(image, series, context);
-  let scratch: ScratchMariaDb | undefined;
+  let scratch: TempMariaDb | undefined;
   try {
     // Ignore any added container image, because the server must match the installed mariabackup.
     const { dataDir: _, ...host } = context;
@@ -106,7 +106,7 @@ async function restoreIn(
         lost = describeLostTables(server.folder.dataDir);
       },
     };
-    const server = await startScratchMariaDb(host, context.scratchDir, { fill, image });
+    const server = await startTempMariaDb(host, context.scratchDir, { fill, image });
     scratch = server;
     const checked = await checkTables(server, context);
     const { database: inside, databases } = await listDatabases(server, database);
@@ -141,7 +141,7 @@ async function restoreIn(
 /** Starts an empty server first, so that an image that cannot run here is not taken for a corrupt backup. */
 async function requireWorkingImage(image: ServerImage, series: string, context: BackupContext): Promise<string> {
   const program = requireInImage(image, 'mariadb-backup', 'mariabackup');
-  const empty = await startScratchMariaDb(context, context.scratchDir, { image });
+  const empty = await startTempMariaDb(context, context.scratchDir, { image });
   await empty.stop();
   const own = serverSeries(empty.server);
   if (own !== series) throw new InconclusiveError('version', `The backup is from ${series}, but the image has ${own}.`);
@@ -212,7 +212,7 @@ function describeLostTables(dataDir: string): Pick<RestoredBackup, 'loss'> {
 }
 
 /** Returns the number of tables checked. Throws RestoreFailed if a table is corrupt or missing. */
-async function checkTables(scratch: ScratchMariaDb, context: BackupContext): Promise<number> {
+async function checkTables(scratch: TempMariaDb, context: BackupContext): Promise<number> {
   const listed = await scratch.query(
     `SELECT json_quote(table_schema), json_quote(table_name) FROM information_schema.tables
       WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')`,

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { lastErrorLine, runProgram } from '../../../backups/core/run-program.ts';
 import { MARIADB_CLIENT } from './mariadb-client.ts';
-import type { ScratchMariaDb } from './temp-mariadb.ts';
+import type { TempMariaDb } from './temp-mariadb.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import type { DatabaseExport } from '../../../backups/core/restored.ts';
 
@@ -14,7 +14,7 @@ import type { DatabaseExport } from '../../../backups/core/restored.ts';
 const PORTABLE = String.raw`1{/999999\\-/d;};/^ALTER DATABASE /d;/^(\/\*!5[0-9]{4} |CREATE DEFINER)/s/DEFINER=${'`[^`]*`(@`[^`]*`)?'} ?//`;
 
 export function exportMariaDb(
-  scratch: ScratchMariaDb,
+  scratch: TempMariaDb,
   context: BackupContext,
   about: Pick<DatabaseExport, 'database' | 'isNamed'>,
 ): DatabaseExport {

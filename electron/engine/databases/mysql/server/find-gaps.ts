@@ -5,11 +5,11 @@ import { listSome } from '../../../backups/contents/list-some.ts';
 import { MYSQL } from './dialect.ts';
 import { askNames, IS_OF_A_TABLE, SYSTEM } from './ask-catalogue.ts';
 import { findRowsWithoutParent, findCorruptBinaryValues } from './find-spoiled-rows.ts';
-import type { ScratchMariaDb } from './temp-mariadb.ts';
+import type { TempMariaDb } from './temp-mariadb.ts';
 import { QueryFailed } from '../../../backups/core/restored.ts';
 
 /** @param charset character set of the dumped rows, or null if the dump does not state it */
-export async function findMariaDbGaps(scratch: ScratchMariaDb, charset: string | null): Promise<Caveats[]> {
+export async function findMariaDbGaps(scratch: TempMariaDb, charset: string | null): Promise<Caveats[]> {
   try {
     return [
       ...(await findLostText(scratch, charset)).map(asWarning),
@@ -27,7 +27,7 @@ export async function findMariaDbGaps(scratch: ScratchMariaDb, charset: string |
 }
 
 /** The server substitutes "?" for characters that the client character set lacks, so a column without "?" is intact. */
-async function findLostText(scratch: ScratchMariaDb, charset: string | null): Promise<string[]> {
+async function findLostText(scratch: TempMariaDb, charset: string | null): Promise<string[]> {
   if (charset === null || charset === 'utf8mb4' || charset === 'binary') return [];
   const wider = charset.startsWith('utf8') ? '^utf(8mb4|16|32)' : '^(utf|ucs)';
   const columns = await askNames(
@@ -54,7 +54,7 @@ async function findLostText(scratch: ScratchMariaDb, charset: string | null): Pr
  * Dumps disable foreign key checks, so the restore succeeds even if referenced tables are missing. A key that no row
  * uses may be left over from a dropped table.
  */
-async function findAbsentTables(scratch: ScratchMariaDb): Promise<Caveats[]> {
+async function findAbsentTables(scratch: TempMariaDb): Promise<Caveats[]> {
   const absent = await askNames(
     scratch,
     `SELECT json_array(constraint_schema, table_name, referenced_table_name, column_name) FROM information_schema.key_column_usage
@@ -83,7 +83,7 @@ const NO_FUNCTION = '1305';
  * mysqldump includes triggers by default, but routines only with --routines. Views need no check, because a view that
  * calls a missing routine fails the restore.
  */
-async function findAbsentRoutines(scratch: ScratchMariaDb): Promise<string[]> {
+async function findAbsentRoutines(scratch: TempMariaDb): Promise<string[]> {
   const triggers = await askNames(
     scratch,
     `SELECT json_array(trigger_schema, trigger_name, action_statement) FROM information_schema.triggers WHERE trigger_schema NOT IN ${SYSTEM}
@@ -108,7 +108,7 @@ async function findAbsentRoutines(scratch: ScratchMariaDb): Promise<string[]> {
  * Prepares a call to each name without executing it.
  * @param names must contain only letters, digits and `_`
  */
-async function notBuiltIn(scratch: ScratchMariaDb, names: readonly string[]): Promise<string[]> {
+async function notBuiltIn(scratch: TempMariaDb, names: readonly string[]): Promise<string[]> {
   if (names.length === 0) return [];
   const tries = names.map((name) => `SET @tried = '${name}'; PREPARE reading FROM 'DO ${name}()';`);
   const answer = await scratch.query(

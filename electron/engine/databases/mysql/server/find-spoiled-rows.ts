@@ -6,12 +6,12 @@ import { pluralize } from '../../../../contract/wording.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { MYSQL } from './dialect.ts';
 import { askNames, IS_OF_A_TABLE, SYSTEM } from './ask-catalogue.ts';
-import type { ScratchMariaDb } from './temp-mariadb.ts';
+import type { TempMariaDb } from './temp-mariadb.ts';
 
 const { quote } = MYSQL;
 
 /** @param queries each must return a single number */
-async function askNumbers(scratch: ScratchMariaDb, queries: readonly string[]): Promise<number[]> {
+async function askNumbers(scratch: TempMariaDb, queries: readonly string[]): Promise<number[]> {
   if (queries.length === 0) return [];
   const numbered = queries.map((query, index) => `SELECT ${index} AS place, (${query})`);
   const rows = await scratch.query(`${numbered.join(' UNION ALL ')} ORDER BY place`, 'mysql');
@@ -19,7 +19,7 @@ async function askNumbers(scratch: ScratchMariaDb, queries: readonly string[]): 
 }
 
 /** Dumps disable foreign key checks, so tables that were read at different times can be inconsistent and still load. */
-export async function findRowsWithoutParent(scratch: ScratchMariaDb): Promise<string[]> {
+export async function findRowsWithoutParent(scratch: TempMariaDb): Promise<string[]> {
   const columns = await askNames(
     scratch,
     `SELECT json_array(table_schema, table_name, constraint_name, column_name, referenced_table_schema, referenced_table_name, referenced_column_name)
@@ -55,7 +55,7 @@ const SAMPLED_BYTES = 256;
 const SPOILED_SHARE = 0.3;
 
 /** A tool that treats the dump as text replaces invalid UTF-8 bytes with U+FFFD. */
-export async function findCorruptBinaryValues(scratch: ScratchMariaDb): Promise<string[]> {
+export async function findCorruptBinaryValues(scratch: TempMariaDb): Promise<string[]> {
   const columns = await askNames(
     scratch,
     `SELECT json_array(table_schema, table_name, column_name) FROM information_schema.columns

@@ -22,22 +22,22 @@ import { mariaDbLaptopFault } from '../../../backups/core/laptop-faults.ts';
 import type { ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
 import { ALLOW_OLD_KEYS } from '../load.ts';
 import {
-  type ScratchServer,
+  type TempServer,
   readServerLog,
-  startScratchServer,
-  type ScratchHost,
+  startTempServer,
+  type TempServerHost,
 } from '../../../backups/contents/temp-server.ts';
 import { type SystemAccount, serverAccount, makeFolderFor } from '../../../backups/contents/account.ts';
 import {
-  type ScratchFolder,
-  makeScratchFolder,
-  removeLeftoverScratchFolders,
+  type TempServerFolder,
+  makeTempServerFolder,
+  removeLeftoverServerFolders,
 } from '../../../backups/contents/temp-folder.ts';
 import { lastErrorLine, requireAnswer, runProgram } from '../../../backups/core/run-program.ts';
 import { type MariaDbPrograms, requireMariaDb } from './find-mariadb.ts';
 import { type MysqlServer, parseServerVersion } from './mysql-server.ts';
 import { parseXmlRows } from './read-rows.ts';
-import { scratchServerLimit } from '../../../backups/core/system-limits.ts';
+import { tempServerLimit } from '../../../backups/core/system-limits.ts';
 import { limitMySqlRoot, mySqlFlavour, mySqlFlavourIn, type ServerFlavour } from './temp-mysql.ts';
 import { QueryFailed } from '../../../backups/core/restored.ts';
 import { findInImage, type ServerImage } from '../../../backups/servers/describe-image.ts';
@@ -47,7 +47,7 @@ const START_MS = 60_000;
 const INSTALL_MS = 120_000;
 const QUERY_MS = 30 * 60_000;
 
-export interface ScratchMariaDb {
+export interface TempMariaDb {
   server: MysqlServer;
   isIsolated: boolean;
   /** Path for `--defaults-file`, which connects a client to this server and bypasses all other option files. */
@@ -79,11 +79,11 @@ export interface ScratchMariaDb {
 /** Populates the data folder from a backup instead of initialising an empty server. */
 export interface FillDataFolder {
   /** Runs before a container can change the folder. Returns the server options that the files require. */
-  write(account: SystemAccount | null, folder: ScratchFolder): Promise<string[]>;
+  write(account: SystemAccount | null, folder: TempServerFolder): Promise<string[]>;
   prepare(server: Pick<Parts, 'account' | 'folder' | 'runtime'>): Promise<void>;
 }
 
-interface ScratchOptions {
+interface TempOptions {
   fill?: FillDataFolder;
   mysql?: AddedServer | null;
   /** Production's image, which takes precedence over every other server. */
@@ -92,10 +92,10 @@ interface ScratchOptions {
 }
 
 interface Parts {
-  host: ScratchHost;
+  host: TempServerHost;
   flavour: ServerFlavour;
   account: SystemAccount | null;
-  folder: ScratchFolder;
+  folder: TempServerFolder;
   runtime: ServerRuntime;
   sandbox: Sandbox | undefined;
 }
@@ -104,17 +104,17 @@ interface Parts {
  * Throws EngineError `not-found` if MariaDB is not installed, or `bad` if the server fails to start.
  * @param dataParent parent folder for the data, on a disk with enough free space
  */
-export async function startScratchMariaDb(
-  host: ScratchHost & { dataDir?: string },
+export async function startTempMariaDb(
+  host: TempServerHost & { dataDir?: string },
   dataParent: string,
-  { fill, mysql = null, image, sandbox }: ScratchOptions = {},
-): Promise<ScratchMariaDb> {
-  const limit = scratchServerLimit('MariaDB');
+  { fill, mysql = null, image, sandbox }: TempOptions = {},
+): Promise<TempMariaDb> {
+  const limit = tempServerLimit('MariaDB');
   if (limit !== null) throw limit;
   const added = host.dataDir === undefined || mysql !== null ? null : readAddedImage(host.dataDir, 'mariadb');
   const account = serverAccount('MariaDB', ['mysql', 'nobody']);
-  removeLeftoverScratchFolders(dataParent);
-  const folder = makeScratchFolder(account, dataParent, 'bs-my');
+  removeLeftoverServerFolders(dataParent);
+  const folder = makeTempServerFolder(account, dataParent, 'bs-my');
   let runtime = ON_LAPTOP;
   try {
     const ownFlavour = (): ServerFlavour => {
@@ -164,7 +164,7 @@ export async function startScratchMariaDb(
   }
 }
 
-function writeClientOptions(account: SystemAccount | null, folder: ScratchFolder): string {
+function writeClientOptions(account: SystemAccount | null, folder: TempServerFolder): string {
   const path = join(folder.socketDir, 'client.cnf');
   writeFileSync(path, `[client]\nprotocol=socket\nsocket="${socket(folder)}"\nuser=root\n`, {
     mode: 0o600,
@@ -204,7 +204,7 @@ async function install(parts: Parts): Promise<void> {
   );
 }
 
-function startServer(parts: Parts, more: readonly string[]): Promise<ScratchServer> {
+function startServer(parts: Parts, more: readonly string[]): Promise<TempServer> {
   const { host, flavour, account, folder, sandbox } = parts;
   const { log } = folder;
   const isolation =
@@ -238,7 +238,7 @@ function startServer(parts: Parts, more: readonly string[]): Promise<ScratchServ
     ...(parts.runtime.isMappedToRoot ? ['--user=root'] : []),
     ...more,
   ];
-  return startScratchServer({
+  return startTempServer({
     clock: host.clock,
     name: flavour.name,
     ...parts.runtime.command(account, argv, { env: environment(host, folder), dieWithParent: true, isolation }),
@@ -324,11 +324,11 @@ export function mariaDbErrorLine(outcome: ToolOutcome): string {
   return (line ?? lastErrorLine(outcome)).slice(0, 300);
 }
 
-const socket = (folder: ScratchFolder): string => join(folder.socketDir, 'sock');
-const plugins = (folder: ScratchFolder): string => join(folder.socketDir, 'plugins');
-const files = (folder: ScratchFolder): string => join(folder.socketDir, 'files');
+const socket = (folder: TempServerFolder): string => join(folder.socketDir, 'sock');
+const plugins = (folder: TempServerFolder): string => join(folder.socketDir, 'plugins');
+const files = (folder: TempServerFolder): string => join(folder.socketDir, 'files');
 
 /** Forces English messages, because they are displayed and matched against patterns. */
-function environment(host: ScratchHost, folder: ScratchFolder): Record<string, string> {
+function environment(host: TempServerHost, folder: TempServerFolder): Record<string, string> {
   return { PATH: host.env['PATH'] ?? '', HOME: folder.base, LC_ALL: 'C', TZ: 'UTC', TMPDIR: files(folder) };
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { AddedServer } from '../../../backups/servers/added-servers.ts';
 import { mirrorServer } from '../../../backups/servers/relocate.ts';
 import type { SystemAccount } from '../../../backups/contents/account.ts';
-import type { ScratchFolder } from '../../../backups/contents/temp-folder.ts';
+import type { TempServerFolder } from '../../../backups/contents/temp-folder.ts';
 import { requireInImage, type ServerImage } from '../../../backups/servers/describe-image.ts';
 
 export interface ServerFlavour {
@@ -25,7 +25,7 @@ const KEPT_RIGHTS =
 export function mySqlFlavour(
   added: AddedServer,
   account: SystemAccount | null,
-  { base }: ScratchFolder,
+  { base }: TempServerFolder,
 ): ServerFlavour {
   const folder = account === null ? added.folder : join(base, 'programs');
   if (account !== null) mirrorServer(added, folder, []);

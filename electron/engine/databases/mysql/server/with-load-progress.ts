@@ -4,12 +4,12 @@
 import { statSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { BackupContext } from '../../../backups/core/context.ts';
-import type { ScratchMariaDb } from './temp-mariadb.ts';
+import type { TempMariaDb } from './temp-mariadb.ts';
 
 const EVERY_MS = 2_000;
 
 export async function withLoadProgress<T>(
-  scratch: ScratchMariaDb,
+  scratch: TempMariaDb,
   dump: string,
   context: BackupContext,
   loading: Promise<T>,

@@ -1,7 +1,7 @@
 /** A base backup together with the earlier ones that it depends on. A full backup is a chain of one. */
 import { dirname, join } from 'node:path';
 import { namesInFolder } from '../../../base/files/file-access.ts';
-import type { ScratchWorkspace } from '../replay/cluster-programs.ts';
+import type { TempWorkspace } from '../replay/cluster-programs.ts';
 import { tablespacesBeside, type UnpackedChain } from '../replay/combine-increments.ts';
 import { makeFolderFor } from '../../../backups/contents/account.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
@@ -49,7 +49,7 @@ export async function inspectChain(chain: BaseChain, context: BackupContext): Pr
 /** Fills the data folder with a full backup. A longer chain is unpacked next to it, and must be combined. */
 export async function unpackChain(
   { pieces, earlier }: BaseChain,
-  place: ScratchWorkspace,
+  place: TempWorkspace,
   context: BackupContext,
 ): Promise<{ isUnannounced: boolean; chain?: UnpackedChain }> {
   if (earlier.length === 0) return restoreDataFiles(pieces, place, context);

@@ -6,7 +6,7 @@ import { closeSync, existsSync, openSync, symlinkSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
-import { chownToServer, type ScratchWorkspace } from '../replay/cluster-programs.ts';
+import { chownToServer, type TempWorkspace } from '../replay/cluster-programs.ts';
 import { tablespacesBeside } from '../replay/combine-increments.ts';
 import { makeFolderFor } from '../../../backups/contents/account.ts';
 import { FaultError } from '../../../backups/core/fault.ts';
@@ -40,7 +40,7 @@ export const FOLDERS = [
 /** Throws RestoreFailed if the backup is corrupt. */
 export async function restoreDataFiles(
   pieces: readonly DataPiece[],
-  place: ScratchWorkspace,
+  place: TempWorkspace,
   context: BackupContext,
 ): Promise<DataFolderFacts> {
   const { dataDir } = place.folder;

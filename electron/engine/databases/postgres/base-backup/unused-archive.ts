@@ -1,7 +1,7 @@
 /** A separate WAL archive is only replayed on a base backup that is named directly. */
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
-import type { OpenCopy } from '../../../backups/core/reading.ts';
+import type { OpenBackupFile } from '../../../backups/core/reading.ts';
 import type { BackupSpec } from '../../../backups/core/spec.ts';
 
 const DATA_FILES = /(?:^|\/)(?:global\/pg_control|(?:base|pg_wal)\.tar(?:\.\w+)*)$/u;
@@ -15,7 +15,7 @@ export function withUnusedArchive({ engine, wal }: BackupSpec, context: BackupCo
  * Without this, the data files would pass as recovered although they end at the base backup.
  * @throws InconclusiveError `refused`
  */
-export function refuseUnusedArchive({ restored }: OpenCopy, { unusedWal }: BackupContext): void {
+export function refuseUnusedArchive({ restored }: OpenBackupFile, { unusedWal }: BackupContext): void {
   if (unusedWal === undefined || restored?.files?.list.some(({ name }) => DATA_FILES.test(name)) !== true) return;
   throw new InconclusiveError(
     'refused',

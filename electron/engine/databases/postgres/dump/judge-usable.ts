@@ -2,7 +2,7 @@
 import { pluralize } from '../../../../contract/wording.ts';
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
 import { findPostgresGaps } from '../server/find-gaps.ts';
-import type { ScratchPostgres } from '../server/temp-postgres.ts';
+import type { TempPostgres } from '../server/temp-postgres.ts';
 import { asWarning, joinCaveats, prefixCaveats } from '../../../backups/core/caveats.ts';
 import type { RestoredBackup } from '../../../backups/core/restored.ts';
 import type { PostgresImage } from '../../../backups/servers/added-images.ts';
@@ -12,7 +12,7 @@ import { DUMP_ROLE } from './temp-cluster.ts';
 import { TIMESCALE_NOTE } from './timescale-restore.ts';
 
 export async function collectRestoreWarnings(
-  scratch: ScratchPostgres,
+  scratch: TempPostgres,
   opened: OpenedDump,
   { filled, missingExtensions, missingLocale, hasTimescale, ...found }: RestoredDump,
   major: number | undefined,

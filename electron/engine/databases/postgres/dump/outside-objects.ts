@@ -3,7 +3,7 @@ import type { DatabaseError } from 'pg';
 import { sqlName } from '../../../../contract/quoting.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import type { MissingExtensions } from './missing-extensions.ts';
-import type { ScratchCluster } from './temp-cluster.ts';
+import type { TempCluster } from './temp-cluster.ts';
 import type { Statement } from './statement.ts';
 import { isMissing } from './statement-rules.ts';
 
@@ -37,13 +37,13 @@ const DISCOURSE_TRIGGER = /^CREATE TRIGGER .* EXECUTE \w+ (discourse_functions\.
 const DISCOURSE_TABLES = ['topics', 'post_actions', 'uploads'];
 
 export class OutsideObjects {
-  readonly #cluster: ScratchCluster;
+  readonly #cluster: TempCluster;
   readonly #missing: MissingExtensions;
   readonly #extensions = new Set<string>();
   readonly #schemas = new Set<string>();
   #hasDiscourseFunctions = false;
 
-  constructor(cluster: ScratchCluster, missing: MissingExtensions) {
+  constructor(cluster: TempCluster, missing: MissingExtensions) {
     this.#cluster = cluster;
     this.#missing = missing;
   }

@@ -6,7 +6,7 @@
 import type { SqlSession } from '../server/sql-session.ts';
 import type { DumpItem, DumpItems } from './dump-item.ts';
 import type { StatementRunner } from './run-statement.ts';
-import type { ScratchCluster } from './temp-cluster.ts';
+import type { TempCluster } from './temp-cluster.ts';
 
 const NAME = String.raw`(?:"[^"'\\\x80-\xff]+"|\w+)`;
 const COPY = new RegExp(String.raw`^COPY (${NAME}\.${NAME}) \([^;]*\) FROM stdin(?=;?\s*$)`, 'u');
@@ -70,7 +70,7 @@ export async function loadTables(items: DumpItems, session: SqlSession, runner: 
 /** Returns the failed statements in their original order. The caller retries them serially and handles the errors. */
 export async function runInParallel<T extends { sql: Buffer }>(
   statements: readonly T[],
-  cluster: ScratchCluster,
+  cluster: TempCluster,
   jobs: number,
 ): Promise<T[]> {
   const done = new Set<T>();

@@ -5,7 +5,7 @@
 import { Readable } from 'node:stream';
 import { postgresLaptopFault, serverEnded } from '../../../backups/core/laptop-faults.ts';
 import { findImagesForDump, findPostgresForDump } from '../server/find-postgres.ts';
-import { startScratchPostgres, type ScratchPostgres } from '../server/temp-postgres.ts';
+import { startTempPostgres, type TempPostgres } from '../server/temp-postgres.ts';
 import { ConnectionLost, isDatabaseError } from '../server/sql-session.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { ContentFault } from '../../../backups/layers/content-fault.ts';
@@ -150,7 +150,7 @@ async function restoreOpened(
   requireMatch(choice, major === undefined || choice.image !== undefined || available?.major === major);
   const opened = await openOrFail(() => open({ isParallel: true }));
   const collector = new NeedsCollector();
-  const starting = startScratchPostgres(context, {
+  const starting = startTempPostgres(context, {
     user: SUPERUSER,
     database: own,
     dataParent: context.scratchDir,
@@ -200,7 +200,7 @@ async function restoreOpened(
 
 /** The temporary server runs no untrusted code and has no external access, so it may contain less than the dump. */
 async function findOmittedObjects(
-  scratch: ScratchPostgres,
+  scratch: TempPostgres,
   database: string,
   restored: RestoredDump,
 ): Promise<string | null> {
@@ -212,7 +212,7 @@ async function findOmittedObjects(
 
 /** A single-database dump has no database list. */
 async function listRestored(
-  scratch: ScratchPostgres,
+  scratch: TempPostgres,
   { filled }: RestoredDump,
   of: DumpScope,
   wanted: string | undefined,
@@ -224,7 +224,7 @@ async function listRestored(
 }
 
 /** Runs the query as the unprivileged role that owns the restored objects. */
-async function queryRestored(scratch: ScratchPostgres, sql: string, database: string): Promise<string> {
+async function queryRestored(scratch: TempPostgres, sql: string, database: string): Promise<string> {
   try {
     return await scratch.query(sql, database, DUMP_ROLE);
   } catch (thrown) {

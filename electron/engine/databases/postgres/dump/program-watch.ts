@@ -5,7 +5,7 @@
  */
 import type { DatabaseError } from 'pg';
 import { countOf } from '../../../../contract/wording.ts';
-import type { ScratchCluster } from './temp-cluster.ts';
+import type { TempCluster } from './temp-cluster.ts';
 import { tokenizeSql, type SqlToken } from './sql-words.ts';
 import type { Statement } from './statement.ts';
 
@@ -20,7 +20,7 @@ const NESTED_STATEMENT = /CONTEXT: {2}SQL statement "(.*(?:\n\t.*)*)/gu;
 const CALLED_SQL_FUNCTION = /CONTEXT: {2}SQL function "(.*)" (?:during startup|statement \d)/gu;
 
 export class ProgramWatch {
-  readonly #cluster: ScratchCluster;
+  readonly #cluster: TempCluster;
   /** The log includes the name of a running SQL function, but not its statements. */
   readonly #functionsWithProgram = new Set<string>();
   /** A constraint, index or trigger can call a routine that might run `COPY … PROGRAM` at any time. */
@@ -29,7 +29,7 @@ export class ProgramWatch {
   #traced = 0;
   #wasRefused = false;
 
-  constructor(cluster: ScratchCluster) {
+  constructor(cluster: TempCluster) {
     this.#cluster = cluster;
   }
 

@@ -1,11 +1,11 @@
 /** Executes a dump of any format on a temporary server, statement by statement, with common error handling. */
-import type { ScratchPostgres } from '../server/temp-postgres.ts';
+import type { TempPostgres } from '../server/temp-postgres.ts';
 import { isDatabaseError } from '../server/sql-session.ts';
 import type { DumpItem, DumpItems } from './dump-item.ts';
 import { fastestCopy, loadTables, parallelKind, runInParallel } from './parallel-restore.ts';
 import type { RowSpool } from './row-spool.ts';
 import { SpooledTables } from './spooled-tables.ts';
-import { ScratchCluster } from './temp-cluster.ts';
+import { TempCluster } from './temp-cluster.ts';
 import type { MissingExtensions } from './missing-extensions.ts';
 import { isInsert } from './statement.ts';
 import { StatementRunner } from './run-statement.ts';
@@ -41,11 +41,11 @@ interface LoadOptions extends ServerChoice {
 /** Throws RestoreFailed if the dump is at fault, or InconclusiveError for a local problem. */
 export async function restoreDump(
   items: DumpItems,
-  server: ScratchPostgres,
+  server: TempPostgres,
   signal: AbortSignal,
   { jobs = 1, isText = false, ...choice }: LoadOptions = {},
 ): Promise<RestoredDump> {
-  const cluster = await ScratchCluster.open(server, signal);
+  const cluster = await TempCluster.open(server, signal);
   let restore: DumpRestore | undefined;
   try {
     restore = new DumpRestore(cluster, jobs, isText);
@@ -69,7 +69,7 @@ export async function restoreDump(
 }
 
 class DumpRestore {
-  readonly #cluster: ScratchCluster;
+  readonly #cluster: TempCluster;
   readonly #runner: StatementRunner;
   readonly #jobs: number;
   readonly #spooled: SpooledTables | null;
@@ -86,7 +86,7 @@ class DumpRestore {
     | { to: 'spool'; spool: RowSpool }
     | { to: 'nowhere' } = { to: 'nowhere' };
 
-  constructor(cluster: ScratchCluster, jobs: number, isText: boolean) {
+  constructor(cluster: TempCluster, jobs: number, isText: boolean) {
     this.#jobs = jobs;
     this.#cluster = cluster;
     this.#runner = new StatementRunner(cluster);

@@ -5,7 +5,7 @@
  */
 import { sqlText } from '../../../../contract/quoting.ts';
 import { isLanguageExtension, isNetworkExtension } from './stand-ins.ts';
-import type { ScratchPostgres } from '../server/temp-postgres.ts';
+import type { TempPostgres } from '../server/temp-postgres.ts';
 
 const ROLE = 'postgres';
 
@@ -50,7 +50,7 @@ function installExtensionsOnDemand(available: readonly string[]): string {
 /**
  * Returns the name of the role. The server's superuser must have a different name and can no longer log in afterwards.
  */
-export async function restrictToOrdinaryRole(server: ScratchPostgres): Promise<string> {
+export async function restrictToOrdinaryRole(server: TempPostgres): Promise<string> {
   const available = (await server.query('SELECT name FROM pg_available_extensions')).split('\n');
   await server.query(`${CREATE_ROLE}; ALTER DATABASE template0 ALLOW_CONNECTIONS true`);
   for (const database of new Set(['template0', 'template1', 'postgres', server.database]))

@@ -9,7 +9,7 @@ import { MissingExtensions } from './missing-extensions.ts';
 import { extensionCreatedBy, isOwnerChange, rolesNamedBy, tablespacesNamedBy } from './named-objects.ts';
 import { OutsideObjects } from './outside-objects.ts';
 import { ProgramWatch } from './program-watch.ts';
-import type { ScratchCluster } from './temp-cluster.ts';
+import type { TempCluster } from './temp-cluster.ts';
 import type { SqlToken } from './sql-words.ts';
 import {
   isLanguageExtension,
@@ -37,10 +37,10 @@ export class StatementRunner {
   readonly programs: ProgramWatch;
   /** Databases in which objects were created. */
   readonly filled = new Set<string>();
-  readonly #cluster: ScratchCluster;
+  readonly #cluster: TempCluster;
   #languages: ReadonlySet<string> = new Set();
 
-  constructor(cluster: ScratchCluster) {
+  constructor(cluster: TempCluster) {
     this.#cluster = cluster;
     this.timescale = new TimescaleRestore(cluster);
     this.outside = new OutsideObjects(cluster, this.missingExtensions);

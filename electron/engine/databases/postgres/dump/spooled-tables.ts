@@ -10,7 +10,7 @@ import type { DumpItem, DumpItems } from './dump-item.ts';
 import { copiedTable, loadTables } from './parallel-restore.ts';
 import { RowSpool } from './row-spool.ts';
 import type { StatementRunner } from './run-statement.ts';
-import type { ScratchCluster } from './temp-cluster.ts';
+import type { TempCluster } from './temp-cluster.ts';
 import { CALLS_OWN_FUNCTION } from './shared-tables.ts';
 
 const MIN_SPOOL_BYTES = 1024 * 1024;
@@ -21,7 +21,7 @@ const SHARE_OF_DISK = 0.05;
 type StoredBackup = Extract<DumpItem, { type: 'copy' }>;
 
 export class SpooledTables {
-  readonly #cluster: ScratchCluster;
+  readonly #cluster: TempCluster;
   readonly #runner: StatementRunner;
   readonly #jobs: number;
   readonly #folder: string;
@@ -32,7 +32,7 @@ export class SpooledTables {
   #failure: { thrown: unknown } | null = null;
   #needsOrder = false;
 
-  constructor(cluster: ScratchCluster, runner: StatementRunner, jobs: number) {
+  constructor(cluster: TempCluster, runner: StatementRunner, jobs: number) {
     this.#cluster = cluster;
     this.#runner = runner;
     this.#jobs = jobs;

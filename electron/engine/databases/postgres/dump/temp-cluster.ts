@@ -5,7 +5,7 @@
  */
 import type { DatabaseError } from 'pg';
 import { sqlName, sqlText } from '../../../../contract/quoting.ts';
-import type { ScratchPostgres } from '../server/temp-postgres.ts';
+import type { TempPostgres } from '../server/temp-postgres.ts';
 import { SqlSession, type SqlResult } from '../server/sql-session.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import { isDuplicate } from './statement-rules.ts';
@@ -15,12 +15,12 @@ import { InconclusiveError } from '../../../backups/core/outcome.ts';
 export const DUMP_ROLE = 'postgres';
 const MAX_RELOAD_POLLS = 2500;
 
-export class ScratchCluster {
+export class TempCluster {
   /** A requested locale that is not installed and was substituted. */
   missingLocale: string | null = null;
   /** Major version of the server. */
   readonly major: number;
-  readonly server: ScratchPostgres;
+  readonly server: TempPostgres;
   readonly #signal: AbortSignal;
   readonly #admin: SqlSession;
   readonly #roles = new Set<string>();
@@ -30,7 +30,7 @@ export class ScratchCluster {
   #session: SqlSession;
 
   private constructor(
-    server: ScratchPostgres,
+    server: TempPostgres,
     major: number,
     signal: AbortSignal,
     sessions: { admin: SqlSession; dump: SqlSession },
@@ -42,14 +42,14 @@ export class ScratchCluster {
     this.#session = sessions.dump;
   }
 
-  static async open(server: ScratchPostgres, signal: AbortSignal): Promise<ScratchCluster> {
+  static async open(server: TempPostgres, signal: AbortSignal): Promise<TempCluster> {
     const admin = await SqlSession.open(
       { ...server, database: 'postgres', settings: ['search_path=pg_catalog'] },
       signal,
     );
     orThrow(await admin.run(`CREATE ROLE ${DUMP_ROLE} LOGIN BYPASSRLS`));
     const major = Math.floor(Number((await admin.run('SHOW server_version_num')).text) / 10_000);
-    const cluster = new ScratchCluster(server, major, signal, { admin, dump: admin });
+    const cluster = new TempCluster(server, major, signal, { admin, dump: admin });
     await cluster.#prepare(server.database);
     cluster.#session = await SqlSession.open({ ...server, user: DUMP_ROLE, database: server.database }, signal);
     return cluster;

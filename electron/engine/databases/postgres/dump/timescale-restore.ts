@@ -7,7 +7,7 @@ import type { DatabaseError } from 'pg';
 import { pluralize } from '../../../../contract/wording.ts';
 import { postgresMessageWithoutValues } from '../../../backups/core/without-values.ts';
 import { postgresImageAdvice } from '../../../backups/servers/install-advice.ts';
-import type { ScratchCluster } from './temp-cluster.ts';
+import type { TempCluster } from './temp-cluster.ts';
 import { isMissing } from './statement-rules.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import { RestoreFailed } from '../../../backups/core/restored.ts';
@@ -26,10 +26,10 @@ const CATALOG_IS_MISSING = `SELECT NOT EXISTS (SELECT FROM _timescaledb_catalog.
   JOIN pg_class c ON c.oid = inhrelid WHERE c.relnamespace = to_regnamespace('_timescaledb_internal') AND c.relname ~ '^_hyper_')`;
 
 export class TimescaleRestore {
-  readonly #cluster: ScratchCluster;
+  readonly #cluster: TempCluster;
   readonly #databases = new Set<string>();
 
-  constructor(cluster: ScratchCluster) {
+  constructor(cluster: TempCluster) {
     this.#cluster = cluster;
   }
 

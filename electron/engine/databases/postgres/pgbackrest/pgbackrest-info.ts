@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import type { BaseBackup } from '../replay/read-coverage.ts';
 import type { RepositoryRestorePoint } from '../../../backups/formats/format.ts';
-import { faultCorrupt, faultEmpty, faultUnproven, type FoundFault } from '../../../backups/core/fault.ts';
+import { faultCorrupt, faultEmpty, faultNotVerified, type FoundFault } from '../../../backups/core/fault.ts';
 import type { BackupSpec } from '../../../backups/core/spec.ts';
 
 const Status = z.object({ code: z.int(), message: z.string() });
@@ -71,7 +71,7 @@ export function parsePgBackRestInfo(
     stanza === undefined ? (stanzas.length === 1 ? stanzas[0] : undefined) : stanzas.find((one) => one.name === stanza);
   if (found === undefined)
     return stanzas.length > 1
-      ? faultUnproven(`the repository has several stanzas (${names}): set \`stanza\` in the check to select one`)
+      ? faultNotVerified(`the repository has several stanzas (${names}): set \`stanza\` in the check to select one`)
       : faultEmpty('the repository contains no stanzas');
   // With a wrong passphrase, the index decrypts to garbage, which the message then quotes.
   if (found.repo.some((one) => /FormatError|CryptoError|unable to flush|cipher/iu.test(one.status.message)))

@@ -8,7 +8,7 @@ import { postgresLaptopFault } from '../../../backups/core/laptop-faults.ts';
 import { runAsAccount, makeFolderFor } from '../../../backups/contents/account.ts';
 import { restoreJobs } from '../server/temp-postgres.ts';
 import { clientEnv, type PostgresCluster } from '../server/server.ts';
-import { makeScratchWorkspace, type ScratchWorkspace, writePrivateFile } from '../replay/cluster-programs.ts';
+import { makeTempWorkspace, type TempWorkspace, writePrivateFile } from '../replay/cluster-programs.ts';
 import { startDataFiles } from '../replay/start-data-files.ts';
 import { readCoverage } from '../replay/read-coverage.ts';
 import type { TimeLimit } from '../replay/covered-ranges.ts';
@@ -36,7 +36,7 @@ import type { ReadTask } from '../../../backups/core/reading.ts';
 import type { WalArchive } from '../replay/wal-archive.ts';
 
 /** The repository under test, with its pgBackRest command line and working directory. */
-interface Repository extends ScratchWorkspace {
+interface Repository extends TempWorkspace {
   spec: BackupSpec;
   context: BackupContext;
   path: string;
@@ -68,7 +68,7 @@ async function withRepository<T>(
   const path = context.resolve(spec.at);
   if (!isFolder(path))
     return backupFailed('missing', `No pgBackRest repository was found at ${path}.`, emptyBackupFacts(spec, path));
-  const { account, folder } = makeScratchWorkspace(context);
+  const { account, folder } = makeTempWorkspace(context);
   try {
     return await work(withProgram({ spec, context, path, account, folder }));
   } finally {
@@ -140,7 +140,7 @@ async function withWalReader<T>(
   work: (wal: WalReader) => Promise<T>,
 ): Promise<T> {
   const { context, path } = repository;
-  const { account, folder } = makeScratchWorkspace(context);
+  const { account, folder } = makeTempWorkspace(context);
   try {
     const { program } = withProgram({ ...repository, account, folder });
     const paths = listWal(repository, stanza, archiveId);

@@ -6,7 +6,7 @@ import { lastErrorLine } from '../../../backups/core/run-program.ts';
 import type { Caveats } from '../../../backups/core/caveats.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
-import type { ScratchPostgres } from '../server/temp-postgres.ts';
+import type { TempPostgres } from '../server/temp-postgres.ts';
 import type { PostgresCluster } from '../server/server.ts';
 import { isDatabaseError } from '../server/sql-session.ts';
 import { runServerProgram, serverProgram } from './cluster-programs.ts';
@@ -68,7 +68,7 @@ interface Findings {
  */
 export async function checkRelations(
   context: BackupContext,
-  server: ScratchPostgres,
+  server: TempPostgres,
 ): Promise<Caveats & { checked: string }> {
   context.progress('checking tables and indexes');
   const findings: Findings = { checked: 0, doubtful: [], emptied: [] };
@@ -90,7 +90,7 @@ export async function checkRelations(
 }
 
 /** Recovery empties unlogged tables, and backup tools do not copy their rows. Returns a warning if there are any. */
-export async function warnOfUnloggedTables(server: ScratchPostgres): Promise<Caveats> {
+export async function warnOfUnloggedTables(server: TempPostgres): Promise<Caveats> {
   const unlogged =
     "SET search_path = pg_catalog; SELECT to_json(oid::regclass::text) FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r' ORDER BY oid";
   const names: string[] = [];
@@ -104,21 +104,21 @@ export async function warnOfUnloggedTables(server: ScratchPostgres): Promise<Cav
 }
 
 /** A server starts without the extensions of its data, but cannot check their indexes or export their values. */
-export async function hasAllExtensions(server: ScratchPostgres): Promise<boolean> {
+export async function hasAllExtensions(server: TempPostgres): Promise<boolean> {
   const missing =
     'SELECT extname FROM pg_catalog.pg_extension EXCEPT SELECT name FROM pg_catalog.pg_available_extensions';
   for (const database of await listDatabases(server)) if ((await server.query(missing, database)) !== '') return false;
   return true;
 }
 
-async function listDatabases(server: ScratchPostgres): Promise<string[]> {
+async function listDatabases(server: TempPostgres): Promise<string[]> {
   const names = await server.query(
     'SELECT to_json(datname) FROM pg_database WHERE NOT datistemplate AND datconnlimit <> -2 ORDER BY datname',
   );
   return lines(names).map((name) => String(JSON.parse(name)));
 }
 
-async function checkDatabase(server: ScratchPostgres, database: string, findings: Findings): Promise<void> {
+async function checkDatabase(server: TempPostgres, database: string, findings: Findings): Promise<void> {
   const query = (sql: string): Promise<string> => server.query(`SET search_path = pg_catalog; ${sql}`, database);
   // Prepared transactions will never be committed here, and they still hold their locks.
   const prepared = await query(

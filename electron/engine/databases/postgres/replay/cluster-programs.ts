@@ -5,22 +5,22 @@ import { findProgramPath } from '../../../base/tool/find-program.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { runProgram } from '../../../backups/core/run-program.ts';
-import { scratchServerLimit } from '../../../backups/core/system-limits.ts';
+import { tempServerLimit } from '../../../backups/core/system-limits.ts';
 import { serverAccount } from '../../../backups/contents/account.ts';
-import { makeScratchFolder, removeLeftoverScratchFolders } from '../../../backups/contents/temp-folder.ts';
+import { makeTempServerFolder, removeLeftoverServerFolders } from '../../../backups/contents/temp-folder.ts';
 import { requirePostgres, makeProgramsAccessible } from '../server/temp-postgres.ts';
 import { clientEnv, type PostgresCluster } from '../server/server.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import { requireInImage, type ServerImage } from '../../../backups/servers/describe-image.ts';
 import { ON_LAPTOP } from '../../../backups/contents/server-runtime.ts';
 
-export type ScratchWorkspace = Pick<PostgresCluster, 'account' | 'folder'>;
+export type TempWorkspace = Pick<PostgresCluster, 'account' | 'folder'>;
 
 /** The caller must remove the folder. */
-export function makeScratchWorkspace({ scratchDir }: BackupContext): ScratchWorkspace {
-  removeLeftoverScratchFolders(scratchDir);
+export function makeTempWorkspace({ scratchDir }: BackupContext): TempWorkspace {
+  removeLeftoverServerFolders(scratchDir);
   const account = serverAccount();
-  return { account, folder: makeScratchFolder(account, scratchDir) };
+  return { account, folder: makeTempServerFolder(account, scratchDir) };
 }
 
 /**
@@ -28,7 +28,7 @@ export function makeScratchWorkspace({ scratchDir }: BackupContext): ScratchWork
  * @throws EngineError `not-found`
  */
 export function withPrograms(
-  { account, folder }: ScratchWorkspace,
+  { account, folder }: TempWorkspace,
   major: number,
   { env }: BackupContext,
   image: ServerImage | undefined,
@@ -39,7 +39,7 @@ export function withPrograms(
       'version',
       `The image has PostgreSQL ${image.major}, but the data files need ${major}.`,
     );
-  const limit = scratchServerLimit('PostgreSQL');
+  const limit = tempServerLimit('PostgreSQL');
   if (limit !== null) throw limit;
   return { account, folder, programs: makeProgramsAccessible(requirePostgres(env, major), account, folder) };
 }
@@ -65,12 +65,7 @@ export function runServerProgram(
 }
 
 /** Writes a file that only the server's account can read, and returns its path. */
-export function writePrivateFile(
-  place: ScratchWorkspace,
-  name: string,
-  text: string,
-  into = place.folder.base,
-): string {
+export function writePrivateFile(place: TempWorkspace, name: string, text: string, into = place.folder.base): string {
   const path = join(into, name);
   // An untrusted server may have put a link there.
   rmSync(path, { force: true });
@@ -79,6 +74,6 @@ export function writePrivateFile(
   return path;
 }
 
-export function chownToServer({ account }: ScratchWorkspace, path: string): void {
+export function chownToServer({ account }: TempWorkspace, path: string): void {
   if (account !== null) lchownSync(path, account.uid, account.gid);
 }

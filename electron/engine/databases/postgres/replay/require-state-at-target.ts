@@ -1,6 +1,6 @@
 /** Verifies that a recovery to a point in time replayed nothing that belongs to a later transaction. */
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
-import type { ScratchPostgres } from '../server/temp-postgres.ts';
+import type { TempPostgres } from '../server/temp-postgres.ts';
 import { cannotReach, notCovered, type RecoveryTarget } from './recovery-target.ts';
 
 /** DROP DATABASE sets this limit outside its transaction. PostgreSQL then treats the database as invalid. */
@@ -8,7 +8,7 @@ const HALF_DROPPED = 'SELECT datname FROM pg_database WHERE datconnlimit = -2 OR
 
 /** @throws InconclusiveError `time-not-covered` */
 export async function requireStateAtTarget(
-  server: ScratchPostgres,
+  server: TempPostgres,
   target: RecoveryTarget,
   lastCommitMs: number | null,
 ): Promise<void> {

@@ -10,12 +10,12 @@ import { postgresLaptopFault } from '../../../backups/core/laptop-faults.ts';
 import { joinCaveats } from '../../../backups/core/caveats.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { lastErrorLine } from '../../../backups/core/run-program.ts';
-import { connectScratchPostgres, type ScratchPostgres, startScratchPostgres } from '../server/temp-postgres.ts';
+import { connectTempPostgres, type TempPostgres, startTempPostgres } from '../server/temp-postgres.ts';
 import { type PostgresCluster, startPostgresServer, withPinnedSocket } from '../server/server.ts';
 import { readServerLog } from '../../../backups/contents/temp-server.ts';
 import { checkPageChecksums, checkRelations, hasAllExtensions, warnOfUnloggedTables } from './check-data-files.ts';
 import {
-  makeScratchWorkspace,
+  makeTempWorkspace,
   runServerProgram,
   serverProgram,
   withPrograms,
@@ -98,7 +98,7 @@ export interface StartedDataFiles extends RestoredBackup {
 export function startDataFiles(context: BackupContext, files: DataFiles): Promise<StartedDataFiles> {
   const { major, database } = files;
   return restoreOnMatchingServer(context, { family: 'postgres', series: String(major) }, async (choice) => {
-    const workspace = makeScratchWorkspace(context);
+    const workspace = makeTempWorkspace(context);
     try {
       const cluster = withPrograms(workspace, major, context, choice.image);
       const { archive, chain, warning } = await files.write(cluster);
@@ -151,7 +151,7 @@ function explainFailure(thrown: unknown, log: string): unknown {
 async function requireWorkingImage(context: BackupContext, { image, runtime }: PostgresCluster): Promise<void> {
   if (image === undefined) return;
   await runtime?.requireRunning();
-  const empty = await startScratchPostgres(context, { image, dataParent: context.scratchDir });
+  const empty = await startTempPostgres(context, { image, dataParent: context.scratchDir });
   await empty.stop();
 }
 
@@ -181,8 +181,8 @@ async function recoverAndCheck(
     alone: true,
   });
   const folder = cluster.image === undefined ? cluster.folder : withPinnedSocket(cluster.folder);
-  const connect = (name: string): ScratchPostgres =>
-    connectScratchPostgres(context, { ...cluster, folder, server, database: name });
+  const connect = (name: string): TempPostgres =>
+    connectTempPostgres(context, { ...cluster, folder, server, database: name });
   try {
     const committed = [...log.matchAll(/last completed transaction was at log time (\S+) ([\d:.]+)\+00/gu)].at(-1);
     const lastCommitMs = committed === undefined ? null : Date.parse(`${committed[1] ?? ''}T${committed[2] ?? ''}Z`);

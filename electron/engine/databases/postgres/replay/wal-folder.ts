@@ -7,7 +7,7 @@ import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import { RestoreFailed } from '../../../backups/core/restored.ts';
 import { readCompressed, readOrDescribeFault } from '../../../backups/layers/read-compressed.ts';
 import { makeFolderFor } from '../../../backups/contents/account.ts';
-import { chownToServer, type ScratchWorkspace } from './cluster-programs.ts';
+import { chownToServer, type TempWorkspace } from './cluster-programs.ts';
 import { segmentOf, walFileOf } from './wal-names.ts';
 import { WalReader } from './wal-reader.ts';
 import { hasWalMagic } from './wal-records.ts';
@@ -53,7 +53,7 @@ export async function verifyWal(paths: WalPaths, context: BackupContext): Promis
  */
 export async function unpackWal(
   paths: WalPaths,
-  place: ScratchWorkspace,
+  place: TempWorkspace,
   context: BackupContext,
   skipsCorrupt: boolean,
 ): Promise<string[]> {

@@ -7,7 +7,7 @@ import type { BackupContext } from '../../../backups/core/context.ts';
 import { lastErrorLine, runProgram } from '../../../backups/core/run-program.ts';
 import { FOREIGN_KEYS, parseForeignKey } from './foreign-keys.ts';
 import { POSTGRES_CLIENT } from './postgres-client.ts';
-import type { ScratchPostgres } from './temp-postgres.ts';
+import type { TempPostgres } from './temp-postgres.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import type { DatabaseExport } from '../../../backups/core/restored.ts';
 
@@ -20,14 +20,14 @@ type Runner = (argv: string[], into?: string) => Promise<string>;
 interface TableExport {
   /** A temporary folder that the server cannot access. */
   folder: string;
-  scratch: ScratchPostgres;
+  scratch: TempPostgres;
   database: string;
   dump: string[];
   run: Runner;
 }
 
 export function exportPostgres(
-  scratch: ScratchPostgres,
+  scratch: TempPostgres,
   context: BackupContext,
   about: Pick<DatabaseExport, 'database' | 'isNamed' | 'findMissing'>,
 ): DatabaseExport {

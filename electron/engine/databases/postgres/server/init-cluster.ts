@@ -9,7 +9,7 @@ import { namesInFolder } from '../../../base/files/file-access.ts';
 import { removeTree } from '../../../base/files/remove-tree.ts';
 import { postgresLaptopFault } from '../../../backups/core/laptop-faults.ts';
 import { lastErrorLine, runProgram } from '../../../backups/core/run-program.ts';
-import type { ScratchHost } from '../../../backups/contents/temp-server.ts';
+import type { TempServerHost } from '../../../backups/contents/temp-server.ts';
 import { ON_LAPTOP } from '../../../backups/contents/server-runtime.ts';
 import { clientEnv, type PostgresCluster } from './server.ts';
 
@@ -19,7 +19,7 @@ let previousKind: string | null = null;
 let template: { kind: string; archive: Buffer } | null = null;
 
 /** @throws EngineError `bad` or `disk` */
-export async function initCluster(host: ScratchHost, cluster: PostgresCluster, user: string): Promise<void> {
+export async function initCluster(host: TempServerHost, cluster: PostgresCluster, user: string): Promise<void> {
   const kind = kindOf(host, cluster, user);
   if (template?.kind === kind && (await unpack(host, cluster, template.archive))) return;
   await runInitdb(host, cluster, user);
@@ -30,13 +30,17 @@ export async function initCluster(host: ScratchHost, cluster: PostgresCluster, u
 }
 
 /** Names everything on which the result of `initdb` depends. Returns null for a server in a container. */
-function kindOf({ env }: ScratchHost, { programs, runtime = ON_LAPTOP }: PostgresCluster, user: string): string | null {
+function kindOf(
+  { env }: TempServerHost,
+  { programs, runtime = ON_LAPTOP }: PostgresCluster,
+  user: string,
+): string | null {
   if (runtime !== ON_LAPTOP) return null;
   const installedMs = statSync(join(programs.folder, 'initdb'), { throwIfNoEntry: false })?.ctimeMs;
   return JSON.stringify([programs.folder, installedMs, user, env['TZ']]);
 }
 
-async function pack(host: ScratchHost, { folder }: PostgresCluster): Promise<Buffer | null> {
+async function pack(host: TempServerHost, { folder }: PostgresCluster): Promise<Buffer | null> {
   const file = join(folder.base, 'empty-cluster.tar');
   const argv = ['tar', '-cf', file, '-C', folder.dataDir, '.'];
   const { ok } = await runProgram(host, { argv, cwd: folder.base, timeoutMs: TIMEOUT_MS });
@@ -46,7 +50,7 @@ async function pack(host: ScratchHost, { folder }: PostgresCluster): Promise<Buf
 }
 
 /** After a failure the folder is empty again, so that `initdb` can report the cause. */
-async function unpack(host: ScratchHost, { account, folder }: PostgresCluster, bytes: Buffer): Promise<boolean> {
+async function unpack(host: TempServerHost, { account, folder }: PostgresCluster, bytes: Buffer): Promise<boolean> {
   const command = ON_LAPTOP.command(account, ['tar', '-xf', '-', '-C', folder.dataDir], { env: {} });
   const { ok } = await runProgram(host, { ...command, cwd: folder.base, stdin: { bytes }, timeoutMs: TIMEOUT_MS });
   if (!ok) for (const name of namesInFolder(folder.dataDir)) removeTree(join(folder.dataDir, name));
@@ -54,7 +58,7 @@ async function unpack(host: ScratchHost, { account, folder }: PostgresCluster, b
 }
 
 async function runInitdb(
-  host: ScratchHost,
+  host: TempServerHost,
   { programs, account, folder, runtime = ON_LAPTOP }: PostgresCluster,
   user: string,
 ): Promise<void> {

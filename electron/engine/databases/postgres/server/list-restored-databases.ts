@@ -1,6 +1,6 @@
 /** Lists the databases of a restored PostgreSQL server. */
 import type { RestoredDatabase } from '../../../backups/core/restored.ts';
-import type { ScratchPostgres } from './temp-postgres.ts';
+import type { TempPostgres } from './temp-postgres.ts';
 
 const MAINTENANCE = 'postgres';
 /**
@@ -16,7 +16,7 @@ type Ask = (sql: string, database: string) => Promise<string>;
  * @returns `databases`, largest first, and `database`, which is the requested one or else the largest
  */
 export async function listRestoredDatabases(
-  scratch: ScratchPostgres,
+  scratch: TempPostgres,
   wanted: string | undefined,
   ask: Ask = (sql, database) => scratch.query(sql, database),
 ): Promise<{ database: string; databases: RestoredDatabase[] }> {

@@ -4,15 +4,15 @@ import { dirname, join } from 'node:path';
 import { readAt, withFile } from '../../../base/files/file-access.ts';
 import { inSandbox, type Sandbox, withoutNetwork } from '../../../backups/contents/isolation.ts';
 import {
-  type ScratchServer,
+  type TempServer,
   readServerLog,
-  startScratchServer,
-  type ScratchHost,
+  startTempServer,
+  type TempServerHost,
 } from '../../../backups/contents/temp-server.ts';
 import { ON_LAPTOP, type ServerRuntime } from '../../../backups/contents/server-runtime.ts';
 import type { SystemAccount } from '../../../backups/contents/account.ts';
 import type { PostgresPrograms } from './find-postgres.ts';
-import { pinSocket, type ScratchFolder } from '../../../backups/contents/temp-folder.ts';
+import { pinSocket, type TempServerFolder } from '../../../backups/contents/temp-folder.ts';
 import type { ServerImage } from '../../../backups/servers/describe-image.ts';
 import { runProgram } from '../../../backups/core/run-program.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
@@ -28,7 +28,7 @@ const MALLOC_TUNABLES = 'glibc.malloc.hugetlb=1';
 export interface PostgresCluster {
   programs: PostgresPrograms;
   account: SystemAccount | null;
-  folder: ScratchFolder;
+  folder: TempServerFolder;
   /** Defaults to this laptop. */
   runtime?: ServerRuntime;
   /** Production's image, if the binaries are in it. */
@@ -50,10 +50,10 @@ interface PostgresServerOptions {
  * start.
  */
 export function startPostgresServer(
-  host: ScratchHost,
+  host: TempServerHost,
   cluster: PostgresCluster,
   start: PostgresServerOptions,
-): Promise<ScratchServer> {
+): Promise<TempServer> {
   const { clock, env, signal } = host;
   const { account, folder, runtime = ON_LAPTOP } = cluster;
   const command = runtime.command(account, serverArgv(cluster, start), {
@@ -64,7 +64,7 @@ export function startPostgresServer(
   const terminate = runtime.command(account, ['sh', '-c', 'read -r pid <"$0" && kill "$pid"', pidFile(folder)], {
     env: {},
   });
-  return startScratchServer({
+  return startTempServer({
     clock,
     env: command.env,
     withinMs: start.withinMs,
@@ -115,15 +115,15 @@ function serverArgv({ programs, folder }: PostgresCluster, start: PostgresServer
 }
 
 /** Returns the folder with the socket that clients must use for a running server in a sandbox or container. */
-export function withPinnedSocket(folder: ScratchFolder): ScratchFolder {
+export function withPinnedSocket(folder: TempServerFolder): TempServerFolder {
   const socket = pinSocket(folder, join(folder.socketDir, `.s.PGSQL.${SOCKET_PORT}`));
   return { ...folder, socketDir: dirname(socket) };
 }
 
-const pidFile = ({ dataDir }: ScratchFolder): string => join(dataDir, 'postmaster.pid');
+const pidFile = ({ dataDir }: TempServerFolder): string => join(dataDir, 'postmaster.pid');
 
 /** Line 8 of postmaster.pid is "ready" once the server accepts connections, and "standby" during recovery. */
-function isReady(folder: ScratchFolder): boolean {
+function isReady(folder: TempServerFolder): boolean {
   // An untrusted server could make the file a pipe, or a link to a device.
   const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
   const head = attempt(() => withFile(openSync(pidFile(folder), flags), (file) => readAt(file, 0, 8192)));
@@ -133,7 +133,7 @@ function isReady(folder: ScratchFolder): boolean {
 /**
  * Forces English messages, because they are displayed and matched. The user's service and password files are not read.
  */
-export function clientEnv(folder: ScratchFolder): Record<string, string> {
+export function clientEnv(folder: TempServerFolder): Record<string, string> {
   return {
     HOME: folder.base,
     LC_ALL: 'C',

@@ -10,7 +10,7 @@ import type { PostgresImage } from '../../../backups/servers/added-images.ts';
 import { readAddedServer } from '../../../backups/servers/added-servers.ts';
 import { postgresAdvice } from '../../../backups/servers/install-advice.ts';
 import { mirrorServer } from '../../../backups/servers/relocate.ts';
-import { type ScratchServer, readServerLog, type ScratchHost } from '../../../backups/contents/temp-server.ts';
+import { type TempServer, readServerLog, type TempServerHost } from '../../../backups/contents/temp-server.ts';
 import type { Sandbox } from '../../../backups/contents/isolation.ts';
 import {
   isIsolatedIn,
@@ -22,13 +22,13 @@ import { type SystemAccount, serverAccount, makeFolderFor } from '../../../backu
 import { type PostgresPrograms, findPostgres, findPostgresForDump } from './find-postgres.ts';
 import { initCluster } from './init-cluster.ts';
 import {
-  makeScratchFolder,
-  removeLeftoverScratchFolders,
-  type ScratchFolder,
+  makeTempServerFolder,
+  removeLeftoverServerFolders,
+  type TempServerFolder,
 } from '../../../backups/contents/temp-folder.ts';
 import { startPostgresServer, type PostgresCluster, SOCKET_PORT, withPinnedSocket } from './server.ts';
 import { ConnectionLost, isDatabaseError, SqlSession, type SqlSessionOptions } from './sql-session.ts';
-import { scratchServerLimit } from '../../../backups/core/system-limits.ts';
+import { tempServerLimit } from '../../../backups/core/system-limits.ts';
 import { QueryFailed } from '../../../backups/core/restored.ts';
 import { preloadSettings } from './preloaded-extensions.ts';
 
@@ -40,7 +40,7 @@ const BULK_LOAD_SETTINGS = {
   min_parallel_table_scan_size: '64MB', // Indexes already build in parallel sessions; workers cost a fork.
 };
 
-export interface ScratchPostgres {
+export interface TempPostgres {
   /** Socket folder, which is passed to libpq as the host. */
   host: string;
   port: number;
@@ -68,7 +68,7 @@ export interface ScratchPostgres {
   stop(): Promise<void>;
 }
 
-export interface ScratchOptions {
+export interface TempOptions {
   database?: string;
   /** Superuser name. Override it if the dump creates the role postgres itself. */
   user?: string;
@@ -86,15 +86,15 @@ export interface ScratchOptions {
 }
 
 /** Throws EngineError `not-found` if PostgreSQL is not installed, or `bad` if the server fails to start. */
-export async function startScratchPostgres(host: ScratchHost, options: ScratchOptions = {}): Promise<ScratchPostgres> {
-  const limit = scratchServerLimit('PostgreSQL');
+export async function startTempPostgres(host: TempServerHost, options: TempOptions = {}): Promise<TempPostgres> {
+  const limit = tempServerLimit('PostgreSQL');
   if (limit !== null) throw limit;
   const { image, alone, sandbox } = options;
   const programs = image ?? findPostgresForDump(host.env, options.major);
   if (programs === null) throw notInstalled(options.major, 'or-newer');
   const account = serverAccount();
-  removeLeftoverScratchFolders(options.dataParent);
-  const folder = makeScratchFolder(account, options.dataParent);
+  removeLeftoverServerFolders(options.dataParent);
+  const folder = makeTempServerFolder(account, options.dataParent);
   let runtime = ON_LAPTOP;
   try {
     if (image !== undefined) runtime = await startContainer(host, image, { folder, account });
@@ -123,7 +123,7 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
       database,
       own: true,
     };
-    return await openDatabase(connectScratchPostgres(host, parts));
+    return await openDatabase(connectTempPostgres(host, parts));
   } catch (thrown) {
     await runtime.stop();
     folder.remove();
@@ -154,7 +154,7 @@ function notInstalled(major: number | undefined, fit: 'exact' | 'or-newer'): Eng
 export function makeProgramsAccessible(
   programs: PostgresPrograms,
   account: SystemAccount | null,
-  { base }: ScratchFolder,
+  { base }: TempServerFolder,
 ): PostgresPrograms {
   const added = readAddedServer(dirname(programs.folder));
   if (added === null || (account === null && added.prefix === added.folder)) return programs;
@@ -163,10 +163,10 @@ export function makeProgramsAccessible(
 }
 
 /** Wraps a running server for use by checks. Used for both empty and restored clusters. */
-export function connectScratchPostgres(
-  host: ScratchHost,
-  parts: PostgresCluster & { server: ScratchServer; database: string; user?: string; own?: boolean },
-): ScratchPostgres {
+export function connectTempPostgres(
+  host: TempServerHost,
+  parts: PostgresCluster & { server: TempServer; database: string; user?: string; own?: boolean },
+): TempPostgres {
   const { programs, account, folder, server, runtime = ON_LAPTOP } = parts;
   const place = { host: folder.socketDir, port: SOCKET_PORT, user: parts.user ?? USER, database: parts.database };
   const stop = async (): Promise<void> => {
@@ -209,7 +209,7 @@ async function ask(place: SqlSessionOptions, sql: string, signal?: AbortSignal):
   }
 }
 
-async function openDatabase(scratch: ScratchPostgres): Promise<ScratchPostgres> {
+async function openDatabase(scratch: TempPostgres): Promise<TempPostgres> {
   if (scratch.database === 'postgres') return scratch;
   try {
     const strategy = scratch.programs.major >= 15 ? 'STRATEGY FILE_COPY' : '';

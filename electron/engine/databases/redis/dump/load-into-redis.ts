@@ -13,8 +13,8 @@ import type { BackupContext } from '../../../backups/core/context.ts';
 import { withoutNetwork } from '../../../backups/contents/isolation.ts';
 import type { KeyCounts } from '../../../backups/contents/keys.ts';
 import { serverAccount } from '../../../backups/contents/account.ts';
-import { makeScratchFolder, pinSocket, removeLeftoverScratchFolders } from '../../../backups/contents/temp-folder.ts';
-import { readServerLog, startScratchServer } from '../../../backups/contents/temp-server.ts';
+import { makeTempServerFolder, pinSocket, removeLeftoverServerFolders } from '../../../backups/contents/temp-folder.ts';
+import { readServerLog, startTempServer } from '../../../backups/contents/temp-server.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import { RestoreFailed } from '../../../backups/core/restored.ts';
 import { requireInImage, type ServerImage } from '../../../backups/servers/describe-image.ts';
@@ -40,8 +40,8 @@ export async function loadIntoRedis(
       'Only the end marker and checksum of the Redis snapshot were checked. To restore it, install redis-server or valkey-server on Linux or macOS.',
     );
   const account = serverAccount('Redis', ['nobody']);
-  removeLeftoverScratchFolders(context.scratchDir);
-  const folder = makeScratchFolder(account, context.scratchDir, 'bs-re');
+  removeLeftoverServerFolders(context.scratchDir);
+  const folder = makeTempServerFolder(account, context.scratchDir, 'bs-re');
   const socket = join(folder.socketDir, 'r.sock');
   const copy = join(folder.dataDir, 'dump.rdb');
   const options = { port: '0', unixsocket: socket, dir: folder.dataDir, save: '', databases: String(DATABASES) };
@@ -52,7 +52,7 @@ export async function loadIntoRedis(
     chmodSync(copy, 0o444); // Safe, because the parent directory is private.
     if (image !== undefined) runtime = await startContainer(context, image, { folder, account });
     context.progress('loading the Redis snapshot into a temporary server');
-    const server = await startScratchServer({
+    const server = await startTempServer({
       clock: context.clock,
       signal: context.signal,
       name: 'Redis',

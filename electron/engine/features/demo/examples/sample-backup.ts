@@ -5,10 +5,10 @@ import { gzipSync } from 'node:zlib';
 import { EngineError } from '../../../../contract/errors.ts';
 import { runAsAccount, serverAccount } from '../../../backups/contents/account.ts';
 import { findPostgres } from '../../../databases/postgres/server/find-postgres.ts';
-import { type ScratchPostgres, startScratchPostgres } from '../../../databases/postgres/server/temp-postgres.ts';
-import type { ScratchHost } from '../../../backups/contents/temp-server.ts';
+import { type TempPostgres, startTempPostgres } from '../../../databases/postgres/server/temp-postgres.ts';
+import type { TempServerHost } from '../../../backups/contents/temp-server.ts';
 import { lastErrorLine, runProgram } from '../../../backups/core/run-program.ts';
-import { scratchServerLimit } from '../../../backups/core/system-limits.ts';
+import { tempServerLimit } from '../../../backups/core/system-limits.ts';
 import { createRedactor } from '../../../base/secrets/create-redactor.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
@@ -36,7 +36,7 @@ const archivingTo = (stanza: string): Record<string, string> => ({
 });
 
 export function canRunPostgres({ env }: Pick<Laptop, 'env'>): boolean {
-  return scratchServerLimit('PostgreSQL') === null && findPostgres(toolEnvironment(env, [])) !== null;
+  return tempServerLimit('PostgreSQL') === null && findPostgres(toolEnvironment(env, [])) !== null;
 }
 
 export function findPostgresClient(laptop: Pick<Laptop, 'env'>, name: string): string | null {
@@ -61,8 +61,14 @@ export async function writeSampleBackup(
   const pgDump = findPostgresClient(laptop, 'pg_dump');
   if (pgDump === null) return writeFileSync(path, gzipSync(asPlainDump(sql)));
   const env = toolEnvironment(laptop.env, []);
-  const host: ScratchHost = { clock: laptop.clock, runTool, env, redactor: createRedactor([]), marker: 'demo/backup' };
-  const server = await startScratchPostgres(host, {
+  const host: TempServerHost = {
+    clock: laptop.clock,
+    runTool,
+    env,
+    redactor: createRedactor([]),
+    marker: 'demo/backup',
+  };
+  const server = await startTempPostgres(host, {
     database,
     settings: format === 'pgbackrest' ? archivingTo(database) : {},
   });
@@ -82,7 +88,7 @@ function asPlainDump(sql: string): string {
   return `--\n-- PostgreSQL database dump\n--\n\n${sql}\n--\n-- PostgreSQL database dump complete\n--\n\n`;
 }
 
-async function backUpWithPgBackRest(host: ScratchHost, server: ScratchPostgres, path: string): Promise<void> {
+async function backUpWithPgBackRest(host: TempServerHost, server: TempPostgres, path: string): Promise<void> {
   const folder = server.makeFolder('pgbackrest');
   const config = join(folder, 'conf');
   const repository = join(folder, 'repo');
@@ -113,7 +119,7 @@ export function pgBackRestRestoreConfig(folder: string): string {
   return ['[global]', 'log-level-file=off', ...paths, ''].join('\n');
 }
 
-async function run(host: ScratchHost, { clientFolder }: ScratchPostgres, argv: string[]): Promise<void> {
+async function run(host: TempServerHost, { clientFolder }: TempPostgres, argv: string[]): Promise<void> {
   const outcome = await runProgram(host, { argv, cwd: clientFolder, timeoutMs: PROGRAM_MS });
   if (!outcome.ok)
     throw new EngineError('bad', `Failed to create the sample backup: ${lastErrorLine(outcome)}.`, {

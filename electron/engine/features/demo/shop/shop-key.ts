@@ -7,7 +7,7 @@ import { SHEETS_NEEDED, type ShopDemo } from '../../../../contract/shop-demo.ts'
 import { retireKeyVersion, setCustody, setShareFolder } from '../../../keys/register/custodians.ts';
 import { enrollFromShares } from '../../../keys/register/enroll.ts';
 import { currentVersion } from '../../../keys/register/register-state.ts';
-import type { EscrowRegisterHost } from '../../../keys/register/register.ts';
+import type { KeyRegisterHost } from '../../../keys/register/register.ts';
 import { verifyKey } from '../../../keys/register/verify.ts';
 import { keyFileOf, sheetFileOf, type ShopFolders } from './shop-files.ts';
 
@@ -23,7 +23,7 @@ const BY = DEMO_OPERATOR.name;
 const toShares = (sheets: readonly Sheet[]) =>
   sheets.map(({ number, share }) => ({ label: `sheet ${number}`, bytes: Buffer.from(share) }));
 
-export async function createShopKey(host: EscrowRegisterHost, folders: ShopFolders): Promise<Sheet[]> {
+export async function createShopKey(host: KeyRegisterHost, folders: ShopFolders): Promise<Sheet[]> {
   const identity = await generateX25519Identity();
   writeFileSync(keyFileOf(folders), identity, { mode: 0o600 });
   const shares = await split(new TextEncoder().encode(identity), HOLDERS.length, SHEETS_NEEDED);
@@ -38,7 +38,7 @@ export async function createShopKey(host: EscrowRegisterHost, folders: ShopFolde
   return sheets;
 }
 
-async function enroll(host: EscrowRegisterHost, key: string, sheets: readonly Sheet[]): Promise<void> {
+async function enroll(host: KeyRegisterHost, key: string, sheets: readonly Sheet[]): Promise<void> {
   const known = host.registerState().keys.get(key);
   const earlier = known === undefined ? null : currentVersion(known).version;
   const enrolled = await enrollFromShares(

@@ -13,7 +13,7 @@ import type { BackupSpec } from '../../../backups/core/spec.ts';
 import { FORMATS, repositoryOf } from '../../../detection/formats/registry.ts';
 import { ByteSource } from '../../../backups/layers/byte-source.ts';
 import { backupName, isDated } from '../../../backups/names/series.ts';
-import { readCopy } from '../../../restore/read/read-backup.ts';
+import { readBackup } from '../../../restore/read/read-backup.ts';
 import { buildSpec } from '../../../detection/recognise/build-spec.ts';
 import { type NamedBackup, recogniseNamed } from '../../../detection/recognise/recognise-named.ts';
 import { companionNames } from '../../../detection/restore-points/companion-files.ts';
@@ -22,7 +22,12 @@ import { isRelativeName, SEALED_SUFFIX, storedName } from '../../../backups/sour
 import type { ListedFile } from '../../../backups/sources/location.ts';
 import { changedWhileRead } from '../../../backups/sources/stored-file.ts';
 import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
-import { indexMarks, isFaulty, isProof, readRestoreTestMarks } from '../../../recovery/point-selection/test-results.ts';
+import {
+  indexMarks,
+  isFaulty,
+  isRestoreTest,
+  readRestoreTestMarks,
+} from '../../../recovery/point-selection/test-results.ts';
 import { refusePathCollisions } from '../../../runbooks/format/manifest.ts';
 import type { PassedEntry } from '../../../backups/core/file-pass.ts';
 import { readAttributes } from '../../../backups/formats/tar/folder-attributes.ts';
@@ -103,7 +108,7 @@ function readTestedFacts(
   const mark = marksOf(copy).at(-1);
   if (mark === undefined) return null;
   if (isFaulty(mark) && !isRestoredLevel(mark.level)) refuse(`Its restore test failed. ${mark.summary}`);
-  return isProof(mark) ? factsOf(mark.evidence) : null;
+  return isRestoreTest(mark) ? factsOf(mark.evidence) : null;
 }
 
 /** It has no digits, which could be read as a date. */
@@ -233,7 +238,7 @@ async function listRestorePoint(
 
 /** Keeps a corrupt backup from replacing an intact copy, and finds the backups that an incremental one depends on. */
 async function readInFull(spec: BackupSpec, context: BackupContext): Promise<BackupFacts> {
-  const node = await readCopy({ spec: { ...spec, level: 'listed' }, context, isPart: false, use: async () => {} });
+  const node = await readBackup({ spec: { ...spec, level: 'listed' }, context, isPart: false, use: async () => {} });
   if (node.state !== 'opened') refuse(node.message);
   if (node.interruption !== null) refuse(node.interruption.summary);
   const failed = firstFailed(node.levels);

@@ -8,7 +8,7 @@ import { readMountTable } from '../../../base/files/mount-table.ts';
 import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
 import { findNamedFiles } from '../../../runbooks/own-runbooks/named-files.ts';
 import { LAPTOP_SITE, listSitesOfSystem } from '../../../runbooks/system-file/site-of.ts';
-import { type BackupPlace, placeOfBackup } from '../../status/backup-locations.ts';
+import { type StoredLocation, placeOfBackup } from '../../status/backup-locations.ts';
 import { fillRunbook } from '../../status/filled-runbook.ts';
 import { listBackupChecks } from '../select-runbooks.ts';
 import { nameOfBackup } from '../../../runbooks/system-file/backups.ts';
@@ -54,7 +54,7 @@ export function listSystemBackups(
   return [...new Map(all.map((one) => [`${one.system}/${one.backup}`, one])).values()];
 }
 
-function kindOf(place: BackupPlace, runbook: Runbook): BackupSite['kind'] {
+function kindOf(place: StoredLocation, runbook: Runbook): BackupSite['kind'] {
   if (place.name === LAPTOP_SITE) return 'laptop';
   return listSitesOfSystem([runbook]).some((site) => place.isOn(site)) ? 'production' : 'elsewhere';
 }

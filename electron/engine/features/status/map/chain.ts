@@ -6,7 +6,7 @@ import { capitalize, systemName } from '../../../../contract/wording.ts';
 import { hostOfSite, listSitesOfSystem, type Site } from '../../../runbooks/system-file/site-of.ts';
 import type { SystemLinks } from '../../../snapshots/links/link-systems.ts';
 import { isPrivate } from '../../../base/platform/socket-address.ts';
-import { type BackupPlace, placeBackups } from '../backup-locations.ts';
+import { type StoredLocation, placeBackups } from '../backup-locations.ts';
 import type { FilledRunbook } from '../filled-runbook.ts';
 import { type KnownWays, listRecoveryNeeds, type NeedSource, RECOVERY_KIT } from '../recovery-needs.ts';
 
@@ -68,7 +68,7 @@ function chainSecrets(system: string, own: readonly FilledRunbook[], sources: Ch
 /** Only a private address, or a name in one of the server's search domains, is taken for the site's own. */
 function linkStoreName(
   system: string,
-  { host, hasFallback }: BackupPlace,
+  { host, hasFallback }: StoredLocation,
   to: string,
   sources: ChainSources,
 ): ChainLink[] {
@@ -91,7 +91,7 @@ function linkStoreName(
 const sitesOf = (filled: readonly FilledRunbook[]): Site[] => listSitesOfSystem(filled.map(({ runbook }) => runbook));
 
 /** A jump host that no system recovers is an outside service. */
-function chainJumpHost(jumpHost: string, store: BackupPlace, to: string, sources: ChainSources): Chain {
+function chainJumpHost(jumpHost: string, store: StoredLocation, to: string, sources: ChainSources): Chain {
   const address = sources.storeAddresses.get(jumpHost) ?? jumpHost;
   const systems = [...sources.runbooks].filter(
     ([system, filled]) =>
@@ -137,7 +137,8 @@ function chainStores(system: string, own: readonly FilledRunbook[], sources: Cha
   return chain;
 }
 
-const capitalizeUnlessHost = ({ name }: BackupPlace): string => (/^th(?:e|is) /u.test(name) ? capitalize(name) : name);
+const capitalizeUnlessHost = ({ name }: StoredLocation): string =>
+  /^th(?:e|is) /u.test(name) ? capitalize(name) : name;
 
 function chainSystems(system: string, own: readonly FilledRunbook[], sources: ChainSources): Chain {
   const { depends_on: found = [], stores = [], unmet = [] } = sources.links.get(system) ?? {};

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, isAbsolute, join } from 'node:path';
 import type { BackupEngine } from '../../../../contract/check.ts';
 import { EngineError } from '../../../../contract/errors.ts';
-import type { BackupProof } from '../../../../contract/restore-test.ts';
+import type { RestoreTest } from '../../../../contract/restore-test.ts';
 import { SYSTEM_FILE } from '../../../runbooks/system-file/read-system.ts';
 import { findInstallation } from '../../../base/tool/installation.ts';
 import { APPLICATIONS } from '../../../applications/catalogue.ts';
@@ -92,7 +92,7 @@ export function templateFor(proof: {
 }
 
 /** Returns true if the template's `backup` parameter accepts this backup as is. */
-export function takesBackup({ name }: Template, { engine, layers, pattern }: BackupProof['backup']): boolean {
+export function takesBackup({ name }: Template, { engine, layers, pattern }: RestoreTest['backup']): boolean {
   if (!isAbsolute(pattern) || engine === 'sqlite') return false;
   const takesArchive = APPLICATION_TEMPLATES.find((template) => template.name === name)?.takes_archive ?? true;
   if (engine === 'tar') return takesArchive && ['', 'gzip', 'zstd', 'xz', 'bzip2'].includes(layers.join());

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { parseHostMap } from '../../../rebuild/addresses.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
-import { scratchName } from '../../../runbooks/system-file/resolved-targets.ts';
+import { sandboxName } from '../../../runbooks/system-file/resolved-targets.ts';
 import { type ClusterContext, namespaceOf } from './cluster.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
@@ -20,7 +20,7 @@ export type Neighbour = z.infer<typeof Neighbour>;
 
 /** Returns the dependencies and the dependents of a system in a joint rehearsal. */
 export function neighboursOf({ values, settings }: Pick<TaskContext, 'values' | 'settings'>): Neighbour[] {
-  const text = values[`scratch.${scratchName(settings.on)}.neighbours`] ?? '';
+  const text = values[`scratch.${sandboxName(settings.on)}.neighbours`] ?? '';
   return z.array(Neighbour).safeParse(parseJson(text)).data ?? [];
 }
 

@@ -1,6 +1,6 @@
 /** Creates the namespace of a rehearsal on a cluster that is not production, and removes it afterwards. */
 import { EngineError } from '../../../../contract/errors.ts';
-import type { ScratchSpec } from '../../../../contract/front-matter.ts';
+import type { SandboxSpec } from '../../../../contract/front-matter.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { startHeld } from '../../../base/tool/start-attached.ts';
@@ -11,7 +11,7 @@ import { nameOf } from './objects.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { releaseSandboxImages } from '../../../snapshots/image-server/sandbox-server.ts';
 
-export type NamespaceSpec = Extract<ScratchSpec, { kind: 'namespace' }>;
+export type NamespaceSpec = Extract<SandboxSpec, { kind: 'namespace' }>;
 
 export interface SandboxNamespace {
   /** @throws Error if data remains in the cluster */

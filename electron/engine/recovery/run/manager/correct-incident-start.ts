@@ -1,6 +1,6 @@
 /** Validates a correction to a run's incident start and builds the events that record it. */
 import { EngineError } from '../../../../contract/errors.ts';
-import type { OutageCorrectionRequest, OutageTimeChange } from '../../../../contract/start-correction.ts';
+import type { StartCorrectionRequest, IncidentStartChange } from '../../../../contract/start-correction.ts';
 import type { RunState } from '../state/state.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { parseIncidentTime } from '../../incident/incident-times.ts';
@@ -11,12 +11,12 @@ import { type People, revokedRefusal } from '../../../audit-log/people/people.ts
 const MAX_TEXT_LENGTH = 500;
 
 /** @throws EngineError `usage` if the name, reason or time is missing, `refused` if the time is not allowed. */
-export function judgeOutageCorrection(
+export function judgeStartCorrection(
   { mode, created, createdAt }: Readonly<RunState>,
-  { outage_at, by, reason }: OutageCorrectionRequest,
+  { outage_at, by, reason }: StartCorrectionRequest,
   people: People,
   now: number,
-): { change: OutageTimeChange; actor: string } {
+): { change: IncidentStartChange; actor: string } {
   if (mode === 'tabletop')
     throw new EngineError('refused', 'A tabletop exercise uses the exercise clock and has no incident start.', {
       hint: 'No correction is needed. You can set the exercise clock in the window during the exercise.',
@@ -51,7 +51,7 @@ export function judgeOutageCorrection(
 
 /** Returns one event per run, plus one for the incident if there is one. */
 export function listCorrectionEvents(
-  { change, actor }: ReturnType<typeof judgeOutageCorrection>,
+  { change, actor }: ReturnType<typeof judgeStartCorrection>,
   runs: readonly { id: string }[],
   incident: string | undefined,
 ): NewEvent[] {

@@ -17,7 +17,7 @@ import { validateStart } from './validate-start.ts';
 import { planRun } from '../state/plan.ts';
 import { packageDigest } from '../../../base/tool/installation.ts';
 import type { AdmittedRun } from '../../incident/admit-run.ts';
-import { findDownAtStart, readOutageStatus } from '../../../audit-log/service-status/service-status.ts';
+import { findDownAtStart, readServiceStatus } from '../../../audit-log/service-status/service-status.ts';
 import { VERSION } from '../../../base/platform/version.ts';
 import { createRunDir } from '../steps/programs.ts';
 import { runDirPath } from './read-runs.ts';
@@ -146,7 +146,7 @@ export async function createRun(
     request.mode,
     request.dead ?? [],
     runbooksIn(snapshot),
-    () => readOutageStatus(journal).dead,
+    () => readServiceStatus(journal).dead,
   );
   const said = readWhatHappened(request);
   const admitted = admit(

@@ -22,7 +22,7 @@ import { type Actor, decideCommand } from '../rules/decide-command.ts';
 import type { ApprovalProof, ResolvedCommand, AdHocVerb } from '../rules/resolved-command.ts';
 import { findTypedSecrets } from './run-view.ts';
 import { toSentence } from '../../../../contract/wording.ts';
-import { firstOutageTime } from '../../../../contract/start-correction.ts';
+import { firstIncidentStart } from '../../../../contract/start-correction.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import type { CommandDecision } from '../state/command-decision.ts';
 import { decideChange, decideEnteredValue } from './change-in-run.ts';
@@ -240,7 +240,7 @@ async function authenticateApprover(
   const id = people.idOf(command.person);
   const signer = await people.unlock(id, command.passphrase);
   const person = people.require(id);
-  const outage_at = firstOutageTime(live.runState.created.outage_at, live.runState.outageCorrections);
+  const outage_at = firstIncidentStart(live.runState.created.outage_at, live.runState.outageCorrections);
   const isLate = live.runState.mode === 'live' && !mayApprove(enrolled, id, outage_at);
   if (isLate && someoneEnrolledBefore(enrolled, outage_at)) {
     throw new EngineError('refused', `${person.name} was registered after the incident start and cannot approve yet.`, {

@@ -26,7 +26,7 @@ export interface Entering extends Pick<
  * @param runs All runs that belong to an incident.
  * @returns Null for an exercise that does not specify an incident.
  */
-export function enterOutage(deps: Deps, entering: Entering, runs: readonly RunState[]): AdmittedRun | null {
+export function enterIncident(deps: Deps, entering: Entering, runs: readonly RunState[]): AdmittedRun | null {
   const { incident, mode, runbook, by, run, declared_at, what, despite_dependencies: despite } = entering;
   const asked = { runbook: runbook.front.id, mode, by, despite };
   if (incident !== undefined)

@@ -7,7 +7,7 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { checksNamed } from '../../../checks/readiness/plan-checks.ts';
-import { judgeByCopies, pinnedValues } from '../../point-selection/chosen-restore-points.ts';
+import { judgeByRestorePoints, pinnedValues } from '../../point-selection/chosen-restore-points.ts';
 import type { RunToRestore } from '../../point-selection/restore-point-uses.ts';
 import type { RestorePointListings, RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import { findLaptopShortage, type RecoverySizes } from '../../../rebuild/restored-sizes.ts';
@@ -64,7 +64,8 @@ export async function judgeStart(
     ? deps.planChecks?.(runbook, checkedWith)
     : undefined;
   const idOf = (check: string) => (plan === undefined ? check : checksNamed(plan, check)[0]?.id);
-  const report = checked === undefined ? undefined : waiveClock(judgeByCopies(checked, offers, idOf), checked, offers);
+  const report =
+    checked === undefined ? undefined : waiveClock(judgeByRestorePoints(checked, offers, idOf), checked, offers);
   const sizes = sizesOfRun(deps, runbook, offers);
   const shortage = mode === 'live' && sizes.laptop > 0 ? findLaptopShortage(sizes, freeBytes(deps.dataDir)) : null;
   const isSelfVerifying = runbook.system !== undefined && (offers.length > 0 || isRebuild(runbook));

@@ -21,7 +21,7 @@ import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { createRedactor, type SecretRedactor } from '../../../base/secrets/create-redactor.ts';
 import { withToolbox } from '../../../checks/readiness/readiness.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
-import type { EscrowAccess } from '../../../audit-log/credentials/recovery-key-access.ts';
+import type { RecoveryKeyAccess } from '../../../audit-log/credentials/recovery-key-access.ts';
 import type { Keychain } from '../../../base/secrets/keychain.ts';
 import { proxyPasswordSecrets } from '../../../base/secrets/proxy-secrets.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
@@ -40,14 +40,14 @@ import {
   templateVariables,
 } from '../rules/template-variables.ts';
 import { guardClients } from './guard-clients.ts';
-import type { ScratchResources } from './sandbox-resources.ts';
+import type { SandboxResources } from './sandbox-resources.ts';
 import { runInjectScheduler } from '../../tabletop/inject-scheduler.ts';
 import { handleSurvivors } from './resume.ts';
 import { findMissingAgreement } from '../steps/confinement.ts';
 import { stopServices } from '../steps/background-services.ts';
 import { createRunView } from './run-view.ts';
 import { AdHocCommands } from '../ad-hoc/ad-hoc-commands.ts';
-import { recordCopiesUsed } from '../steps/record-restore-points.ts';
+import { recordRestorePointsUsed } from '../steps/record-restore-points.ts';
 import type { RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import type { OfferRestorePoints, RunManagerDeps } from './run-manager-deps.ts';
 import { paramsOfScope } from './start.ts';
@@ -65,8 +65,8 @@ export interface LiveRunDeps {
   processEnv: Readonly<Record<string, string | undefined>>;
   secrets: SecretStore;
   keychain: Keychain;
-  escrow: EscrowAccess | null;
-  scratch: ScratchResources;
+  escrow: RecoveryKeyAccess | null;
+  scratch: SandboxResources;
   exerciseSources: ExerciseSources;
   watch: RunWatcher;
   offerRestorePoints: OfferRestorePoints;
@@ -99,9 +99,9 @@ export class LiveRun implements StepExecutorContext {
   readonly secrets: SecretStore;
   readonly processEnv: LiveRunDeps['processEnv'];
   readonly keychain: Keychain;
-  readonly escrow: EscrowAccess | null;
+  readonly escrow: RecoveryKeyAccess | null;
   readonly exerciseSources: ExerciseSources;
-  readonly scratchResources: ScratchResources;
+  readonly scratchResources: SandboxResources;
   readonly commands = new AdHocCommands(this);
   readonly #deps: LiveRunDeps;
   readonly #executor: StepExecutor;
@@ -355,7 +355,7 @@ export class LiveRun implements StepExecutorContext {
   #finish(events: readonly RunEventBody[]): void {
     this.#ending ??= this.#cleanUp('end')
       .then(async () => {
-        await recordCopiesUsed(this);
+        await recordRestorePointsUsed(this);
         await this.record(() => events);
         await this.retryOnDiskError(() => this.#deps.ended());
         await this.retryOnDiskError(() => this.journal.endRunKey(this.id));

@@ -5,7 +5,7 @@ import type { RunManagerDeps } from './run-manager-deps.ts';
 import type { StartOutlook } from '../../../../contract/run-methods.ts';
 import { toSlot } from '../../point-selection/chosen-restore-points.ts';
 import type { RestorePointListings } from '../../point-selection/offer-restore-points.ts';
-import { findOutageToJoin, findWhatHappened } from '../../incident/join-incident.ts';
+import { findIncidentOfRun, findWhatHappened } from '../../incident/join-incident.ts';
 import { describeDoubt, findUnchecked, judgeStart, startsUnisolatedServer } from './judge-start.ts';
 
 export async function previewStart(
@@ -19,7 +19,7 @@ export async function previewStart(
   const { state, report, offers, shortage, isUntested, isUncheckedPlan } = judgement;
   const outage =
     request.mode === 'live'
-      ? findOutageToJoin(deps.journal, { runbook, outage_at: undefined }, incidentStates())
+      ? findIncidentOfRun(deps.journal, { runbook, outage_at: undefined }, incidentStates())
       : undefined;
   const prepared = prepareStart(sources, request, state);
   const needsNoReason = (isUntested || isUncheckedPlan) && prepared.short_of.length === 0;

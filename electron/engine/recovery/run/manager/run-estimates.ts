@@ -11,7 +11,7 @@ import { isRebuild } from '../../../../contract/step.ts';
 import { estimateRecovery, type RecoveryEstimate } from '../rules/estimate-recovery.ts';
 import { expectDurations, findRehearsedTimes, measureSteps, type RehearsedTimes } from '../rules/rehearsed-times.ts';
 import { createRunSnapshot, type StartContext } from './start.ts';
-import type { CopySlot } from '../../../../contract/restore-points.ts';
+import type { RestorePointSlot } from '../../../../contract/restore-points.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
@@ -74,7 +74,7 @@ export class RunEstimates {
   }
 
   /** Returns what crosses the laptop's link in a live recovery. */
-  uploadOf(runbook: Runbook, request: EstimateRequest, slots?: readonly CopySlot[]): Transfer | undefined {
+  uploadOf(runbook: Runbook, request: EstimateRequest, slots?: readonly RestorePointSlot[]): Transfer | undefined {
     return this.transferOf(runbook, sizesOfRun(this.#deps, runbook, slots), request);
   }
 

@@ -3,7 +3,7 @@ import type { Inject, Runbook } from '../../../../contract/runbook.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
 import type { Journal, JournalReader } from '../../../audit-log/journal/journal.ts';
 import type { People } from '../../../audit-log/people/people.ts';
-import type { EscrowAccess } from '../../../audit-log/credentials/recovery-key-access.ts';
+import type { RecoveryKeyAccess } from '../../../audit-log/credentials/recovery-key-access.ts';
 import type { Keychain } from '../../../base/secrets/keychain.ts';
 import type { FindRunbook } from './start.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
@@ -17,7 +17,7 @@ import type { RestorePointListings, RestorePointOffer } from '../../point-select
 
 type Params = Readonly<Record<string, string>>;
 
-export interface CopyAccess {
+export interface RestorePointAccess {
   /** Secrets that the run already holds. Any others are fetched from the runbook's sources. */
   secrets?: SecretStore;
   listings?: RestorePointListings | undefined;
@@ -25,7 +25,7 @@ export interface CopyAccess {
   signal?: AbortSignal | undefined;
 }
 
-export type OfferRestorePoints = (run: RunToRestore, access: CopyAccess) => Promise<RestorePointOffer[]>;
+export type OfferRestorePoints = (run: RunToRestore, access: RestorePointAccess) => Promise<RestorePointOffer[]>;
 
 export interface RunManagerDeps {
   clock: Clock;
@@ -59,7 +59,7 @@ export interface RunManagerDeps {
   /** Defaults to the system keychain. */
   keychain?: Keychain;
   /** Access to escrowed keys. If omitted, escrow sources return nothing. */
-  escrow?: EscrowAccess;
+  escrow?: RecoveryKeyAccess;
   /** Returns generic injects that work with any runbook. Defaults to none. */
   stock?: () => readonly Inject[];
   /** If omitted, a rebuild raises no action items and leaves the system file unchanged. */

@@ -43,12 +43,12 @@ import { createStepProgress } from './run-view.ts';
 import { RecentOutput, type OutputPart } from './recent-output.ts';
 import { RunIndex } from './run-index.ts';
 import { createResumeEvents, handleSurvivors, findStepSurvivors, type ResumeRequest, endedError } from './resume.ts';
-import { createScratchResources } from './sandbox-resources.ts';
+import { createSandboxResources } from './sandbox-resources.ts';
 import { createRunId } from '../../../audit-log/journal/run-id.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { isAtWork } from './edited-runbook.ts';
-import type { OutageCorrectionRequest } from '../../../../contract/start-correction.ts';
-import { judgeOutageCorrection, listCorrectionEvents } from './correct-incident-start.ts';
+import type { StartCorrectionRequest } from '../../../../contract/start-correction.ts';
+import { judgeStartCorrection, listCorrectionEvents } from './correct-incident-start.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import { pinAtStart } from '../steps/pin-targets.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
@@ -56,11 +56,11 @@ import type { StartOutlook } from '../../../../contract/run-methods.ts';
 import type { RestorePointListings } from '../../point-selection/offer-restore-points.ts';
 import { findWhatHappened } from '../../incident/join-incident.ts';
 import { createRun, keepReadiness, validateRun } from './create-run.ts';
-import { closeOwnIncident, type Entering, enterOutage } from './incident-of-run.ts';
+import { closeOwnIncident, type Entering, enterIncident } from './incident-of-run.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
 import { sandboxAccessOf } from './throwaway-hosts.ts';
 import { sizesOfRun } from './run-sizes.ts';
-import type { CopySlot } from '../../../../contract/restore-points.ts';
+import type { RestorePointSlot } from '../../../../contract/restore-points.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import type { RecoverySizes } from '../../../rebuild/restored-sizes.ts';
 import { recordSandboxRestore } from './record-sandbox-restore.ts';
@@ -140,7 +140,7 @@ export class RunManager {
   }
 
   /** Defaults to the latest tested backups and the latest snapshot. */
-  sizesOf(runbook: Runbook, slots?: readonly CopySlot[], snapshot?: Snapshot): RecoverySizes {
+  sizesOf(runbook: Runbook, slots?: readonly RestorePointSlot[], snapshot?: Snapshot): RecoverySizes {
     return sizesOfRun(this.#deps, runbook, slots, snapshot);
   }
 
@@ -173,7 +173,7 @@ export class RunManager {
     if (request.incident === undefined && request.mode !== 'live') return null;
     const expected_ms = () => attempt(() => this.estimates.expectedRecoveryMs(runbook.path, request));
     const states = this.incidentStates();
-    const admitted = enterOutage(this.#deps, { ...request, run, runbook, by, expected_ms }, states);
+    const admitted = enterIncident(this.#deps, { ...request, run, runbook, by, expected_ms }, states);
     return admitted === null ? null : { ...admitted, what: findWhatHappened(admitted.incident.id, states) };
   }
 
@@ -320,7 +320,7 @@ export class RunManager {
       secrets: createSecretStore(),
       keychain: this.#deps.keychain ?? createSystemKeychain(),
       escrow: this.#deps.escrow ?? null,
-      scratch: createScratchResources((host) => this.#hostKeeper?.(host) ?? false, placement?.host),
+      scratch: createSandboxResources((host) => this.#hostKeeper?.(host) ?? false, placement?.host),
       offerRestorePoints: this.#deps.offerRestorePoints ?? (() => Promise.resolve([])),
       ended: () => {
         this.takeRecorded(closeOwnIncident(this.#deps, live.runState, () => this.incidentViews()));
@@ -496,11 +496,11 @@ export class RunManager {
   }
 
   /** Corrects the incident start of an open or finished run. All runs in the same incident are updated in one write. */
-  correctOutageTime(request: OutageCorrectionRequest): RunView {
+  correctOutageTime(request: StartCorrectionRequest): RunView {
     const { journal, people, clock } = this.#deps;
     const named = this.stateOf(request.run);
     const reason = this.live(named.id)?.redactor().text(request.reason) ?? request.reason;
-    const correction = judgeOutageCorrection(named, { ...request, reason }, people, clock.now());
+    const correction = judgeStartCorrection(named, { ...request, reason }, people, clock.now());
     const incident = named.created.incident?.id;
     const runs = incident === undefined ? [named] : this.summaries().filter((run) => run.incident?.id === incident);
     this.takeRecorded(journal.appendAll(listCorrectionEvents(correction, runs, incident)));

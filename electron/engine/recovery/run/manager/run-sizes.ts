@@ -1,5 +1,5 @@
 /** Estimates the sizes of a run before it starts, and refuses a rehearsal that would fill this laptop's disk. */
-import type { CopySlot } from '../../../../contract/restore-points.ts';
+import type { RestorePointSlot } from '../../../../contract/restore-points.ts';
 import { describeLaptopShortage } from '../../../../contract/disk-space.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
@@ -19,7 +19,7 @@ export type SizeSources = Pick<RunManagerDeps, 'dataDir' | 'checksOf'>;
 export function sizesOfRun(
   { dataDir, checksOf }: SizeSources,
   runbook: Runbook,
-  slots: readonly CopySlot[] = [],
+  slots: readonly RestorePointSlot[] = [],
   snapshot?: Snapshot,
 ): RecoverySizes {
   const hasRestores = runbook.steps.some(({ block }) => stageRequestOf(block) !== undefined);

@@ -23,7 +23,7 @@ import { destructiveEffectOfStep } from '../rules/stage-gate.ts';
 import { OPENED_ROW } from '../rules/interrupted-transfer.ts';
 import { type RuleOut, createRuleOut, forecastLongestPath } from '../rules/longest-path.ts';
 import { modeRule } from '../rules/mode-rules.ts';
-import { type TemplateVariables, pastScratchVariables } from '../rules/template-variables.ts';
+import { type TemplateVariables, pastSandboxVariables } from '../rules/template-variables.ts';
 import { findStepSecrets, secretFilePlaceholders, secretPlaceholder, selectPrograms } from '../steps/programs.ts';
 import { readBlobText } from '../../../audit-log/journal/blob-text.ts';
 import { withoutEmptyOptions } from '../../../base/shell/template.ts';
@@ -33,7 +33,7 @@ import { sampleValues } from '../rules/sample-values.ts';
 import { listOpenWarnings } from '../rules/open-warnings.ts';
 import { siteOf } from '../../../runbooks/system-file/site-of.ts';
 import { defaultsOf } from '../../../runbooks/system-file/health-check-address.ts';
-import { listEffectiveCopies } from '../rules/stale-restore-points.ts';
+import { listEffectiveRestorePoints } from '../rules/stale-restore-points.ts';
 import { listPutBackSteps } from '../rules/put-back.ts';
 import { Finding, mergeFindings } from '../../../../contract/findings.ts';
 import { createFinding } from '../../../findings/create-finding.ts';
@@ -75,7 +75,7 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
   });
   const warnings = listOpenWarnings(run.runState);
   const putBack = listPutBackSteps(run.runState);
-  const copies = listEffectiveCopies(run.runState);
+  const copies = listEffectiveRestorePoints(run.runState);
   const findings = view.mode === 'live' ? listFindings(run, { ...view, copies }) : [];
   return {
     ...view,
@@ -175,7 +175,7 @@ function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources
   const gatherNames = (scope: string): TemplateVariables => {
     const known = run.templateVariables(scope);
     // For display only, keep the names of resources that have been removed.
-    const values = { ...known.values, ...pastScratchVariables(run.runState, scope) };
+    const values = { ...known.values, ...pastSandboxVariables(run.runState, scope) };
     if (run.runState.mode === 'tabletop')
       return { ...known, values, samples: sampleValues(runbookOf(run.runState.plan, scope)) };
     for (const [name] of listAtStepParams(run.runState, scope)) values[name] ??= `‹${name}›`;

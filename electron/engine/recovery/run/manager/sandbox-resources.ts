@@ -4,13 +4,13 @@
  */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { ScratchSpec } from '../../../../contract/front-matter.ts';
+import type { SandboxSpec } from '../../../../contract/front-matter.ts';
 import type { RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import { findSandbox } from '../../../backups/contents/isolation.ts';
 import { restrictToOrdinaryRole } from '../../../databases/postgres/dump/restricted-role.ts';
-import { startScratchPostgres } from '../../../databases/postgres/server/temp-postgres.ts';
-import { startScratchMariaDb } from '../../../databases/mysql/server/temp-mariadb.ts';
-import type { ScratchHost } from '../../../backups/contents/temp-server.ts';
+import { startTempPostgres } from '../../../databases/postgres/server/temp-postgres.ts';
+import { startTempMariaDb } from '../../../databases/mysql/server/temp-mariadb.ts';
+import type { TempServerHost } from '../../../backups/contents/temp-server.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { scheduleRemovalOnKill } from '../../../base/tool/remove-when-killed.ts';
 import {
@@ -32,7 +32,7 @@ import type { SharedHost } from './shared-host.ts';
 import { listClientChecks } from '../../../../contract/health-checks.ts';
 import type { SandboxClient } from '../../../sandbox/host-group.ts';
 
-type SiteSpec = Extract<ScratchSpec, { kind: 'host' | 'namespace' }>;
+type SiteSpec = Extract<SandboxSpec, { kind: 'host' | 'namespace' }>;
 
 interface Resource {
   values: Record<string, string>;
@@ -47,7 +47,7 @@ interface Resource {
   isShared?: true;
 }
 
-export interface ScratchResources {
+export interface SandboxResources {
   /**
    * Returns the names of resources that were recreated empty. If one fails to start, stops the others and throws
    * EngineError.
@@ -60,8 +60,8 @@ export interface ScratchResources {
   client(): SandboxClient | null;
 }
 
-export function createScratchResources(keeper: HostKeeper, shared?: SharedHost): ScratchResources {
-  const resources = new Map<string, { spec: ScratchSpec; resource: Resource }>();
+export function createSandboxResources(keeper: HostKeeper, shared?: SharedHost): SandboxResources {
+  const resources = new Map<string, { spec: SandboxSpec; resource: Resource }>();
   let cancelRemoval: (() => void) | undefined;
   return {
     client: () => [...resources.values()].find(({ resource }) => resource.client)?.resource.client ?? null,
@@ -106,7 +106,7 @@ export function canIsolateRehearsal(processEnv: RunContext['processEnv'], dataDi
 }
 
 /** Returns the resource specs of the root runbook and all called runbooks. */
-export function allSpecs({ root, calls }: Pick<RunSnapshot, 'root' | 'calls'>): Record<string, ScratchSpec> {
+export function allSpecs({ root, calls }: Pick<RunSnapshot, 'root' | 'calls'>): Record<string, SandboxSpec> {
   return Object.fromEntries(
     [...Object.values(calls), root].flatMap(({ runbook }) => Object.entries(runbook.front.scratch ?? {})),
   );
@@ -154,7 +154,7 @@ function temporaryFolder(parent: string): Resource {
   };
 }
 
-function persistsOnDisk(spec: ScratchSpec): boolean {
+function persistsOnDisk(spec: SandboxSpec): boolean {
   return spec.kind === 'directory' && spec.temporary !== true;
 }
 
@@ -180,10 +180,10 @@ async function startSite(context: RunContext, spec: SiteSpec, shared: SharedHost
   return { values: { path: host.path }, client: host.client, stop: host.stop, left: () => null, offer };
 }
 
-async function startOne(context: RunContext, name: string, spec: Exclude<ScratchSpec, SiteSpec>): Promise<Resource> {
+async function startOne(context: RunContext, name: string, spec: Exclude<SandboxSpec, SiteSpec>): Promise<Resource> {
   const parent = join(context.dataDir, 'scratch');
   if (spec.kind === 'directory') return persistsOnDisk(spec) ? scratchFolder(context, name) : temporaryFolder(parent);
-  const host: ScratchHost = {
+  const host: TempServerHost = {
     clock: context.clock,
     runTool: (request) => context.runTool({ ...request, output: discardOutput() }),
     env: context.toolEnvironment(''),
@@ -203,7 +203,7 @@ async function startOne(context: RunContext, name: string, spec: Exclude<Scratch
 
 async function startNamespace(
   context: RunContext,
-  spec: Extract<ScratchSpec, { kind: 'namespace' }>,
+  spec: Extract<SandboxSpec, { kind: 'namespace' }>,
 ): Promise<Resource> {
   const { startSandboxNamespace } = await import('../../../platforms/kubernetes/rebuild/sandbox-namespace.ts');
   const fill = (text: string, as: 'text' | 'path' = 'text'): string =>
@@ -219,18 +219,21 @@ async function startNamespace(
 const serverLeft = (folder: string) => () => (existsSync(folder) ? `server folder ${folder} still exists` : null);
 
 /** MariaDB accounts are restricted whether or not a sandbox is available. */
-async function startMariaDb(host: ScratchHost, parent: string): Promise<Resource> {
+async function startMariaDb(host: TempServerHost, parent: string): Promise<Resource> {
   const sandbox = findSandbox(host.env) ?? undefined;
-  const { options, stop } = await startScratchMariaDb(host, parent, { sandbox });
+  const { options, stop } = await startTempMariaDb(host, parent, { sandbox });
   const server = { address: options, isSuperuser: false, isolated: sandbox !== undefined };
   return { values: { options }, stop, left: serverLeft(dirname(options)), server };
 }
 
 /** A dump is only loaded as superuser inside a sandbox. */
-async function startPostgres(host: ScratchHost, spec: Extract<ScratchSpec, { kind: 'postgres' }>): Promise<Resource> {
+async function startPostgres(
+  host: TempServerHost,
+  spec: Extract<SandboxSpec, { kind: 'postgres' }>,
+): Promise<Resource> {
   const { database, offline = true } = spec;
   const sandbox = findSandbox(host.env);
-  const server = await startScratchPostgres(host, {
+  const server = await startTempPostgres(host, {
     alone: offline,
     ...(database === undefined ? {} : { database }),
     ...(sandbox === null ? { user: 'blackstart_scratch' } : { sandbox }),

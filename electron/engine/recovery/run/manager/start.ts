@@ -11,7 +11,7 @@ import type { RunbookSnapshot, RunSnapshot } from '../../../../contract/run/snap
 import type { Runbook, SignatureState } from '../../../../contract/runbook.ts';
 import { isReadyToRun, type Mode, type ReadinessState } from '../../../../contract/vocabulary.ts';
 import { type People } from '../../../audit-log/people/people.ts';
-import { listCopyUses, type RunToRestore } from '../../point-selection/restore-point-uses.ts';
+import { listRestorePointUses, type RunToRestore } from '../../point-selection/restore-point-uses.ts';
 import { readTemplateFile } from '../steps/programs.ts';
 import { requireValidParams } from '../../../runbooks/format/invalid-params.ts';
 import { resolveParams } from '../../../runbooks/format/params.ts';
@@ -297,7 +297,7 @@ export function takesNoTime({ front }: Runbook): EngineError {
 /** For a called runbook, only restore point parameters can be set at the start. */
 function requireCopiesOfCalled(given: StartRequest['params'], run: RunToRestore): void {
   for (const [path, value] of Object.entries(given).filter(([name]) => name.includes('/'))) {
-    const copies = listCopyUses(run, () => ({})).map(({ chooser }) => chooser.path);
+    const copies = listRestorePointUses(run, () => ({})).map(({ chooser }) => chooser.path);
     if (!copies.includes(path))
       throw new EngineError('usage', `The runbook has no parameter ${path}.`, {
         hint: `Restore point parameters in this run: ${[...new Set(copies)].join(', ') || 'none'}.`,

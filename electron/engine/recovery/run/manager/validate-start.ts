@@ -17,7 +17,11 @@ import {
   type StartRequest,
   type UnderstaffedRole,
 } from './start.ts';
-import { type CopySlot, recommendRestorePoint, warnOfSuspectSlot } from '../../../../contract/restore-points.ts';
+import {
+  type RestorePointSlot,
+  recommendRestorePoint,
+  warnOfSuspectSlot,
+} from '../../../../contract/restore-points.ts';
 import { findUnchecked, type StartJudgement } from './judge-start.ts';
 import type { RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
@@ -61,7 +65,7 @@ export function validateStart(
   const unready =
     isUntested || isUncheckedPlan
       ? null
-      : (unprovenCopy(readiness, offers) ?? notReady(readiness, findUnchecked(report), request.id));
+      : (unverifiedRestorePoint(readiness, offers) ?? notReady(readiness, findUnchecked(report), request.id));
   const obstacles = [
     lateCopy(offers),
     named === undefined ? noOperator(people.list()) : null,
@@ -132,7 +136,7 @@ function lacksSpace(shortage: string | null): EngineError | null {
   });
 }
 
-function suspectCopy(offers: readonly CopySlot[]): EngineError | null {
+function suspectCopy(offers: readonly RestorePointSlot[]): EngineError | null {
   const suspect = offers.filter((slot) => warnOfSuspectSlot(slot) !== undefined);
   const [warning] = suspect.map(warnOfSuspectSlot);
   if (warning === undefined) return null;
@@ -143,14 +147,14 @@ function suspectCopy(offers: readonly CopySlot[]): EngineError | null {
   });
 }
 
-function flagForCleanBackup(slot: CopySlot): string | null {
+function flagForCleanBackup(slot: RestorePointSlot): string | null {
   const lastClean = findSuspicion(slot.suspicions ?? [], Infinity)?.last_clean_at;
   if (slot.chosen?.has_wal_archive === true && lastClean != null) return `--param ${RECOVERY_TIME}=${lastClean}`;
   const best = recommendRestorePoint(slot);
   return best === undefined || best.suspect !== undefined ? null : `--param ${slot.name}=${shellWord(best.value)}`;
 }
 
-function unprovenCopy(readiness: ReadinessState, offers: readonly CopySlot[]): EngineError | null {
+function unverifiedRestorePoint(readiness: ReadinessState, offers: readonly RestorePointSlot[]): EngineError | null {
   for (const slot of isReadyToRun(readiness) ? [] : offers) {
     const better = recommendRestorePoint({ copies: slot.copies.filter(({ standing }) => standing === 'proven') });
     if (

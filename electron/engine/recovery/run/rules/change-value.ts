@@ -5,7 +5,7 @@ import type { RunEventBody, RunEventOf } from '../../../../contract/run/events.t
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { isRepeated } from '../../../../contract/run/repeated-steps.ts';
 import { findStaleSteps, whyBusy } from './dependent-steps.ts';
-import { hasLines } from '../state/stage-pace.ts';
+import { hasStages } from '../state/stage-pace.ts';
 import { approvalRequirement, approvers, type RunState, type StepState } from '../state/state.ts';
 import { valuesForCall } from './passed-values.ts';
 import { labelOf, listRunValues, presentValue, type RunValue, whyUnchangeable } from './run-values.ts';
@@ -130,7 +130,7 @@ function findCoveringApproval(runState: RunState, step: StepState): StepState | 
     if (rule === null || approvers(earlier).length < rule.quorum) return false;
     const { plan } = earlier;
     return (
-      plan.block.kind === 'approve' || path.startsWith(`${plan.path}/`) || (hasLines(runState) && plan.phase === phase)
+      plan.block.kind === 'approve' || path.startsWith(`${plan.path}/`) || (hasStages(runState) && plan.phase === phase)
     );
   });
 }

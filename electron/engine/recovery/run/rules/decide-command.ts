@@ -8,7 +8,7 @@ import { findProductionValueIn } from '../../../runbooks/format/drafts/unsafe-re
 import type { PastedOutput } from '../../../../contract/run/events.ts';
 import { type RunState, type StepState, approvalRequirement, approvers, siblingPath } from '../state/state.ts';
 import { canBeDoneManually } from '../../../../contract/run/by-hand.ts';
-import { hasLines } from '../state/stage-pace.ts';
+import { hasStages } from '../state/stage-pace.ts';
 import { applyExerciseAct } from '../../tabletop/exercise-rules.ts';
 import { areNeedsMet, isTeardownStep } from './next-actions.ts';
 import { isStepOver, isSettled } from '../../../../contract/run/final-status.ts';
@@ -61,7 +61,7 @@ export function decideCommand(runState: RunState, command: ResolvedCommand, acto
     case 'mark-dead':
       return accept({ type: 'outage.marked', data: { dead: [...new Set(command.names)].sort(), by: actor.name } });
     case 'pace':
-      return hasLines(runState)
+      return hasStages(runState)
         ? accept({ type: 'run.paced', data: { pace: command.pace, by: actor.name } })
         : reject(
             'This run advances one step at a time.',

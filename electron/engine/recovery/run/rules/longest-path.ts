@@ -2,7 +2,7 @@
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { type Forecast, forecastRun } from '../state/forecast.ts';
-import { hasLines } from '../state/stage-pace.ts';
+import { hasStages } from '../state/stage-pace.ts';
 import { type RunState, type StepState, siblingPath, stepAndCallers } from '../state/state.ts';
 import { isUnneededFallback } from './mode-rules.ts';
 import { evaluateCondition } from './template-variables.ts';
@@ -43,7 +43,7 @@ export function createRuleOut(runState: RunState): RuleOut {
   return (step, choices = []) => {
     const { scope, block } = step.plan;
     const { when } = block;
-    if (hasLines(runState) && isUnneededFallback(runState, step)) return true;
+    if (hasStages(runState) && isUnneededFallback(runState, step)) return true;
     if (when === undefined) return false;
     const assumed = choices
       .filter(({ decision, name }) => decision.plan.scope === scope && when.includes(name))

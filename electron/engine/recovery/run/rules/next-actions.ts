@@ -18,7 +18,7 @@ import {
   findSimulatedOutcome,
 } from './mode-rules.ts';
 import { isStepOver } from '../../../../contract/run/final-status.ts';
-import { hasAttendedLines, isLineRunning, goesByLines } from '../state/stage-pace.ts';
+import { hasAttendedStages, isStageRunning, goesByStages } from '../state/stage-pace.ts';
 import { waitsForStageStart } from './stage-gate.ts';
 import { isTransferring, isUnopened, repeatDelayMs, MAX_TRANSFER_REPEATS } from './interrupted-transfer.ts';
 import { emptyResult } from './common-events.ts';
@@ -295,7 +295,7 @@ function whySkipped(
 
 function simulate(runState: RunState, step: StepState): NextActions {
   if (needsApprovalAtTable(runState, step)) return waitFor(step, 'approval');
-  const passes = step.plan.block.kind === 'notify' ? goesByLines(runState) : isLineRunning(runState, step);
+  const passes = step.plan.block.kind === 'notify' ? goesByStages(runState) : isStageRunning(runState, step);
   if ((runState.pace === 'step' || runState.exercise !== null) && !step.released && !passes)
     return waitFor(step, 'start');
   const simulated = findSimulatedOutcome(runState, step);
@@ -337,7 +337,7 @@ function gate(runState: RunState, step: StepState, rules: StepEvaluator): NextAc
 function startsManually(runState: RunState, step: StepState): boolean {
   const { block } = step.plan;
   if (runState.pace !== 'step' || isManual(runState, step)) return false;
-  if (hasAttendedLines(runState)) return waitsForStageStart(runState, step);
+  if (hasAttendedStages(runState)) return waitsForStageStart(runState, step);
   return block.kind === 'run' || (block.kind === 'secret' && block.run !== undefined);
 }
 

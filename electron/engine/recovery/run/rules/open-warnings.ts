@@ -6,7 +6,7 @@ import { HEALTH_CERTIFICATE } from '../../../../contract/rebuild.ts';
 import { runbookOf } from '../state/plan.ts';
 import { type RunState, valuesInScope } from '../state/state.ts';
 import { describeHostMismatch } from '../../../runbooks/system-file/health-check-address.ts';
-import { describeStaleCopy, listStaleCopies } from './stale-restore-points.ts';
+import { describeStaleRestorePoint, listStaleRestorePoints } from './stale-restore-points.ts';
 import { listUnusedWork } from './unused-work.ts';
 import { ATTRIBUTES_LOST, ATTRIBUTES_OUTCOME } from '../../../../contract/run/lost-attributes.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
@@ -23,7 +23,7 @@ export function listOpenWarnings(runState: RunState): string[] {
   const warnings = [mismatch ?? '', ...ofCheck, certificate ?? '', obstacle];
   return [
     ...warnings.filter((text) => text !== ''),
-    ...listStaleCopies(runState).map(describeStaleCopy),
+    ...listStaleRestorePoints(runState).map(describeStaleRestorePoint),
     ...listLostAttributes(runState),
     ...listUnusedWork(runState),
   ];

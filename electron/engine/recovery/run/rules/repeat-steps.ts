@@ -33,7 +33,7 @@ export function repeatLostSteps(runState: RunState, renewed: readonly string[]):
  */
 export function repeatTornDownSteps(runState: RunState): RunEventBody[] {
   const took = runState.order.filter(
-    (step) => isTeardownStep(runState, step) && step.attempts > 0 && !step.simulated && !onlyScratch(runState, step),
+    (step) => isTeardownStep(runState, step) && step.attempts > 0 && !step.simulated && !onlySandbox(runState, step),
   );
   if (!runState.teardown || runState.aborted !== null || took.length === 0) return [];
   const done = runState.order.filter((step) => isWork(step) && !isTeardownStep(runState, step));
@@ -102,7 +102,7 @@ function refers(text: string, names: ReadonlySet<string>, resources: readonly st
 }
 
 /** A teardown step that only touches sandbox resources cannot have removed anything else. */
-function onlyScratch(runState: RunState, { plan }: StepState): boolean {
+function onlySandbox(runState: RunState, { plan }: StepState): boolean {
   const { open } = findFrozenRunbook(runState, plan.scope);
   return variablesIn(JSON.stringify(plan.block)).some((name) => name.startsWith('scratch.') || open.includes(name));
 }

@@ -3,7 +3,7 @@ import type { Param } from '../../../../contract/front-matter.ts';
 import { pathInScope, runbookOf, type RunPlan } from '../state/plan.ts';
 import { approvalRequirement, type RunState, type StepState, stepAndCallers, valuesInScope } from '../state/state.ts';
 import type { ValueView } from '../../../../contract/run/unplanned.ts';
-import { findCopyValues } from '../../point-selection/restore-point-params.ts';
+import { findRestorePointParams } from '../../point-selection/restore-point-params.ts';
 import { valuesFilledInto } from '../../../base/shell/template.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { findStaleSteps, whyBusy } from './dependent-steps.ts';
@@ -58,7 +58,7 @@ function findRunValues(runState: RunState): RunValue[] {
     const scope = call?.plan.path ?? '';
     const { runbook, open } = findFrozenRunbook(runState, scope);
     const passed = call === null ? {} : templatesForCall(runState, call);
-    const copies = findCopyValues(runbook).map(({ name }) => name);
+    const copies = findRestorePointParams(runbook).map(({ name }) => name);
     return Object.entries(runbook.front.params ?? {})
       .filter(([name]) => !open.includes(name) && !Object.hasOwn(passed, name))
       .map(([name, param]) => {

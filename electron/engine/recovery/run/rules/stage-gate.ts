@@ -1,5 +1,5 @@
 /** Pure rules that decide where a staged run pauses for the operator, apart from approvals and prompts. */
-import { goesByLines, isLineRunning } from '../state/stage-pace.ts';
+import { goesByStages, isStageRunning } from '../state/stage-pace.ts';
 import { attestationOf, runbookOf } from '../state/plan.ts';
 import { type RunState, type StepState, requireStep, valuesInScope } from '../state/state.ts';
 import { commandLinesOf, destructiveEffectOfKind, destructiveEffectOfLine } from '../../../runbooks/format/commands.ts';
@@ -19,7 +19,7 @@ export function waitsForStageStart(runState: RunState, step: StepState): boolean
     return true;
   // These steps run no command and may lead to the first prompt of their stage.
   if (block.kind === 'call' || (block.kind === 'secret' && block.run === undefined)) return false;
-  return !isLineRunning(runState, step);
+  return !isStageRunning(runState, step);
 }
 
 /** Returns true if the step's last dependency was an approval, in which case the approver saw this exact command. */
@@ -29,7 +29,7 @@ function wasJustApproved(runState: RunState, step: StepState): boolean {
   const needs = plan.needs.map((need) => requireStep(runState, need));
   const last = Math.max(...needs.map(({ finishedAt }) => finishedAt?.wall ?? Number.POSITIVE_INFINITY));
   return (
-    goesByLines(runState) &&
+    goesByStages(runState) &&
     needs.some(
       ({ plan: { block, index }, state, released, simulated, finishedAt }) =>
         block.kind === 'approve' &&

@@ -4,20 +4,20 @@ import type { RunState, StepState } from '../state/state.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { listRunValues } from './run-values.ts';
 
-export interface StaleCopy {
+export interface StaleRestorePoint {
   held: ChosenRestorePoint;
   chosen: ChosenRestorePoint;
   step: StepState;
 }
 
-export function listStaleCopies(runState: RunState): StaleCopy[] {
+export function listStaleRestorePoints(runState: RunState): StaleRestorePoint[] {
   if (runState.replacedCopies.length === 0) return [];
   return [...runState.chosenCopies.values()].flatMap((chosen) => {
     const users = listRunValues(runState).find(({ path }) => path === chosen.slot)?.users ?? [];
     const stale = runState.order
       .filter(({ plan }) => users.includes(plan.path) && plan.block.kind === 'run')
       .flatMap((step) => {
-        const held = findFormerCopy(runState, chosen.slot, step);
+        const held = findFormerRestorePoint(runState, chosen.slot, step);
         return held === undefined || held.name === chosen.name ? [] : [{ held, chosen, step }];
       });
     return stale.slice(-1);
@@ -25,7 +25,11 @@ export function listStaleCopies(runState: RunState): StaleCopy[] {
 }
 
 /** Returns the restore point that the step used when it last succeeded, unless that was after the latest selection. */
-function findFormerCopy({ replacedCopies }: RunState, slot: string, step: StepState): ChosenRestorePoint | undefined {
+function findFormerRestorePoint(
+  { replacedCopies }: RunState,
+  slot: string,
+  step: StepState,
+): ChosenRestorePoint | undefined {
   const { path } = step.plan;
   const replaced = replacedCopies.filter(({ copy, done }) => copy.slot === slot && done.has(path));
   const succeededAt = step.state === 'succeeded' ? step.finishedAt?.wall : replaced.at(-1)?.done.get(path);
@@ -35,8 +39,10 @@ function findFormerCopy({ replacedCopies }: RunState, slot: string, step: StepSt
 /**
  * Returns the restore points that determine the data loss. A step that is being repeated will restore the selected one.
  */
-export function listEffectiveCopies(runState: RunState): ChosenRestorePoint[] {
-  const kept = listStaleCopies(runState).filter(({ step }) => !['pending', 'waiting', 'running'].includes(step.state));
+export function listEffectiveRestorePoints(runState: RunState): ChosenRestorePoint[] {
+  const kept = listStaleRestorePoints(runState).filter(
+    ({ step }) => !['pending', 'waiting', 'running'].includes(step.state),
+  );
   return [...runState.chosenCopies.values()]
     .map((copy) => kept.find(({ chosen }) => chosen === copy)?.held ?? copy)
     .map((copy) => asRestored(runState, copy));
@@ -64,6 +70,6 @@ function asRestored({ restoredCopies }: RunState, chosen: ChosenRestorePoint): C
   return other === undefined ? chosen : withoutTest(chosen, other);
 }
 
-export function describeStaleCopy({ held, chosen, step }: StaleCopy): string {
+export function describeStaleRestorePoint({ held, chosen, step }: StaleRestorePoint): string {
   return `The server still contains ${held.name} (${formatUtcDateTime(held.made_at)}). ${chosen.name} was selected later, but step ${step.plan.number} has not restored it.`;
 }

@@ -5,7 +5,7 @@ import { runbookOf } from '../state/plan.ts';
 import type { RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
 import { paramsEscapingRehearsal, rehearsalRefusalReason } from '../../../runbooks/format/rules/rehearsal-rules.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
-import { fillTemplate, type TemplatePlace, withoutEmptyOptions } from '../../../base/shell/template.ts';
+import { fillTemplate, type TemplateLocation, withoutEmptyOptions } from '../../../base/shell/template.ts';
 import { containsMask } from '../../../base/secrets/create-redactor.ts';
 import type { PinnedTarget } from '../../../../contract/runbook.ts';
 import { type DisplayVariables, fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
@@ -32,7 +32,7 @@ const LATEST = new WeakMap<RunState, { inputs: readonly unknown[]; variables: Te
 
 /** @throws EngineError `refused` if a parameter depends on a sandbox resource that does not exist. */
 export function templateVariables(runState: RunState, scope: string, builtIns: BuiltInVariables): TemplateVariables {
-  const settings = [scope, builtIns, paramsInScope(runState, scope), scratchNames(runState), runState.pins];
+  const settings = [scope, builtIns, paramsInScope(runState, scope), sandboxNames(runState), runState.pins];
   const inputs = [JSON.stringify(settings), ...capturesInScope(runState, scope)];
   const latest = LATEST.get(runState);
   if (latest !== undefined && inputs.every((input, index) => input === latest.inputs[index])) return latest.variables;
@@ -43,7 +43,7 @@ export function templateVariables(runState: RunState, scope: string, builtIns: B
 
 function collectVariables(runState: RunState, scope: string, builtIns: BuiltInVariables): TemplateVariables {
   const frozen = findFrozenRunbook(runState, scope);
-  const own = { ...builtIns, runbook_dir: frozen.folder, ...scratchNames(runState) };
+  const own = { ...builtIns, runbook_dir: frozen.folder, ...sandboxNames(runState) };
   const named = valuesInScope(runState, scope);
   const open = Object.fromEntries(frozen.open.flatMap((name) => fillOpen(name, named[name], own)));
   const captures = new Set(capturesInScope(runState, scope).flatMap((captured) => Object.keys(captured)));
@@ -78,20 +78,20 @@ function fillOpen(name: string, text: string | undefined, own: Readonly<Record<s
 }
 
 /** Returns the variables of removed sandbox resources and the parameters derived from them. For display only. */
-export function pastScratchVariables(runState: RunState, scope: string): Record<string, string> {
-  return { ...scratchNames(runState, true), ...scratchParams(runState, scope, true) };
+export function pastSandboxVariables(runState: RunState, scope: string): Record<string, string> {
+  return { ...sandboxNames(runState, true), ...sandboxParams(runState, scope, true) };
 }
 
 /** Resolves the parameters that depend on sandbox resources, where those are available. */
-function scratchParams(runState: RunState, scope: string, isGoneToo: boolean): Record<string, string> {
-  const own = scratchNames(runState, isGoneToo);
+function sandboxParams(runState: RunState, scope: string, isGoneToo: boolean): Record<string, string> {
+  const own = sandboxNames(runState, isGoneToo);
   const named = paramsInScope(runState, scope);
   return Object.fromEntries(
     findFrozenRunbook(runState, scope).open.flatMap((name) => fillOpen(name, named[name], own)),
   );
 }
 
-function scratchNames(runState: RunState, isGoneToo = false): Record<string, string> {
+function sandboxNames(runState: RunState, isGoneToo = false): Record<string, string> {
   return Object.fromEntries(
     [...runState.scratch]
       .filter(([, { gone }]) => isGoneToo || !gone)
@@ -108,7 +108,7 @@ function scratchNames(runState: RunState, isGoneToo = false): Record<string, str
 export function fillWithVariables(
   text: string,
   names: TemplateVariables,
-  place: TemplatePlace,
+  place: TemplateLocation,
   extra: Readonly<Record<string, string>> = {},
 ): string {
   const values = text.includes('secret_file:') ? { ...names.values, ...extra } : names.values;
@@ -140,7 +140,7 @@ export function evaluateCondition(
   const text = step.plan.block.when ?? 'true';
   const result = evaluateExpression(text, valueTypes(runbookOf(runState.plan, step.plan.scope)), {
     ...valuesInScope(runState, step.plan.scope),
-    ...scratchParams(runState, step.plan.scope, false),
+    ...sandboxParams(runState, step.plan.scope, false),
     ...assumed,
   });
   switch (result.kind) {

@@ -3,7 +3,7 @@ import type { AudienceView, ChannelView } from '../../../../contract/run.ts';
 import type { Audience } from '../../../../contract/runbook.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { iso, formatDuration } from '../../../../contract/wording.ts';
-import { audienceDueAt, runClockAt, outageStart } from './cadence.ts';
+import { audienceDueAt, runClockAt, incidentStartOf } from './cadence.ts';
 import type { Forecast } from './forecast.ts';
 import { type MessageDraft, draftMessage } from './messages.ts';
 import { runbookOf } from './plan.ts';
@@ -39,7 +39,7 @@ function viewAudience(run: RunState, audience: Audience, sources: AudienceViewSo
       .filter((one) => one.audience === audience.id)
       .map(({ at, moment, due: was, channel, reached }) => ({
         at: iso(at.wall),
-        ...(run.exercise === null ? {} : { h_ms: moment - outageStart(run) }),
+        ...(run.exercise === null ? {} : { h_ms: moment - incidentStartOf(run) }),
         channel,
         reached,
         late_s: was === null ? null : Math.max(0, Math.round((moment - was) / 1000)),

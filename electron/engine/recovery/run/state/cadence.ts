@@ -10,10 +10,10 @@ import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 
 /** Converts a clock reading to the time on the run's clock. */
 export function runClockAt(run: RunState, at: ClockReading): number {
-  return run.exercise === null ? at.wall : outageStart(run) + exerciseClockAt(run.exercise, at);
+  return run.exercise === null ? at.wall : incidentStartOf(run) + exerciseClockAt(run.exercise, at);
 }
 
-export function outageStart(run: RunState): number {
+export function incidentStartOf(run: RunState): number {
   return run.created.outage_at === null ? run.createdAt.wall : Date.parse(run.created.outage_at);
 }
 
@@ -22,7 +22,7 @@ export function outageStart(run: RunState): number {
  * of the exercise clock.
  */
 function begunAt(run: RunState): number {
-  if (run.exercise !== null) return outageStart(run);
+  if (run.exercise !== null) return incidentStartOf(run);
   return run.created.declared_at === null ? run.createdAt.wall : Date.parse(run.created.declared_at);
 }
 
@@ -52,7 +52,7 @@ export function audienceDueAt(run: RunState, audience: Audience): number | null 
   const last = run.sent.findLast((message) => message.audience === audience.id);
   const due = nextMessageDue(audience, begunAt(run), last?.moment ?? null);
   if (due === null || run.restoredAt === null) return due;
-  const restored = run.exercise === null ? run.restoredAt.wall : outageStart(run) + (run.exercise.restored ?? 0);
+  const restored = run.exercise === null ? run.restoredAt.wall : incidentStartOf(run) + (run.exercise.restored ?? 0);
   const isOnlyForLongOnes = last === undefined && audience.after !== undefined && audience.within === undefined;
   if (isOnlyForLongOnes) return due <= restored ? due : null; // no update if service was restored before it was due
   return last !== undefined && last.at.wall >= run.restoredAt.wall ? null : due;

@@ -6,7 +6,7 @@ import { isLateBackup } from '../../../../contract/restore-points.ts';
 import type { RunDocument } from '../../../../contract/run.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import type { ExerciseState } from './tabletop/state.ts';
-import { outageStart } from './cadence.ts';
+import { incidentStartOf } from './cadence.ts';
 import { comparisonOf, coveredMs, type RunState, type StepState, type TimeInterval, elapsedMs } from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../../contract/wrong-clock.ts';
@@ -119,7 +119,7 @@ function measureLoss(run: RunState): RunDocument['rpo'] {
     (a, b) => b.achievedMs - a.achievedMs || Date.parse(a.newestAt) - Date.parse(b.newestAt),
   )[0];
   const atLeast = measured === undefined ? null : wholeSeconds(measured.achievedMs);
-  const hasLateCopy = [...run.restoredCopies.values()].some((copy) => isLateBackup(copy, outageStart(run)));
+  const hasLateCopy = [...run.restoredCopies.values()].some((copy) => isLateBackup(copy, incidentStartOf(run)));
   const isIncomplete = listUnrestored(run).length > 0;
   const achieved_s = (hasLateCopy || isIncomplete) && (atLeast ?? 0) <= (target_s ?? Infinity) ? null : atLeast;
   const owners = run.mode === 'live' ? listDataOwners(run) : [];
@@ -138,7 +138,7 @@ function measureLoss(run: RunState): RunDocument['rpo'] {
 
 export function measureRpo(run: RunState): RunDocument['rpo'] {
   const rpo = measureLoss(run);
-  return run.statedDataTime === null ? rpo : withStatedLoss(rpo, iso(outageStart(run)), run.statedDataTime);
+  return run.statedDataTime === null ? rpo : withStatedLoss(rpo, iso(incidentStartOf(run)), run.statedDataTime);
 }
 
 /** A system without backups may have had data. Only a comparison with production shows that none is missing. */

@@ -3,7 +3,7 @@
  * and budgets otherwise.
  */
 import { durationSeconds } from '../../../../contract/scalars.ts';
-import { isLineStep } from '../../../../contract/run/stages.ts';
+import { isStageStep } from '../../../../contract/run/stages.ts';
 import { stepTimeWindow } from './step-time-window.ts';
 import { type PlannedStep, restoresService, runbookOf } from './plan.ts';
 import { type RunState, type StepState, elapsedMs } from './state.ts';
@@ -39,13 +39,13 @@ function expectedTimes(run: RunState): (step: PlannedStep) => number {
   for (const { id, budget } of run.plan.phases) {
     if (budget === undefined) continue;
     const times = run.plan.steps
-      .filter(({ phase, block }) => phase === id && isLineStep(block))
+      .filter(({ phase, block }) => phase === id && isStageStep(block))
       .map((step) => ownTimeMs(run, step));
     const left = times.reduce<number>((rest, time) => rest - (time ?? 0), durationSeconds(budget) * 1000);
     const untimed = times.filter((time) => time === null).length;
     if (left > 0 && untimed > 0) shares.set(id, Math.round(left / untimed));
   }
-  return (step) => ownTimeMs(run, step) ?? (isLineStep(step.block) ? shares.get(step.phase) : undefined) ?? 0;
+  return (step) => ownTimeMs(run, step) ?? (isStageStep(step.block) ? shares.get(step.phase) : undefined) ?? 0;
 }
 
 /** Many imported plans state no times. A step without one would count as instant, and the run as on track. */

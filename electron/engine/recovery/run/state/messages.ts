@@ -6,7 +6,7 @@ import { iso, formatDuration, formatUtcDateTime, formatUtcTime } from '../../../
 import type { Audience } from '../../../../contract/runbook.ts';
 import { markTabletopDraft, markExerciseMessage } from '../../../../contract/tabletop/mask-contacts.ts';
 import type { MessageVariable } from '../../../runbooks/format/message-variables.ts';
-import { audienceDueAt, outageStart } from './cadence.ts';
+import { audienceDueAt, incidentStartOf } from './cadence.ts';
 import { measureRpo } from './clocks.ts';
 import type { Forecast } from './forecast.ts';
 import { type RunState, type StepState, valuesInScope } from './state.ts';
@@ -64,7 +64,7 @@ const BUILT_IN_VARIABLES = {
   outage_at: ({ runState }) => dayAndTime(runState.created.outage_at),
   declared_at: ({ runState }) => dayAndTime(runState.created.declared_at),
   elapsed: ({ runState, now }) =>
-    formatDuration((restoredMoment(runState) ?? now) / 1000 - outageStart(runState) / 1000),
+    formatDuration((restoredMoment(runState) ?? now) / 1000 - incidentStartOf(runState) / 1000),
   phase: ({ runState, step }) =>
     runState.plan.phases.find(({ id }) => id === currentWorkStep(runState, step)?.plan.phase)?.title ??
     currentWorkStep(runState, step)?.plan.phase ??
@@ -181,7 +181,7 @@ function forecastWords({ runState, forecast }: MessageContext): string {
 /** Returns when service was restored on the run's clock, or null if it is not restored yet. */
 function restoredMoment(run: RunState): number | null {
   if (run.restoredAt === null) return null;
-  return run.exercise === null ? run.restoredAt.wall : outageStart(run) + (run.exercise.restored ?? 0);
+  return run.exercise === null ? run.restoredAt.wall : incidentStartOf(run) + (run.exercise.restored ?? 0);
 }
 
 /**
@@ -214,7 +214,7 @@ function rpoWords(run: RunState): string {
 function describeRtoRemaining({ runState, now }: MessageContext): string {
   const rto = frontOf(runState).targets?.rto;
   if (rto === undefined) return 'no RTO set';
-  const left = outageStart(runState) / 1000 + durationSeconds(rto) - (restoredMoment(runState) ?? now) / 1000;
+  const left = incidentStartOf(runState) / 1000 + durationSeconds(rto) - (restoredMoment(runState) ?? now) / 1000;
   return left < 0 ? `${formatDuration(left)} over the RTO` : `${formatDuration(left)} remaining`;
 }
 

@@ -12,7 +12,7 @@ import {
   dropRemovedStep,
   type StepEvent,
 } from './reduce-step.ts';
-import { CLEANUP_LINE, holdLines, INCIDENT_LINE } from './stage-pace.ts';
+import { CLEANUP_STAGE, holdStages, INCIDENT_STAGE } from './stage-pace.ts';
 import type { RunPlan } from './plan.ts';
 import { type ExerciseState, pauseExerciseClock, newExerciseState, exerciseClockAt } from './tabletop/state.ts';
 import {
@@ -31,7 +31,7 @@ import {
   isExerciseEvent,
   recordStepOnExerciseClock,
 } from './tabletop/reduce-exercise.ts';
-import { describeOutageCorrection, type OutageCorrection } from '../../../../contract/start-correction.ts';
+import { describeStartCorrection, type StartCorrection } from '../../../../contract/start-correction.ts';
 import {
   applyAdHocEvent,
   forgetRunningCommands,
@@ -63,7 +63,7 @@ export function createRunState(
     mode: data.mode,
     pace: data.pace,
     stepByStep: false,
-    runningLines: new Set(data.continuous === true ? [INCIDENT_LINE] : []),
+    runningLines: new Set(data.continuous === true ? [INCIDENT_STAGE] : []),
     lineStarts: new Map(),
     engine: data.engine,
     operator: data.operator,
@@ -145,7 +145,7 @@ export function applyEvent(run: RunState, event: RunEvent): void {
   if (event.seq <= run.seq) return;
   run.seq = event.seq;
   // These events do not show that the run is alive, so an interrupted run keeps its last-seen time.
-  if (event.type === 'run.outage-corrected') return correctOutage(run, { ...event.data, at: event.wall });
+  if (event.type === 'run.outage-corrected') return correctIncidentStart(run, { ...event.data, at: event.wall });
   if (event.type === 'run.concluded') {
     run.closing = { ...event.data, at: event.wall };
     return;
@@ -214,7 +214,7 @@ function applyRun(
       return;
     case 'run.teardown':
       run.teardown = true;
-      run.runningLines.add(CLEANUP_LINE);
+      run.runningLines.add(CLEANUP_STAGE);
       return;
     case 'run.finished':
       run.finished = { state: event.data.state, at };
@@ -299,9 +299,9 @@ function applyRun(
       return;
     case 'scratch.kept':
       // The run can no longer use the host, and is no longer responsible for removing it.
-      return scratchGone(run, { ...event.data, checked: true, detail: '' });
+      return sandboxGone(run, { ...event.data, checked: true, detail: '' });
     case 'scratch.gone':
-      return scratchGone(run, event.data);
+      return sandboxGone(run, event.data);
   }
 }
 
@@ -318,7 +318,7 @@ function noteRestored(run: RunState, restored: RunEventOf<'backup.restored'>['da
     run.keptData.push({ step, copy: kept, values: valuesInScope(run, run.steps.get(step)?.plan.scope ?? '') });
 }
 
-function correctOutage(run: RunState, correction: OutageCorrection): void {
+function correctIncidentStart(run: RunState, correction: StartCorrection): void {
   run.created = { ...run.created, outage_at: correction.now };
   run.outageCorrections = [...run.outageCorrections, correction];
   for (const [scope, { newestAt, achievedMs }] of run.rpos) {
@@ -327,10 +327,10 @@ function correctOutage(run: RunState, correction: OutageCorrection): void {
     const isLag = lostMs < 0 && Date.parse(newestAt) > Date.parse(correction.was);
     run.rpos.set(scope, { newestAt, achievedMs: isLag ? achievedMs : Math.max(0, lostMs) });
   }
-  run.lookout.push(`Incident start corrected ${describeOutageCorrection(correction)}`);
+  run.lookout.push(`Incident start corrected ${describeStartCorrection(correction)}`);
 }
 
-function scratchGone(run: RunState, { name, checked, detail }: RunEventOf<'scratch.gone'>['data']): void {
+function sandboxGone(run: RunState, { name, checked, detail }: RunEventOf<'scratch.gone'>['data']): void {
   const known = run.scratch.get(name);
   if (known !== undefined)
     run.scratch.set(name, { ...known, gone: true, checked, ...(checked ? {} : { left: detail }) });
@@ -360,7 +360,7 @@ function resumed(run: RunState, data: RunEventOf<'run.resumed'>['data']): void {
     Object.assign(step, { state: 'pending', released: true, service: null, finishedAt: null });
   }
   prepareToContinue(run);
-  if (data.continuous === true && run.created.continuous === true) run.runningLines.add(INCIDENT_LINE);
+  if (data.continuous === true && run.created.continuous === true) run.runningLines.add(INCIDENT_STAGE);
 }
 
 /**
@@ -375,7 +375,7 @@ export function prepareToContinue(run: RunState, isLeftBehind: (step: StepState)
   }
   forgetRunningCommands(run);
   resetTeardown(run);
-  holdLines(run);
+  holdStages(run);
 }
 
 /** Existing steps keep their state. Steps that the new version no longer has are finished. */
@@ -398,7 +398,7 @@ function edited(
   );
   if (runState.readPlan !== null) follow(runState, runState.readPlan(snapshot));
   for (const path of dropped) dropRemovedStep(runState, requireStep(runState, path), at);
-  holdLines(runState);
+  holdStages(runState);
 }
 
 function follow(run: RunState, plan: RunPlan): void {

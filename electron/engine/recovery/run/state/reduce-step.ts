@@ -2,7 +2,7 @@
 import { startsOver } from '../../../../contract/step.ts';
 import { recordSentMessage } from './cadence.ts';
 import type { BlobReference, RunEventOf, RunEvent } from '../../../../contract/run/events.ts';
-import { goesByLines, hasAttendedLines, isLineRunning, pauseLine, startLine } from './stage-pace.ts';
+import { goesByStages, hasAttendedStages, isStageRunning, pauseStage, startStage } from './stage-pace.ts';
 import { noteCreatedRoles } from './note-created-roles.ts';
 import { restoresService } from './plan.ts';
 import {
@@ -209,7 +209,7 @@ function toLook({ step: _, ...found }: RunEventOf<'step.looked'>['data']): StepS
  * stage.
  */
 function moveLine(run: RunState, step: StepState, { type }: StepEvent, at: ClockReading): void {
-  if (type === 'step.stopped' || type === 'step.undone' || type === 'step.refused') pauseLine(run, step);
+  if (type === 'step.stopped' || type === 'step.undone' || type === 'step.refused') pauseStage(run, step);
   const isAnswer =
     type === 'step.confirmed' || type === 'step.decided' || (type === 'step.secret' && step.state === 'waiting');
   if (
@@ -232,9 +232,9 @@ function isItsOwnSecret({ plan: { block } }: StepState, name: string): boolean {
 
 /** Re-evaluates parallel steps that were waiting for the same start. */
 function continueLine(run: RunState, step: StepState, at: ClockReading): void {
-  if (!startLine(run, step, at)) return;
+  if (!startStage(run, step, at)) return;
   for (const other of run.order)
-    if (other.waitingFor === 'start' && isLineRunning(run, other)) rest(run, other, 'pending', at);
+    if (other.waitingFor === 'start' && isStageRunning(run, other)) rest(run, other, 'pending', at);
 }
 
 /** Updates a step after all of its processes have exited. */
@@ -434,7 +434,7 @@ function approves(run: RunState, step: StepState, event: RunEvent & { type: 'ste
   if (wanted === null || approvers(step).length < wanted.quorum) return;
   if (step.askedAgain !== null) freeOthers(run, step, at);
   continueLine(run, step, at);
-  step.released ||= goesByLines(run);
+  step.released ||= goesByStages(run);
   if (step.plan.block.kind === 'approve') completeManualPart(run, step, at);
   else rest(run, step, 'pending', at);
 }
@@ -482,7 +482,7 @@ function repeats(run: RunState, step: StepState, reason: string, at: ClockReadin
   if (wasSkipped) step.offPath = false;
   rest(run, step, 'pending', at);
   Object.assign(step, {
-    released: !hasAttendedLines(run) && !wasSkipped,
+    released: !hasAttendedStages(run) && !wasSkipped,
     confirmed: false,
     repeated: true,
     walked: null,

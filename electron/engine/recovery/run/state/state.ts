@@ -14,7 +14,7 @@ import type {
 import { type PlannedStep, type RunPlan, pathInScope } from './plan.ts';
 import type { Mode, WaitingFor } from '../../../../contract/vocabulary.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
-import type { OutageCorrection } from '../../../../contract/start-correction.ts';
+import type { StartCorrection } from '../../../../contract/start-correction.ts';
 import type { HostKey } from '../../../../contract/host-key.ts';
 import type { ChosenRestorePoint } from '../../../../contract/restore-points.ts';
 import type { ChangedValue, SentStatus, AdHocCommand } from '../../../../contract/run/unplanned.ts';
@@ -145,7 +145,7 @@ export interface RunState {
   created: RunEventOf<'run.created'>['data'];
   first: number; // `seq` of the `run.created` event
   createdAt: ClockReading;
-  outageCorrections: readonly OutageCorrection[];
+  outageCorrections: readonly StartCorrection[];
   mode: Mode;
   pace: RunPace;
   stepByStep: boolean; // the operator chose single steps instead of stages

@@ -57,7 +57,7 @@ function applyTakeover(runState: RunState, event: Created, device: string): RunS
   });
   // Root parameters were frozen at the takeover with their latest or re-entered values.
   for (const path of runState.ownValues.keys()) if (!path.includes('/')) runState.ownValues.delete(path);
-  prepareToContinue(runState, (step) => usedScratch(runState, step));
+  prepareToContinue(runState, (step) => usedSandbox(runState, step));
   // People at the other laptop do not count as present, except for the new operator.
   runState.present = runState.present
     .filter(({ id }) => id !== data.operator?.id)
@@ -117,7 +117,7 @@ function names({ plan: { block } }: StepState, what: string): boolean {
 }
 
 /** Returns true if a step used temporary resources, directly or through a parameter. */
-function usedScratch(run: RunState, step: StepState): boolean {
+function usedSandbox(run: RunState, step: StepState): boolean {
   const { root, calls } = run.plan.snapshot;
   const frozen = step.plan.scope === '' ? root : calls[step.plan.scope];
   return (
@@ -164,7 +164,7 @@ export function unresolvedOutcomeEvents(run: RunState): RunEventBody[] {
       return unknown(
         `This step was running on the other laptop (${device}). Its outcome is unknown, and it may still be running there`,
       );
-    return step.state === 'succeeded' && step.plan.block.kind !== 'call' && usedScratch(run, step)
+    return step.state === 'succeeded' && step.plan.block.kind !== 'call' && usedSandbox(run, step)
       ? unknown(
           `The result of this step is in temporary storage on the other laptop (${device}). Run the step again, or mark it as done and give a reason`,
         )

@@ -19,7 +19,7 @@ import {
 } from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
-import { hasLines, isLineRunning } from './stage-pace.ts';
+import { hasStages, isStageRunning } from './stage-pace.ts';
 import type { Forecast } from './forecast.ts';
 import { attestationOf, restoresService, runbookOf } from './plan.ts';
 import { viewChannels, draftMessageFor } from './audiences.ts';
@@ -202,7 +202,7 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
  * starting.
  */
 function isAboutToBeSimulated(run: RunState, step: StepState, sources: RunViewSources): boolean {
-  const isAhead = step.state === 'waiting' || (step.state === 'pending' && hasLines(run));
+  const isAhead = step.state === 'waiting' || (step.state === 'pending' && hasStages(run));
   return isAhead && !isWalked(run, step) && sources.simulates?.(step) === true;
 }
 
@@ -239,7 +239,7 @@ function placeInRun(
   const isOffPathToo = (one: StepState): boolean =>
     isSkippedByMode(one) && (run.mode === 'live' || sources.ruledOut?.(one) === true);
   return {
-    ...(isNotNeeded(step, sources) || (step.state === 'pending' && hasLines(run) && chain.some(isSkippedByMode))
+    ...(isNotNeeded(step, sources) || (step.state === 'pending' && hasStages(run) && chain.some(isSkippedByMode))
       ? { not_needed: true }
       : {}),
     ...(chain.some((one) => one.offPath || isNotNeeded(one, sources) || isOffPathToo(one)) ? { off_path: true } : {}),
@@ -252,12 +252,12 @@ function placeInLine(
   step: StepState,
   sources: RunViewSources,
 ): Pick<StepView, 'destructive' | 'starts_line'> {
-  if (!hasLines(run) || isSettled(step) || step.plan.block.kind === 'notify') return {};
+  if (!hasStages(run) || isSettled(step) || step.plan.block.kind === 'notify') return {};
   const destructive = sources.destroys?.(step) ?? null;
   const isAsked = step.state === 'waiting' && step.waitingFor !== 'third-party';
   return {
     ...(destructive === null ? {} : { destructive }),
-    ...(isAsked && !run.stepByStep && !isLineRunning(run, step) ? { starts_line: true } : {}),
+    ...(isAsked && !run.stepByStep && !isStageRunning(run, step) ? { starts_line: true } : {}),
   };
 }
 

@@ -19,7 +19,7 @@ import { comparisonOf, type RunState, type StepState, type TimeInterval } from '
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { type Forecast, forecastRun } from './forecast.ts';
 import { viewAudiences } from './audiences.ts';
-import { hasLines } from './stage-pace.ts';
+import { hasStages } from './stage-pace.ts';
 import { messageSchedule } from './messages.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
 import type { RunStatus } from '../../../../contract/vocabulary.ts';
@@ -90,7 +90,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
       budget_s: budget === undefined ? null : durationSeconds(budget),
       ...lineStart(run, id),
     })),
-    ...(hasLines(run) ? { pace: run.stepByStep ? 'steps' : 'lines' } : {}),
+    ...(hasStages(run) ? { pace: run.stepByStep ? 'steps' : 'lines' } : {}),
     spans: run.stretches.map(toSpan),
     params: sources.params?.() ?? run.plan.snapshot.root.params,
     values: [],
@@ -305,7 +305,7 @@ function currentStep(run: RunState): string | null {
   return (
     first((step) => (step.state === 'failed' || step.state === 'unknown') && !step.abandonedByGoto) ??
     // When pacing by stage, work is started first and messages are sent while it runs.
-    (hasLines(run) ? (first((step) => isAsked(step) && step.waitingFor !== 'message') ?? first(isAsked)) : null) ??
+    (hasStages(run) ? (first((step) => isAsked(step) && step.waitingFor !== 'message') ?? first(isAsked)) : null) ??
     first((step) => step.state === 'waiting') ??
     first((step) => step.state === 'running' && step.plan.block.kind !== 'call') ??
     first((step) => step.state === 'pending')

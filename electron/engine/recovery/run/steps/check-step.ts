@@ -11,7 +11,7 @@ import type { ObservedFault } from '../../../../contract/suspect.ts';
 import type { StepState } from '../state/state.ts';
 import { parseCapturedValue } from '../../../base/assertion/capture.ts';
 import { recordRestoreTestOfRun } from '../../../keys/register/record-restore-test-of-run.ts';
-import { isSealOpened, viewEscrowKey } from '../../../keys/register/register.ts';
+import { isSealOpened, viewRecoveryKey } from '../../../keys/register/register.ts';
 import { readPinnedTools } from '../../../runbooks/kit/pins.ts';
 import { pickStoreVariables } from '../../../checks/readiness/readiness.ts';
 import { runProbe } from '../../../checks/readiness/run-probe.ts';
@@ -151,7 +151,7 @@ export function probeContextOf(
     signal,
     hosts: hostsOfSystem(context.dataDir, runbookOf(context.runState.plan, step.plan.scope).system?.definition),
     pinned: readPinnedTools(context.journal),
-    escrow: (key) => viewEscrowKey(context.journal, key, context.clock.now()),
+    escrow: (key) => viewRecoveryKey(context.journal, key, context.clock.now()),
     isSealOpened: (seal) => isSealOpened(context.journal, seal),
     snapshot: (probe, probing) =>
       new SnapshotChecks(context.dataDir).probe(probe, probing, runbookOf(context.runState.plan, step.plan.scope)),

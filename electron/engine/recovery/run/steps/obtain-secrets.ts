@@ -5,7 +5,7 @@ import type { SecretSource, SecretSpec } from '../../../../contract/front-matter
 import type { StepState } from '../state/state.ts';
 import { runbookOf } from '../state/plan.ts';
 import { storeSecret, obtainSecret } from '../../../audit-log/credentials/obtain-secret.ts';
-import type { EscrowKeyRequest } from '../../../audit-log/credentials/recovery-key-access.ts';
+import type { RecoveryKeyRequest } from '../../../audit-log/credentials/recovery-key-access.ts';
 import type { SecretHandle } from '../../../base/secrets/secret.ts';
 import type { RunContext } from './run-context.ts';
 import { fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';
@@ -70,7 +70,7 @@ export async function fetchFromSources(
 }
 
 /** An exercise stops at an invalid share to expose the problem. A live recovery continues with the valid shares. */
-function escrowRequestOf(context: RunContext, step: StepState): Omit<EscrowKeyRequest, 'secret'> {
+function escrowRequestOf(context: RunContext, step: StepState): Omit<RecoveryKeyRequest, 'secret'> {
   return {
     for: `run ${context.id}, step ${step.plan.path}`,
     run: context.id,
@@ -83,7 +83,7 @@ export const findEscrowSource = (context: RunContext, step: StepState, name: str
 
 /**
  * Reconstructs an escrowed secret from the share files that the user specifies.
- * @throws EngineError `refused` if the secret is not escrowed. Share errors are thrown by `EscrowAccess`.
+ * @throws EngineError `refused` if the secret is not escrowed. Share errors are thrown by `RecoveryKeyAccess`.
  */
 export async function obtainFromShares(
   context: RunContext,

@@ -9,11 +9,13 @@ import { hashFile } from '../../../base/files/hash-file.ts';
 import { listRunValues } from '../rules/run-values.ts';
 import type { RunContext } from './run-context.ts';
 import { measureLoss } from './step-result.ts';
-import { listEffectiveCopies } from '../rules/stale-restore-points.ts';
+import { listEffectiveRestorePoints } from '../rules/stale-restore-points.ts';
 
-export async function recordCopiesUsed(context: RunContext): Promise<void> {
+export async function recordRestorePointsUsed(context: RunContext): Promise<void> {
   const { runState } = context;
-  for (const { slot, name, source, made_at, size, newest_at, has_wal_archive } of listEffectiveCopies(runState)) {
+  for (const { slot, name, source, made_at, size, newest_at, has_wal_archive } of listEffectiveRestorePoints(
+    runState,
+  )) {
     const users = listRunValues(runState).find(({ path }) => path === slot)?.users ?? [];
     const steps = runState.order
       .filter(({ plan, offPath }) => users.includes(plan.path) && plan.block.kind === 'run' && !offPath)

@@ -22,7 +22,7 @@ import type { BackupContext, DumpToLoad, OpenedContent } from '../../../backups/
 import type { DataReceiver, StageFacts } from '../../../backups/core/data-receiver.ts';
 import { fail, InconclusiveError, type CheckVerdict } from '../../../backups/core/outcome.ts';
 import { findRestorePointTime, stageForStep } from '../../../restore/step/stage-for-step.ts';
-import { outageStart } from '../state/cadence.ts';
+import { incidentStartOf } from '../state/cadence.ts';
 import { plainRestore, type StepRestore } from '../../../restore/step/step-restore.ts';
 import { removeLeftoverData } from '../../../checks/restore-test/leftover-data.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
@@ -187,8 +187,8 @@ async function stagePinned(
   const guarded: StepRestore = {
     ...restore,
     isFirstDown,
-    incidentStartMs: outageStart(context.runState),
-    rehearsalStartMs: context.runState.mode === 'rehearsal' ? outageStart(context.runState) : undefined,
+    incidentStartMs: incidentStartOf(context.runState),
+    rehearsalStartMs: context.runState.mode === 'rehearsal' ? incidentStartOf(context.runState) : undefined,
     namespaces: findNamespaces(context, step),
     rootGuard: guarding?.guardOfStep(context, step, order) ?? null,
     refuseCopy: pinned.checkListing,

@@ -1,13 +1,13 @@
 /** The context shared by the modules of an active run: its state, journal access and the dependencies of effects. */
 import type { SandboxClient } from '../../../sandbox/host-group.ts';
 import type { Company, FindAwaitedSystems } from '../state/awaited-systems.ts';
-import type { CopySlot } from '../../../../contract/restore-points.ts';
+import type { RestorePointSlot } from '../../../../contract/restore-points.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import type { RunState, StepState } from '../state/state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
 import type { Journal, JournalReader } from '../../../audit-log/journal/journal.ts';
-import type { EscrowAccess } from '../../../audit-log/credentials/recovery-key-access.ts';
+import type { RecoveryKeyAccess } from '../../../audit-log/credentials/recovery-key-access.ts';
 import type { Keychain } from '../../../base/secrets/keychain.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
 import type { Redactor } from '../../../base/secrets/redactor.ts';
@@ -31,9 +31,9 @@ export interface RunContext {
   readonly processEnv: Readonly<Record<string, string | undefined>>;
   readonly keychain: Keychain;
   /** Access to escrowed keys, or null if there is no escrow register. */
-  readonly escrow: EscrowAccess | null;
+  readonly escrow: RecoveryKeyAccess | null;
   /** Lists the restore points of a live run. */
-  offerRestorePoints(others: Readonly<Record<string, string>>, signal: AbortSignal): Promise<CopySlot[]>;
+  offerRestorePoints(others: Readonly<Record<string, string>>, signal: AbortSignal): Promise<RestorePointSlot[]>;
   /** Returns the latest results of the readiness checks. */
   checksOf(runbook: string): readonly CheckResult[];
   /** Returns null if there is no data folder to record a rebuild in. */

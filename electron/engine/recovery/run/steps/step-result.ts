@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { AssertionResult } from '../../../../contract/assertion.ts';
-import { outageStart } from '../state/cadence.ts';
+import { incidentStartOf } from '../state/cadence.ts';
 import type { ExecutionPurpose, RunEventBody } from '../../../../contract/run/events.ts';
 import { runbookOf } from '../state/plan.ts';
 import { requireStep, type RunState, type StepState } from '../state/state.ts';
@@ -133,7 +133,7 @@ export function measureLoss(
   newestMs: number,
   archiveLagMs = 0,
 ): { newest_at: string; achieved_ms: number } {
-  const lostMs = outageStart(runState) - newestMs;
+  const lostMs = incidentStartOf(runState) - newestMs;
   return {
     newest_at: new Date(newestMs).toISOString(),
     achieved_ms: Math.max(0, archiveLagMs, lostMs),

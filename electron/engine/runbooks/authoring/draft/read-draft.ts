@@ -87,7 +87,7 @@ class ItemReader {
 }
 
 export const isRehearsalEntry = (drill: unknown): boolean => asFields(drill)['kind'] === 'rehearsal';
-export const drillsOf = ({ drills }: Fields): unknown[] => (Array.isArray(drills) ? drills : []);
+export const exercisesOf = ({ drills }: Fields): unknown[] => (Array.isArray(drills) ? drills : []);
 
 /** The front matter takes precedence over the system file. */
 export function readFacts(front: Fields, system: System | null): Facts {
@@ -96,7 +96,7 @@ export function readFacts(front: Fields, system: System | null): Facts {
     title: asText(front['title']).slice(0, 200),
     rto: Duration.safeParse(targets['rto']).data ?? null,
     rpo: Duration.safeParse(targets['rpo']).data ?? null,
-    every: Period.safeParse(asFields(drillsOf(front).find(isRehearsalEntry))['every']).data ?? null,
+    every: Period.safeParse(asFields(exercisesOf(front).find(isRehearsalEntry))['every']).data ?? null,
     attachTo: null,
   };
 }

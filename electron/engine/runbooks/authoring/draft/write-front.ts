@@ -4,7 +4,7 @@ import { valuesFilledInto } from '../../../base/shell/template.ts';
 import { withList, withMap, withTopField } from '../extend-text.ts';
 import { type Author, formatYaml, shorten } from '../runbook-text.ts';
 import type { RunbookEntries } from './definitions.ts';
-import { drillsOf, isRehearsalEntry, readFacts } from './read-draft.ts';
+import { exercisesOf, isRehearsalEntry, readFacts } from './read-draft.ts';
 import { asFields, labelOfBlank, type Surroundings } from './surroundings.ts';
 
 const rehearsalOf = (title: string, every: string) => ({
@@ -52,7 +52,7 @@ export function withFacts(front: string, facts: Facts, { front: fields, system }
     text = withMap(text, 'targets', () => Object.fromEntries(stated));
   }
   if (every === saved.every) return text;
-  const drills = drillsOf(fields);
+  const drills = exercisesOf(fields);
   const earlier = drills.find(isRehearsalEntry);
   const others = drills.filter((drill) => drill !== earlier);
   const own = every === null ? [] : [{ ...rehearsalOf(title, every), ...asFields(earlier), every }];

@@ -21,7 +21,7 @@ export function findUnrehearsedSteps(caller: Runbook, { block }: Step, called: R
   return [
     ...findMissingValues(caller, block),
     ...refusedBelow(called, find),
-    ...scratchThatClashes(caller, called, find),
+    ...sandboxThatClashes(caller, called, find),
   ];
 }
 
@@ -68,7 +68,7 @@ function* refusedBelow(called: Runbook, find: Find): Iterable<Unrehearsed> {
 }
 
 /** All runbooks in a run share sandbox resources by name, and the caller's definition takes precedence. */
-function* scratchThatClashes(caller: Runbook, called: Runbook, find: Find): Iterable<Unrehearsed> {
+function* sandboxThatClashes(caller: Runbook, called: Runbook, find: Find): Iterable<Unrehearsed> {
   const own = caller.front.scratch ?? {};
   for (const { front } of below(called, find))
     for (const [name, { kind }] of Object.entries(front.scratch ?? {})) {

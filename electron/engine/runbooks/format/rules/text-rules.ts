@@ -5,7 +5,7 @@ import { errorMessage } from '../../../../contract/error-message.ts';
 import { type RunbookDraft, type FieldLocator, queryCapturesOf } from '../draft.ts';
 import { type ValueTypes, checkExpression, valueTypes } from '../expression.ts';
 import { type FieldPath, errorAt, closestWord } from '../../../base/files/lint-finding.ts';
-import { BUILT_IN_VARIABLES, SCRATCH_FIELDS, parseTemplate, secretNameIn } from '../../../base/shell/template.ts';
+import { BUILT_IN_VARIABLES, SANDBOX_FIELDS, parseTemplate, secretNameIn } from '../../../base/shell/template.ts';
 import { tableOf } from '../table-rows.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { PINNED_FIELDS } from '../../system-file/targets/kubernetes.ts';
@@ -88,7 +88,7 @@ interface Names {
 function namesOf(draft: RunbookDraft): Names {
   const { front, checks, steps } = draft.runbook;
   const scratch = Object.entries(front.scratch ?? {}).flatMap(([name, { kind }]) =>
-    SCRATCH_FIELDS[kind].map((field) => `scratch.${name}.${field}`),
+    SANDBOX_FIELDS[kind].map((field) => `scratch.${name}.${field}`),
   );
   const captured = [...checks, ...steps].flatMap(({ block }) => queryCapturesOf(block).map(({ name }) => name));
   const pinned = (draft.runbook.system?.pins ?? []).flatMap(({ name }) =>

@@ -1,6 +1,6 @@
 /** Fernet tokens, as Airflow and many other Python applications store them. */
 import { hash } from 'node:crypto';
-import { proveFernet } from '../../../keys/verify/test-fernet.ts';
+import { testFernet } from '../../../keys/verify/test-fernet.ts';
 import { toSample } from '../../../keys/verify/sample.ts';
 import type { Scheme } from './scheme.ts';
 
@@ -15,6 +15,6 @@ export const FERNET: Scheme = {
   prepare({ value: secret }) {
     const keys = KEY_LIST.test(secret) ? secret : hash('sha256', secret, 'base64');
     const key = Buffer.from(keys.replaceAll('+', '-').replaceAll('/', '_'));
-    return (value) => proveFernet({ kind: 'fernet' }, key, toSample(Buffer.from(value)), 0).opens;
+    return (value) => testFernet({ kind: 'fernet' }, key, toSample(Buffer.from(value)), 0).opens;
   },
 };

@@ -1,7 +1,7 @@
 /** Tries common ciphers on values of an unknown application. Success proves the key, but failure proves nothing. */
 import { KnownAnswer } from '../../../../contract/known-answer.ts';
-import { proveAead } from '../../../keys/verify/test-aead.ts';
-import { proveOpensslEnc } from '../../../keys/verify/test-cbc.ts';
+import { testAead } from '../../../keys/verify/test-aead.ts';
+import { testOpensslEnc } from '../../../keys/verify/test-cbc.ts';
 import { toSample } from '../../../keys/verify/sample.ts';
 import { likelyCiphers } from './likely-ciphers.ts';
 import type { Scheme } from './scheme.ts';
@@ -12,8 +12,8 @@ const TOO_SHORT_IN_HEX = /^[\da-f]{0,55}$/u;
 
 function opens(written: unknown, key: Buffer, value: Buffer): boolean {
   const answer = KnownAnswer.parse(written);
-  if (answer.kind === 'aead') return proveAead(answer, key, toSample(value)).opens === true;
-  return answer.kind === 'openssl-enc' && proveOpensslEnc(answer, key, toSample(value)).opens === true;
+  if (answer.kind === 'aead') return testAead(answer, key, toSample(value)).opens === true;
+  return answer.kind === 'openssl-enc' && testOpensslEnc(answer, key, toSample(value)).opens === true;
 }
 
 /** The nonce, the ciphertext and the tag are in base64. */

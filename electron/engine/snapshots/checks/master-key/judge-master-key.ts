@@ -1,13 +1,13 @@
 /** Tries the master key on real values. Only their number is reported, and nothing that is decrypted is kept. */
 import { selectsOwnValues } from './find-values.ts';
 import { judgeDeclaredKey } from './declared-key.ts';
-import type { KeyProof, KnownAnswer } from '../../../../contract/known-answer.ts';
+import type { KeyTestResult, KnownAnswer } from '../../../../contract/known-answer.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import { pluralize, toSentence } from '../../../../contract/wording.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
-import { proveKnownAnswer, toSample } from '../../../keys/verify/known-answer.ts';
+import { testKnownAnswer, toSample } from '../../../keys/verify/known-answer.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
-import { proveByCommand } from '../../../checks/readiness/test-key-by-command.ts';
+import { testKeyByCommand } from '../../../checks/readiness/test-key-by-command.ts';
 import type { CheckNotes } from '../check-notes.ts';
 import { failed, type Statement, notChecked, notNeeded, passed, warned } from '../statement.ts';
 import { APPLICATIONS } from '../../../applications/catalogue.ts';
@@ -220,15 +220,15 @@ async function tryAnswer(
   secret: Buffer,
   values: readonly string[],
   context: ProbeContext,
-): Promise<KeyProof> {
+): Promise<KeyTestResult> {
   if (answer.kind !== 'command') {
     const samples = values.map((value) => toSample(Buffer.from(value)));
-    return proveKnownAnswer(
+    return testKnownAnswer(
       { answer, secret, samples, now: context.clock.now() },
       { nodePath: context.nodePath, signal: context.signal },
     );
   }
-  const proof = await proveByCommand(answer, secret, context, values.map((value) => `${value}\n`).join(''));
+  const proof = await testKeyByCommand(answer, secret, context, values.map((value) => `${value}\n`).join(''));
   // The command's own message may quote the key, or what it has decrypted.
   return { ...proof, detail: 'the command in master_key failed to run, or accepts any key' };
 }

@@ -10,8 +10,8 @@ import {
 import { summariseIncident } from '../../../../../electron/contract/summarise-incident.ts';
 import { type IncidentSummary, orderAttempts } from '../../../../../electron/contract/incident-summary.ts';
 import {
-  describeOutage,
-  type OutageFigure,
+  describeIncidentPage,
+  type IncidentFigure,
   type IncidentPage,
 } from '../../../../../electron/contract/incident-page.ts';
 import type { RunView } from '../../../../../electron/contract/run.ts';
@@ -198,7 +198,7 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
           </div>
         </div>
         {runs.length > 0 && (
-          <SummaryPagePreview page={describeOutage(summariseIncident(previewed, closing, summary.incident))} />
+          <SummaryPagePreview page={describeIncidentPage(summariseIncident(previewed, closing, summary.incident))} />
         )}
       </div>
     </FormDialog>
@@ -242,7 +242,7 @@ function toClosingAnswers({ works, note, since, what, open }: ClosingDraft, now:
   };
 }
 
-function Judgement({ met, judgement }: OutageFigure) {
+function Judgement({ met, judgement }: IncidentFigure) {
   return <Flag tone={met === null ? 'grey' : met ? 'green' : 'red'}>{judgement}</Flag>;
 }
 

@@ -1,4 +1,4 @@
-import type { CeremonyView, EscrowView } from '../../../../../electron/contract/key-register.ts';
+import type { CeremonyView, KeysView } from '../../../../../electron/contract/key-register.ts';
 import { ConfirmDialog } from '../../../components/ConfirmDialog.tsx';
 import { useEngine } from '../../../engine-context.ts';
 import { sharesToSeal } from './stages.ts';
@@ -11,7 +11,7 @@ export function AbortCeremonyDialog({
   onClose,
 }: {
   ceremony: CeremonyView;
-  onEnded(view: EscrowView): void;
+  onEnded(view: KeysView): void;
   onClose(): void;
 }) {
   const { client } = useEngine();

@@ -4,7 +4,7 @@
  */
 import { useState } from 'react';
 import { Heading } from 'react-aria-components';
-import type { CeremonyView, EscrowView } from '../../../../../electron/contract/key-register.ts';
+import type { CeremonyView, KeysView } from '../../../../../electron/contract/key-register.ts';
 import type { Mode } from '../../../../../electron/contract/vocabulary.ts';
 import { PrimaryButton } from '../../../components/Buttons.tsx';
 import { DialogBox, ModalLayer } from '../../../components/DialogBox.tsx';
@@ -12,7 +12,7 @@ import { useEngine } from '../../../engine-context.ts';
 import { StartCeremonyDialog } from '../dialogs/StartDialog.tsx';
 import { RefusedShare } from '../RefusedShare.tsx';
 import { useShareGuard } from '../share-guard.ts';
-import { useEscrow, type EscrowQuery, openCeremony } from '../use-key-register.ts';
+import { useKeyRegister, type KeysQuery, openCeremony } from '../use-key-register.ts';
 import { AbortCeremonyDialog } from './AbortCeremonyDialog.tsx';
 import { CeremonyPanel } from './CeremonyPanel.tsx';
 import { NetworkWord } from './CeremonyScreen.tsx';
@@ -28,7 +28,7 @@ interface CeremonyDialogProps {
 }
 
 /** Returns the current ceremony if it can provide this key, even if it was started from another screen. */
-function fitting(view: EscrowView, keyId: string): CeremonyView | null {
+function fitting(view: KeysView, keyId: string): CeremonyView | null {
   const { ceremony } = view;
   return ceremony !== null && ceremony.key === keyId && ceremony.goal !== 'L1' && ceremony.state !== 'aborted'
     ? ceremony
@@ -36,7 +36,7 @@ function fitting(view: EscrowView, keyId: string): CeremonyView | null {
 }
 
 export function CeremonyDialog({ keyId, run, step, mode, onClose }: CeremonyDialogProps) {
-  const escrow = useEscrow();
+  const escrow = useKeyRegister();
   const { view } = escrow;
   if (view === null)
     return <Message title={IN_RUN.escrow} text={escrow.error?.message ?? IN_RUN.loading} onClose={onClose} />;
@@ -76,8 +76,8 @@ function Message({ title, text, onClose }: { title: string; text: string; onClos
 }
 
 type RunningProps = Pick<CeremonyDialogProps, 'run' | 'step' | 'onClose'> & {
-  escrow: EscrowQuery;
-  view: EscrowView;
+  escrow: KeysQuery;
+  view: KeysView;
   ceremony: CeremonyView;
 };
 

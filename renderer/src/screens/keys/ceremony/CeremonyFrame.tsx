@@ -9,7 +9,7 @@ import { CEREMONY } from './texts.ts';
 import type {
   CeremonyView,
   VerificationRow,
-  EscrowView,
+  KeysView,
   CeremonyShare,
 } from '../../../../../electron/contract/key-register.ts';
 
@@ -120,7 +120,7 @@ export interface CeremonyPanelProps {
   /** Called when the user asks to cancel the ceremony. */
   onEnd(): void;
   /** Called once the ceremony is recorded and signed and its shares are wiped. */
-  onDone(view: EscrowView): void;
+  onDone(view: KeysView): void;
   /** Replaces the "Done" action when a run is waiting for the key. */
   deliver?: { label: string; run(): Promise<void> } | undefined;
 }

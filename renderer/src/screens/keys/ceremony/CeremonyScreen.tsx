@@ -1,6 +1,6 @@
 /** The key ceremony screen. It fills the window so that nothing else is visible while shares are unsealed. */
 import { useEffect, useState } from 'react';
-import type { CeremonyView, EscrowView } from '../../../../../electron/contract/key-register.ts';
+import type { CeremonyView, KeysView } from '../../../../../electron/contract/key-register.ts';
 import { LoadingPage } from '../../../app/Page.tsx';
 import { TopBar, Brand } from '../../../app/TopBar.tsx';
 import { useNavigation } from '../../../app/navigation.ts';
@@ -9,14 +9,14 @@ import { Glyph } from '../../../components/Glyph.tsx';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { RefusedShare } from '../RefusedShare.tsx';
 import { useShareGuard } from '../share-guard.ts';
-import { useEscrow, type EscrowQuery } from '../use-key-register.ts';
+import { useKeyRegister, type KeysQuery } from '../use-key-register.ts';
 import { AbortCeremonyDialog } from './AbortCeremonyDialog.tsx';
 import { CeremonyPanel } from './CeremonyPanel.tsx';
 import '../keys.css';
 import { CEREMONY } from './texts.ts';
 
 export function CeremonyScreen() {
-  const escrow = useEscrow();
+  const escrow = useKeyRegister();
   const { go } = useNavigation();
   const ceremony = escrow.view?.ceremony ?? null;
   const gone = escrow.view !== null && (ceremony === null || ceremony.state === 'aborted');
@@ -38,13 +38,13 @@ export function NetworkWord({ ceremony }: { ceremony: CeremonyView }) {
   );
 }
 
-function Ceremony({ escrow, view, ceremony }: { escrow: EscrowQuery; view: EscrowView; ceremony: CeremonyView }) {
+function Ceremony({ escrow, view, ceremony }: { escrow: KeysQuery; view: KeysView; ceremony: CeremonyView }) {
   useWindowLayout('focus', null);
   const { go } = useNavigation();
   const guard = useShareGuard();
   const [ending, setEnding] = useState(false);
   const leave = (): void => go({ screen: 'escrow', id: ceremony.key });
-  const finish = (next: EscrowView): void => {
+  const finish = (next: KeysView): void => {
     escrow.show(next);
     leave();
   };

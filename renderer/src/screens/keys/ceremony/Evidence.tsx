@@ -3,7 +3,7 @@ import { type CeremonyView, listChainSteps } from '../../../../../electron/contr
 import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { WEAKNESS } from '../texts.ts';
-import { FINDINGS, LINK_LABELS, PROOF_LABELS } from './texts.ts';
+import { FINDINGS, LINK_LABELS, EVIDENCE_LABELS } from './texts.ts';
 import {
   describeCopy,
   warnOfOldCopies,
@@ -55,7 +55,7 @@ export function RestoreTester({ ceremony: { proofs, goal, quorum } }: { ceremony
               <span className="s12 t2 block">{proof.detail}</span>
             )}
           </span>
-          <StatusWord state={PROOF_LABELS[proof.verdict]} />
+          <StatusWord state={EVIDENCE_LABELS[proof.verdict]} />
         </li>
       ))}
       {warnOfOldCopies(proofs, now).map((text) => (

@@ -1,7 +1,7 @@
 /** The side panel with the details recorded so far: participants, bag, share and deviations. */
 import { SideSection, Pairs, SideList } from '../../../components/SideSection.tsx';
 import type { CeremonyShare, CeremonyView } from '../../../../../electron/contract/key-register.ts';
-import { ESCROW_FORMAT_LABELS, isWholeKeyFormat } from '../../../../../electron/contract/recovery-keys.ts';
+import { SHARE_FORMAT_LABELS, isWholeKeyFormat } from '../../../../../electron/contract/recovery-keys.ts';
 import { formatUtcTime, capitalize } from '../../../../../electron/contract/wording.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { textOr } from '../../../components/StatusLabels.tsx';
@@ -62,7 +62,7 @@ export function RecordSide({ ceremony, share }: { ceremony: CeremonyView; share:
   const whole = isWholeKeyFormat(ceremony.scheme);
   const last = share?.last == null ? null : RECORD_SIDE.lastResult(formatShortDay(share.last.at, now), share.last.ok);
   const written = ceremony.encodings
-    .filter((encoding) => !ESCROW_FORMAT_LABELS[ceremony.scheme].includes(encoding))
+    .filter((encoding) => !SHARE_FORMAT_LABELS[ceremony.scheme].includes(encoding))
     .join(' or ');
   return (
     <aside className="side" tabIndex={0} aria-label={RECORD_SIDE.record}>
@@ -78,7 +78,7 @@ export function RecordSide({ ceremony, share }: { ceremony: CeremonyView; share:
               </>
             )}
             <dt>{RECORD_SIDE.format}</dt>
-            <dd>{[ESCROW_FORMAT_LABELS[ceremony.scheme], written].filter((part) => part !== '').join(', ')}</dd>
+            <dd>{[SHARE_FORMAT_LABELS[ceremony.scheme], written].filter((part) => part !== '').join(', ')}</dd>
             <dt>{RECORD_SIDE.lastCheck}</dt>
             <dd>{textOr(last, RECORD_SIDE.never)}</dd>
             <dt>{RECORD_SIDE.nextDue}</dt>

@@ -4,7 +4,7 @@ import { Glyph } from '../../../components/Glyph.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { isWholeKeyFormat } from '../../../../../electron/contract/recovery-keys.ts';
 import { CeremonyFrame, type StageProps } from './CeremonyFrame.tsx';
-import { canProve, nextShare, type CeremonyPosition } from './stages.ts';
+import { canDecrypt, nextShare, type CeremonyPosition } from './stages.ts';
 import { NEW_BAG, describeShareResult } from './texts.ts';
 
 /** Shown between custodians to summarise the finished share and announce the next one. */
@@ -22,7 +22,7 @@ export function ShareDonePanel({
   });
   const next = nextShare(ceremony.shares, share.x);
   const nextName = next === null ? '' : `${next.slot}${next.custody === null ? '' : `, ${next.custody.custodian}`}`;
-  const enough = canProve(ceremony);
+  const enough = canDecrypt(ceremony);
   const left = share.state === 'left-out';
   const { state, title: result } = describeShareResult(
     share.result ?? 'not-entered',

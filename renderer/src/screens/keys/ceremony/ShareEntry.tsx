@@ -24,7 +24,7 @@ import { ShareBox } from './ShareBox.tsx';
 import { SkipShare } from './SkipShare.tsx';
 import type { ShareBuffer } from './share-buffer.ts';
 import { ENTRY, entryLead, entryTitle } from './entry-texts.ts';
-import { CEREMONY, proofOf } from './texts.ts';
+import { CEREMONY, evidenceOf } from './texts.ts';
 import { useShareInput, type LoadedShare } from './use-share-input.ts';
 
 const ICON = { size: 16, strokeWidth: 1.75, 'aria-hidden': true } as const;
@@ -136,7 +136,7 @@ export function ShareEntry({
         facts={{
           [ENTRY.comparedWith]:
             share.last === null ? ENTRY.commitment : ENTRY.lastMatch(formatShortDay(share.last.at, now)),
-          [ENTRY.proves]: proofOf(ceremony),
+          [ENTRY.proves]: evidenceOf(ceremony),
           [ENTRY.recorded]: ENTRY.onlyResult,
         }}
       />

@@ -1,6 +1,6 @@
 /** UI strings for share and key entry. */
 import {
-  type EscrowFormat,
+  type ShareFormat,
   FORMATS_IN_LINES,
   isWholeKeyFormat,
 } from '../../../../../electron/contract/recovery-keys.ts';
@@ -41,7 +41,7 @@ export const ENTRY = {
   needMore: (count: number, inWords: boolean) => `${count} ${inWords ? 'words' : 'characters'} remaining`,
 };
 
-export function entryLead(scheme: EscrowFormat, total: number | null, fileOnly: boolean): string {
+export function entryLead(scheme: ShareFormat, total: number | null, fileOnly: boolean): string {
   if (FORMATS_IN_LINES.has(scheme))
     return 'Type each line of the printout with its number, then press Enter. Skip lines that start with #. Finish with an empty line. Input is hidden.';
   if (scheme === 'age') return 'Type or paste the key. Spaces, line breaks and case are ignored. Input is hidden.';

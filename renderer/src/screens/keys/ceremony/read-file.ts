@@ -4,7 +4,7 @@
  */
 import { readQrCodes } from '../../../read-qr.ts';
 import { EngineError } from '../../../../../electron/contract/errors.ts';
-import type { EscrowFormat } from '../../../../../electron/contract/recovery-keys.ts';
+import type { ShareFormat } from '../../../../../electron/contract/recovery-keys.ts';
 import { ENTRY } from './entry-texts.ts';
 import { gfsplitNumberOf, withGfsplitNumber } from '../../../../../electron/contract/gfsplit-name.ts';
 
@@ -25,10 +25,10 @@ export function isPicture(bytes: Uint8Array): boolean {
 }
 
 /** Keys in these binary formats may happen to start with an image signature. */
-const BINARY: ReadonlySet<EscrowFormat> = new Set(['raw', 'pkcs12']);
+const BINARY: ReadonlySet<ShareFormat> = new Set(['raw', 'pkcs12']);
 
 /** @throws EngineError `refused` if the file is too large, or `bad` if an image has no readable QR code */
-export async function readChosenShareFile(file: File, format: EscrowFormat): Promise<Uint8Array<ArrayBuffer>> {
+export async function readChosenShareFile(file: File, format: ShareFormat): Promise<Uint8Array<ArrayBuffer>> {
   if (file.size > MAX_BYTES) throw new EngineError('refused', ENTRY.fileTooLarge, ENTRY.fileAdvice);
   const bytes = new Uint8Array(await file.arrayBuffer());
   if (format === 'gfsplit' && gfsplitNumberOf(file.name) !== null) return withGfsplitNumber(file.name, bytes);

@@ -3,7 +3,7 @@
  * string.
  */
 import {
-  type EscrowFormat,
+  type ShareFormat,
   FORMATS_IN_LINES,
   isWholeKeyFormat,
 } from '../../../../../electron/contract/recovery-keys.ts';
@@ -16,7 +16,7 @@ const NEWLINE = 0x0a;
 /** In `text` and `lines`, every character is significant, including whitespace. */
 export type ShareInputForm = keyof typeof CAPACITY;
 
-export function inputFormOf(scheme: EscrowFormat): ShareInputForm {
+export function inputFormOf(scheme: ShareFormat): ShareInputForm {
   if (scheme === 'slip39') return 'words';
   return FORMATS_IN_LINES.has(scheme) ? 'lines' : isWholeKeyFormat(scheme) ? 'text' : 'characters';
 }

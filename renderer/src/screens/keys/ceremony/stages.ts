@@ -63,7 +63,7 @@ export function nextShare(shares: readonly CeremonyShare[], x: number): Ceremony
 }
 
 /** Returns true if enough shares have matched to reconstruct the key. */
-export function canProve({ goal, entered, threshold, state }: CeremonyView): boolean {
+export function canDecrypt({ goal, entered, threshold, state }: CeremonyView): boolean {
   return goal !== 'L1' && state === 'open' && entered >= threshold;
 }
 

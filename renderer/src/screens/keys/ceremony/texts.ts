@@ -2,7 +2,7 @@
 import type {
   CeremonyShare,
   CeremonyView,
-  SampleProof,
+  SampleTest,
   SealState,
   ShareResult,
 } from '../../../../../electron/contract/key-register.ts';
@@ -165,7 +165,7 @@ export const SKIP_SHARE = {
   reason: { label: 'Reason', placeholder: 'e.g. the custodian is travelling' },
 };
 
-export function proofOf({ scheme, goal }: CeremonyView): string {
+export function evidenceOf({ scheme, goal }: CeremonyView): string {
   if (!isWholeKeyFormat(scheme)) return VERDICT.shareUnchanged;
   return goal === 'L4' ? 'The key matches the enrolled key and decrypts the tested files' : VERDICT.enrolledKey;
 }
@@ -275,21 +275,21 @@ const WHOLE_KEY_VERDICTS: typeof QUORUM_VERDICTS = {
 };
 
 /** Returns null if the key decrypted every backup. */
-export function verdictOfUnopened(all: readonly SampleProof[]): { title: string; state: StatusLabel } | null {
+export function verdictOfUnopened(all: readonly SampleTest[]): { title: string; state: StatusLabel } | null {
   const proofs = withoutRepeats(all);
-  const count = (wanted: SampleProof['verdict']): number => proofs.filter(({ verdict }) => verdict === wanted).length;
+  const count = (wanted: SampleTest['verdict']): number => proofs.filter(({ verdict }) => verdict === wanted).length;
   const shut = count('refused');
   const untried = count('cannot-tell');
   const backups = pluralize(proofs.length, 'backup', 'backups');
   if (shut > 0)
     return {
       title: `The key matches the enrolled key but ${shut === proofs.length ? 'decrypts none' : `does not decrypt ${shut}`} of ${backups}`,
-      state: PROOF_LABELS.refused,
+      state: EVIDENCE_LABELS.refused,
     };
   if (proofs.length > 0 && untried === 0) return null;
   return {
     title: `The key matches the enrolled key but could not be tested against ${untried === proofs.length ? 'any backup' : `${untried} of ${backups}`}`,
-    state: PROOF_LABELS['cannot-tell'],
+    state: EVIDENCE_LABELS['cannot-tell'],
   };
 }
 
@@ -320,16 +320,16 @@ export function ceremonyVerdict({ quorum, shares, scheme, proofs, goal }: Ceremo
   };
 }
 
-export const PROOF_LABELS: Readonly<Record<SampleProof['verdict'], StatusLabel>> = {
+export const EVIDENCE_LABELS: Readonly<Record<SampleTest['verdict'], StatusLabel>> = {
   opens: { word: 'Decrypts', shape: 'sensed', tone: 'green' },
   refused: { word: 'Does not decrypt', shape: 'failed', tone: 'red' },
   'cannot-tell': { word: 'Could not be tested', shape: 'unknown', tone: 'amber' },
 };
 
-export const LINK_LABELS: Readonly<Record<SampleProof['verdict'], StatusLabel>> = {
-  opens: { ...PROOF_LABELS.opens, word: 'Passed' },
-  refused: { ...PROOF_LABELS.refused, word: 'Failed' },
-  'cannot-tell': { ...PROOF_LABELS['cannot-tell'], word: 'Not tested' },
+export const LINK_LABELS: Readonly<Record<SampleTest['verdict'], StatusLabel>> = {
+  opens: { ...EVIDENCE_LABELS.opens, word: 'Passed' },
+  refused: { ...EVIDENCE_LABELS.refused, word: 'Failed' },
+  'cannot-tell': { ...EVIDENCE_LABELS['cannot-tell'], word: 'Not tested' },
 };
 
 export const SIGN = {

@@ -1,6 +1,6 @@
 /** Manages share input from the keyboard or a file. The bytes are always wiped afterwards, whatever the outcome. */
 import { useEffect, useState } from 'react';
-import type { EscrowFormat } from '../../../../../electron/contract/recovery-keys.ts';
+import type { ShareFormat } from '../../../../../electron/contract/recovery-keys.ts';
 import { useAction, type Action } from '../../../engine-context.ts';
 import { readChosenShareFile } from './read-file.ts';
 import type { ShareBuffer } from './share-buffer.ts';
@@ -23,7 +23,7 @@ export interface ShareInput {
 
 /** @param onTyped receives the length of the input, or null if it was loaded from a file */
 export function useShareInput(
-  scheme: EscrowFormat,
+  scheme: ShareFormat,
   buffer: ShareBuffer,
   onTyped: (length: number | null) => void,
 ): ShareInput {

@@ -3,13 +3,13 @@ import { useState } from 'react';
 import { EngineError } from '../../../../../electron/contract/errors.ts';
 import {
   type BackupSetView,
-  type EscrowKeyView,
+  type RecoveryKeyView,
   type KeyVersionView,
   StoreOptions,
 } from '../../../../../electron/contract/key-register.ts';
 import { OLD_SHEETS_STILL_WORK } from '../../../../../electron/contract/share-sheets.ts';
 import type { MethodParams } from '../../../../../electron/contract/methods.ts';
-import type { ChosenKeyView, EscrowSetupView } from '../../../../../electron/contract/sheet-methods.ts';
+import type { ChosenKeyView, SharesSetupView } from '../../../../../electron/contract/sheet-methods.ts';
 import { SNAPSHOT_ESCROW } from '../../../../../electron/contract/snapshot.ts';
 import { PrimaryButton } from '../../../components/Buttons.tsx';
 import { CheckField, PassphraseField, RadioField, TextField, usePassphrase } from '../../../components/Fields.tsx';
@@ -31,8 +31,8 @@ type From = MethodParams<'sheets.choose-key'>['from'];
 interface Props {
   way: WizardState;
   as: ChosenKeyView['as'];
-  before: EscrowKeyView | null;
-  onDone(making: EscrowSetupView): void;
+  before: RecoveryKeyView | null;
+  onDone(making: SharesSetupView): void;
 }
 
 const backupsHint = (before: Props['before']): string =>

@@ -1,7 +1,7 @@
 /** The escrow setup wizard: key, custodians, printing and read-back. The read-back can be completed later. */
 import { useEffect, useState } from 'react';
-import { type EscrowKeyView, findSplitDetails } from '../../../../../electron/contract/key-register.ts';
-import type { EscrowSetupView, NewKey } from '../../../../../electron/contract/sheet-methods.ts';
+import { type RecoveryKeyView, findSplitDetails } from '../../../../../electron/contract/key-register.ts';
+import type { SharesSetupView, NewKey } from '../../../../../electron/contract/sheet-methods.ts';
 import { SNAPSHOT_ESCROW } from '../../../../../electron/contract/snapshot.ts';
 import { LoadingPage, Page } from '../../../app/Page.tsx';
 import { useNavigation } from '../../../app/navigation.ts';
@@ -11,7 +11,7 @@ import { useNow } from '../../../use-now.ts';
 import { formatDayTime } from '../../../wording.ts';
 import { RefusedShare } from '../RefusedShare.tsx';
 import { useShareGuard } from '../share-guard.ts';
-import { useEscrow } from '../use-key-register.ts';
+import { useKeyRegister } from '../use-key-register.ts';
 import { ChooseKeyStep } from './ChooseKeyStep.tsx';
 import type { MakeStep, WizardState } from './MakeFrame.tsx';
 import { type Plan, PlanStep } from './PlanStep.tsx';
@@ -21,10 +21,10 @@ import { MAKE } from './texts.ts';
 import '../keys.css';
 import './make.css';
 
-const NOTHING: EscrowSetupView = { chosen: null, draft: null, held: null };
+const NOTHING: SharesSetupView = { chosen: null, draft: null, held: null };
 
-export function MakeEscrowScreen({ route }: ScreenProps<'make-escrow'>) {
-  const { view, error } = useEscrow();
+export function CreateSharesScreen({ route }: ScreenProps<'make-escrow'>) {
+  const { view, error } = useKeyRegister();
   const { client } = useEngine();
   const guard = useShareGuard();
   // Wipe the key and shares from memory when the user leaves the page.
@@ -41,14 +41,14 @@ export function MakeEscrowScreen({ route }: ScreenProps<'make-escrow'>) {
 const NEW_PLAN: Plan = { threshold: 2, total: 3, people: [], locations: [], organisation: '' };
 
 /** A key that was not split yet starts from the default numbers, but keeps its custodian. */
-function firstPlan(before: EscrowKeyView | null): Plan {
+function firstPlan(before: RecoveryKeyView | null): Plan {
   const details = before === null ? null : findSplitDetails(before);
   if (details === null) return NEW_PLAN;
   const total = details.people.length;
   return total === 1 ? { ...details, threshold: NEW_PLAN.threshold, total: NEW_PLAN.total } : { ...details, total };
 }
 
-function Steps({ route, keys }: Pick<ScreenProps<'make-escrow'>, 'route'> & { keys: readonly EscrowKeyView[] }) {
+function Steps({ route, keys }: Pick<ScreenProps<'make-escrow'>, 'route'> & { keys: readonly RecoveryKeyView[] }) {
   const { go } = useNavigation();
   const now = useNow();
   const [making, setMaking] = useState(NOTHING);
@@ -83,7 +83,7 @@ function Steps({ route, keys }: Pick<ScreenProps<'make-escrow'>, 'route'> & { ke
     isForKit,
     title: making.chosen?.title ?? null,
   };
-  const after = (next: MakeStep) => (view: EscrowSetupView) => {
+  const after = (next: MakeStep) => (view: SharesSetupView) => {
     setMaking(view);
     setAsked(next);
   };

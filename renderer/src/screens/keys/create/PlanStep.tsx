@@ -1,7 +1,7 @@
 /** The wizard step for choosing the threshold, the number of shares and the custodians. */
 import type { SplitDetails } from '../../../../../electron/contract/key-register.ts';
 import { MAX_SHEETS } from '../../../../../electron/contract/share-sheets.ts';
-import type { ChosenKeyView, EscrowSetupView } from '../../../../../electron/contract/sheet-methods.ts';
+import type { ChosenKeyView, SharesSetupView } from '../../../../../electron/contract/sheet-methods.ts';
 import { SNAPSHOT_ESCROW } from '../../../../../electron/contract/snapshot.ts';
 import { PrimaryButton } from '../../../components/Buttons.tsx';
 import { SelectField, TextField } from '../../../components/Fields.tsx';
@@ -23,7 +23,7 @@ interface PlanProps {
   /** Null for the kit's key, which needs no step of its own. */
   chosen: ChosenKeyView | null;
   onChange(plan: Plan): void;
-  onDone(making: EscrowSetupView): void;
+  onDone(making: SharesSetupView): void;
 }
 
 const KIT_KEY = {

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { NEW_KEY_ADVICE, SHEET_RETENTION_WARNINGS } from '../../../../../electron/contract/share-sheets.ts';
 import type { MethodResult } from '../../../../../electron/contract/methods.ts';
-import type { EscrowSetupView, NewKey } from '../../../../../electron/contract/sheet-methods.ts';
+import type { SharesSetupView, NewKey } from '../../../../../electron/contract/sheet-methods.ts';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { CopyField, RadioField } from '../../../components/Fields.tsx';
 import { Notice, SavedNotice } from '../../../components/StatusLabels.tsx';
@@ -76,7 +76,7 @@ export function PrintChoice({ printing: { printers, target, isPdf, choose, done 
 
 interface PrintProps {
   way: WizardState;
-  making: EscrowSetupView;
+  making: SharesSetupView;
   onBack(): void;
   onDone(enrolled: MethodResult<'sheets.enroll'>): void;
 }

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { EngineError } from '../../../../../electron/contract/errors.ts';
 import type {
-  EscrowKeyView,
+  RecoveryKeyView,
   KeyVersionView,
   VerificationRecord,
   ShareRow,
@@ -12,7 +12,7 @@ import {
   OLD_SHEETS_STILL_WORK,
   type SheetProgress,
 } from '../../../../../electron/contract/share-sheets.ts';
-import type { EscrowSetupView } from '../../../../../electron/contract/sheet-methods.ts';
+import type { SharesSetupView } from '../../../../../electron/contract/sheet-methods.ts';
 import { capitalize, toSentence } from '../../../../../electron/contract/wording.ts';
 import { PrimaryButton, Button } from '../../../components/Buttons.tsx';
 import { emptyToNull, firstMissing, FormDialog } from '../../../components/FormDialog.tsx';
@@ -30,11 +30,11 @@ import { PrintChoice, usePrinting } from './PrintStep.tsx';
 
 interface Props {
   way: WizardState;
-  view: EscrowKeyView;
+  view: RecoveryKeyView;
   version: KeyVersionView;
   sheets: SheetProgress;
-  making: EscrowSetupView;
-  onMaking(making: EscrowSetupView): void;
+  making: SharesSetupView;
+  onMaking(making: SharesSetupView): void;
 }
 
 export function ReadBackStep({ way, view, version, sheets, making, onMaking }: Props) {
@@ -45,7 +45,7 @@ export function ReadBackStep({ way, view, version, sheets, making, onMaking }: P
   const needsPlace = view.opens_kit !== true && view.sets.length === 0 && !sheets.is_proven;
   const params = { key: view.key, backups: needsPlace ? emptyToNull(backups) : null, by };
   const prove = useCall('sheets.prove', params, setRecord);
-  const countNeeded = ({ held }: EscrowSetupView): number => version.threshold - (held?.sheets.length ?? 0);
+  const countNeeded = ({ held }: SharesSetupView): number => version.threshold - (held?.sheets.length ?? 0);
   const needed = countNeeded(making);
   const read = async (sheet: EnteredSheet): Promise<void> => {
     const reading = await client.call('sheets.read', { key: view.key, sheet });

@@ -1,11 +1,11 @@
 /** Enrolls a key from shares that the custodians already hold. Only fingerprints are stored. */
 import { useRef, useState } from 'react';
-import type { EscrowKeyView, EscrowView } from '../../../../../electron/contract/key-register.ts';
+import type { RecoveryKeyView, KeysView } from '../../../../../electron/contract/key-register.ts';
 import {
-  ESCROW_FORMAT_LABELS,
+  SHARE_FORMAT_LABELS,
   KeyFormat,
   ShareScheme,
-  type EscrowFormat,
+  type ShareFormat,
   FORMATS_WITH_PASSPHRASE,
   isWholeKeyFormat,
 } from '../../../../../electron/contract/recovery-keys.ts';
@@ -22,7 +22,7 @@ import { DialogBox } from '../../../components/DialogBox.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { EnrolmentEntries } from './EnrolmentEntries.tsx';
 
-const SCHEMES: readonly EscrowFormat[] = [
+const SCHEMES: readonly ShareFormat[] = [
   ...ShareScheme.options,
   ...KeyFormat.options.filter((format) => format !== 'kms-wrapped'),
 ];
@@ -33,9 +33,9 @@ export function EnrolKeyDialog({
   onDone,
   onClose,
 }: {
-  of: EscrowKeyView | null;
+  of: RecoveryKeyView | null;
   as: EnrolmentKind;
-  onDone(view: EscrowView, key: string): void;
+  onDone(view: KeysView, key: string): void;
   onClose(): void;
 }) {
   const { client } = useEngine();
@@ -91,7 +91,7 @@ export function EnrolKeyDialog({
           label={ENROL_KEY.whatCustodiansHold}
           value={form.scheme}
           onChange={(scheme) => put({ scheme, entries: form.entries.filter(({ source }) => source instanceof File) })}
-          options={SCHEMES.map((value) => ({ value, label: ESCROW_FORMAT_LABELS[value] }))}
+          options={SCHEMES.map((value) => ({ value, label: SHARE_FORMAT_LABELS[value] }))}
         />
         {shares && <TextField label={ENROL_KEY.sharesNeeded} {...field('threshold')} />}
         {shares && <TextField label={ENROL_KEY.sharesInTotal} {...field('total')} />}

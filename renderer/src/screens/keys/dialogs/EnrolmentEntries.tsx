@@ -3,7 +3,7 @@ import { useEffect, useState, useReducer } from 'react';
 import {
   FILE_ONLY_FORMATS,
   isWholeKeyFormat,
-  type EscrowFormat,
+  type ShareFormat,
   FORMATS_TYPED_TWICE,
 } from '../../../../../electron/contract/recovery-keys.ts';
 import { Button } from '../../../components/Buttons.tsx';
@@ -84,7 +84,7 @@ export function EnrolmentEntries({ form: { scheme, entries, custodians }, put }:
 }
 
 interface TypeEntryProps {
-  scheme: EscrowFormat;
+  scheme: ShareFormat;
   label: string;
   buffer: ShareBuffer;
   /** True when reviewing or correcting an existing entry. Esc then keeps the entry instead of discarding it. */

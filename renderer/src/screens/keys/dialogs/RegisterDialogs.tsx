@@ -2,7 +2,7 @@
 import { type ReactNode, useState } from 'react';
 import {
   type Custody,
-  type EscrowView,
+  type KeysView,
   type GenerationRow,
   type KeyVersionView,
   type ShareRow,
@@ -35,7 +35,7 @@ type RegisterMethod = Extract<
 
 /** Props common to all register dialogs. */
 export interface RegisterDialogProps {
-  onDone(view: EscrowView): void;
+  onDone(view: KeysView): void;
   onClose(): void;
 }
 

@@ -2,7 +2,7 @@
 import {
   type CeremonyGoal,
   type CeremonyView,
-  type EscrowKeyView,
+  type RecoveryKeyView,
   type NetworkStatus,
   PURPOSE_LABELS,
   VerificationPurpose,
@@ -28,7 +28,7 @@ interface Form {
 /** Dual control excludes the operator and anyone who holds a share. */
 export function eligibleWitnesses(
   people: readonly Person[],
-  { versions }: Pick<EscrowKeyView, 'versions'>,
+  { versions }: Pick<RecoveryKeyView, 'versions'>,
   version: number,
   operator: string,
 ): Person[] {
@@ -41,7 +41,7 @@ export function eligibleWitnesses(
 
 export function missingToStartCeremony(
   form: Form,
-  { witnesses }: Pick<EscrowKeyView, 'witnesses'>,
+  { witnesses }: Pick<RecoveryKeyView, 'witnesses'>,
   network: NetworkStatus | null,
 ): string | undefined {
   if (network === null) return START_CEREMONY.needNetwork;
@@ -103,7 +103,7 @@ function WitnessFields({
 }
 
 interface StartProps {
-  view: EscrowKeyView;
+  view: RecoveryKeyView;
   version: number;
   purpose?: VerificationPurpose;
   /** True if a run needs the key itself, which requires a quorum but no test of the backups. */

@@ -1,8 +1,8 @@
 /** Form state, validation and submission for key enrollment. The shares are read once and then zeroed. */
-import { EscrowKeyId, type EscrowKeyView } from '../../../../../electron/contract/key-register.ts';
+import { RecoveryKeyId, type RecoveryKeyView } from '../../../../../electron/contract/key-register.ts';
 import {
   cannotCheckEachOther,
-  type EscrowFormat,
+  type ShareFormat,
   isWholeKeyFormat,
 } from '../../../../../electron/contract/recovery-keys.ts';
 import { FORM } from '../../../components/texts.ts';
@@ -24,7 +24,7 @@ export interface Enrolment {
   key: string;
   title: string;
   purpose: string;
-  scheme: EscrowFormat;
+  scheme: ShareFormat;
   threshold: string;
   total: string;
   witnesses: string;
@@ -40,7 +40,7 @@ export interface Enrolment {
 }
 
 /** @param of the existing key to update, or null for a new key */
-export function firstEnrolment(of: EscrowKeyView | null): Enrolment {
+export function firstEnrolment(of: RecoveryKeyView | null): Enrolment {
   const before = of?.versions.find(({ state }) => state === 'current');
   return {
     key: of?.key ?? '',
@@ -68,7 +68,7 @@ export function needsBackup({ scheme, threshold, entries }: Enrolment): boolean 
 
 export function missingToEnrol(form: Enrolment): string | undefined {
   const { entries } = form;
-  const id = EscrowKeyId.safeParse(form.key);
+  const id = RecoveryKeyId.safeParse(form.key);
   const isWhole = isWholeKeyFormat(form.scheme);
   if (form.key === '') return ENROL_KEY.needId;
   if (!id.success) return id.error.issues[0]?.message;

@@ -3,7 +3,7 @@
  * number, which the engine finds from the fingerprints.
  */
 import { type ClipboardEvent, type KeyboardEvent, useId, useRef, useEffect, useState } from 'react';
-import type { EscrowFormat } from '../../../../../electron/contract/recovery-keys.ts';
+import type { ShareFormat } from '../../../../../electron/contract/recovery-keys.ts';
 import type { SheetLayout } from '../../../../../electron/contract/share-sheets.ts';
 import {
   lineLabels,
@@ -22,7 +22,7 @@ import { SHEET } from './texts.ts';
 import './sheet.css';
 
 export interface SheetFormat {
-  scheme: EscrowFormat;
+  scheme: ShareFormat;
   /** Null if Blackstart did not print the shares. Each is then typed as one line. */
   layout: SheetLayout | null;
 }

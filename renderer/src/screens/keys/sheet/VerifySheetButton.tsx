@@ -1,12 +1,12 @@
 /** Lets one custodian verify a sheet without a ceremony. The result counts for that share only. */
 import { useState } from 'react';
 import { EngineError } from '../../../../../electron/contract/errors.ts';
-import { type EscrowKeyView, type ShareRow, usesBags } from '../../../../../electron/contract/key-register.ts';
+import { type RecoveryKeyView, type ShareRow, usesBags } from '../../../../../electron/contract/key-register.ts';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { DialogBox } from '../../../components/DialogBox.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useEngine } from '../../../engine-context.ts';
-import { useEscrow } from '../use-key-register.ts';
+import { useKeyRegister } from '../use-key-register.ts';
 import { type EnteredSheet, tryEach } from './entered-sheets.ts';
 import { SheetEntry, type SheetFormat } from './SheetEntry.tsx';
 import { SHEET, VERIFY_SHEET } from './texts.ts';
@@ -17,14 +17,14 @@ interface PlainSheets extends SheetFormat {
 }
 
 /** Returns null if the key needs a ceremony: it has bags or witnesses, or Blackstart did not print its shares. */
-export function findPlainSheets({ title, versions, witnesses }: EscrowKeyView): PlainSheets | null {
+export function findPlainSheets({ title, versions, witnesses }: RecoveryKeyView): PlainSheets | null {
   const version = versions.find(({ state }) => state === 'current');
   if (version?.sheets === undefined || witnesses > 0 || usesBags(version.shares)) return null;
   return { title, scheme: version.scheme, layout: version.sheets.layout, shares: version.shares };
 }
 
 export function VerifySheetButton({ keyId, onVerified }: { keyId: string; onVerified?(): void }) {
-  const { view } = useEscrow();
+  const { view } = useKeyRegister();
   const [isOpen, setOpen] = useState(false);
   const key = view?.keys.find((one) => one.key === keyId);
   const sheets = key === undefined ? null : findPlainSheets(key);

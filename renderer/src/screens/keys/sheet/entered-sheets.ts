@@ -1,6 +1,6 @@
 /** Share sheets as bytes, which can be zeroed. */
 import { EngineError, toEnvelope } from '../../../../../electron/contract/errors.ts';
-import type { EscrowFormat } from '../../../../../electron/contract/recovery-keys.ts';
+import type { ShareFormat } from '../../../../../electron/contract/recovery-keys.ts';
 import { joinPages } from '../../../../../electron/contract/join-pages.ts';
 import { readChosenShareFile } from '../ceremony/read-file.ts';
 import { SHEET } from './texts.ts';
@@ -43,7 +43,7 @@ export async function tryEach<Item extends { label: string }>(
 /** Passes on the readable files, even if others are not. */
 export async function readSheetFiles(
   files: readonly File[],
-  scheme: EscrowFormat,
+  scheme: ShareFormat,
   submit: (sheets: EnteredSheet[]) => Promise<void>,
 ): Promise<void> {
   const pages: EnteredSheet[] = [];

@@ -10,7 +10,7 @@ import { RunHandoverDialog } from './HandoverDialog.tsx';
 import { OutcomeDialog } from './OutcomeDialog.tsx';
 import { OutputDialog } from './OutputDialog.tsx';
 import { type ReasonedCommand, NOTE, REASONS, ABORT, GO_TO, stepName } from './texts.ts';
-import { OutageTimeDialog } from '../../start/IncidentStartDialog.tsx';
+import { IncidentStartDialog } from '../../start/IncidentStartDialog.tsx';
 import { TextArea, TextField, SelectField } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { useDraft } from '../../../drafts.ts';
@@ -61,7 +61,7 @@ function RunDialogs({ run, view, dialog, onShow, onSelect, onClose }: RunDialogs
       return audience === undefined ? null : <NotifyDialog {...given} audience={audience} />;
     }
     case 'outage-time':
-      return <OutageTimeDialog run={view} operator={view.operator?.name} onClose={onClose} />;
+      return <IncidentStartDialog run={view} operator={view.operator?.name} onClose={onClose} />;
     case 'change':
       return <ChangeDialog {...given} step={step} name={dialog.name} />;
     case 'command':

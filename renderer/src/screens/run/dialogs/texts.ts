@@ -4,7 +4,7 @@ import type { RunView, StepView } from '../../../../../electron/contract/run.ts'
 import { formatBytes, pluralize } from '../../../../../electron/contract/wording.ts';
 import { FORM } from '../../../components/texts.ts';
 import type { RunbookService } from './runbook-services.ts';
-import { firstOutageTime } from '../../../../../electron/contract/start-correction.ts';
+import { firstIncidentStart } from '../../../../../electron/contract/start-correction.ts';
 
 export const APPROVAL = {
   refuse: (name: string) => (name === '' ? 'Reject' : `Reject as ${name}`),
@@ -37,7 +37,7 @@ export function enrolledTooLate(
   people: readonly Person[],
   { mode, outage_at, outage_corrections }: RunView,
 ): string | null {
-  const outage = firstOutageTime(outage_at, outage_corrections);
+  const outage = firstIncidentStart(outage_at, outage_corrections);
   const isLate = ({ enrolled_at }: Person): boolean => outage !== null && Date.parse(enrolled_at) > Date.parse(outage);
   if (mode !== 'live' || !isLate(person)) return null;
   if (people.every(isLate))

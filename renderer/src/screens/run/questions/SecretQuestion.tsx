@@ -13,7 +13,7 @@ import type { QuestionProps } from './question-of.ts';
 import { SECRET } from './texts.ts';
 
 /** Returns the ID of the escrowed key that the runbook lists as a source, or null if there is none. */
-export function escrowKeyIdOf(sources: readonly string[]): string | null {
+export function recoveryKeyIdOf(sources: readonly string[]): string | null {
   return sources.flatMap((source) => /^escrow (?<key>\S+)$/u.exec(source)?.groups?.['key'] ?? [])[0] ?? null;
 }
 
@@ -25,7 +25,7 @@ export function SecretQuestion({ run, step, asks }: QuestionProps<'secret'>) {
   const field = useRef<HTMLTextAreaElement>(null);
   const [bytes, setBytes] = useState(0);
   const [meeting, setMeeting] = useState(false);
-  const named = escrowKeyIdOf(asks.sources);
+  const named = recoveryKeyIdOf(asks.sources);
   const register = useQuery('escrow.view', named === null ? null : {});
   // Only a split key in this laptop's register can be reconstructed here. A key that is not split is entered directly.
   const key =

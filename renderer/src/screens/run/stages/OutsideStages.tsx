@@ -19,7 +19,7 @@ export interface LineListProps {
 }
 
 /** @param children The row of the displayed step, if it belongs to no stage. */
-export function OutsideLines({
+export function OutsideStages({
   run,
   view,
   step,

@@ -1,7 +1,7 @@
 /** Lists all stages with their status and time, and the steps of the expanded stage. */
 import { useEffect, useRef } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
-import type { RunLine } from '../../../../../electron/contract/run/stages.ts';
+import type { RunStage } from '../../../../../electron/contract/run/stages.ts';
 import { formatDuration } from '../../../../../electron/contract/wording.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusIcon } from '../../../components/StatusLabels.tsx';
@@ -11,8 +11,8 @@ import { useNow } from '../../../use-now.ts';
 import { formatHourMinute } from '../../../wording.ts';
 import { formatStepTime, stepSeconds } from '../step-time.ts';
 import { STEP } from '../texts.ts';
-import { isWorking, leadingStep, lineOfStep, listedStages, summariseStep, visibleRange } from './stage-steps.ts';
-import { type LineListProps, OutsideLines } from './OutsideStages.tsx';
+import { isWorking, leadingStep, stageOfStep, listedStages, summariseStep, visibleRange } from './stage-steps.ts';
+import { type LineListProps, OutsideStages } from './OutsideStages.tsx';
 import { LINES, lineStatusLabel } from './texts.ts';
 import './stages.css';
 import { Meter } from '../../../components/Measures.tsx';
@@ -68,7 +68,7 @@ function StepRow({ view, step, isShown, onSelect }: StepsProps & { step: StepVie
   );
 }
 
-function LineSteps({ view, line, rows, step, onSelect }: StepsProps & { line: RunLine; rows: number }) {
+function LineSteps({ view, line, rows, step, onSelect }: StepsProps & { line: RunStage; rows: number }) {
   const { steps } = line;
   const middle = step !== null && steps.includes(step) ? step : leadingStep(line);
   const [from, to] = visibleRange(
@@ -94,7 +94,7 @@ function LineSteps({ view, line, rows, step, onSelect }: StepsProps & { line: Ru
 }
 
 /** Shows what a collapsed stage is working on. */
-function LineWork({ run, line }: { run: string; line: RunLine }) {
+function LineWork({ run, line }: { run: string; line: RunStage }) {
   return line.steps.filter(isWorking).map((step) => (
     <div key={`${step.id} ${step.attempts}`} className="line-work">
       <span className="cut">{step.title}</span>
@@ -104,7 +104,7 @@ function LineWork({ run, line }: { run: string; line: RunLine }) {
 }
 
 interface LineHeadProps {
-  line: RunLine;
+  line: RunStage;
   isOpen: boolean;
   /** Another stage is running too. */
   isParallel: boolean;
@@ -142,16 +142,16 @@ function LineHead({ line, isOpen, isParallel, onOpen }: LineHeadProps) {
   );
 }
 
-export function LineList(props: LineListProps) {
+export function StageList(props: LineListProps) {
   const { view, step, onSelect } = props;
   const now = useNow();
   const lines = listedStages(view, now);
   const expected = listedStages(useTransferForecast(view, now), now);
   const open =
-    lineOfStep(lines, step) ??
-    lineOfStep(lines, view.steps.find(isWorking) ?? view.steps.find(({ id }) => id === view.current));
+    stageOfStep(lines, step) ??
+    stageOfStep(lines, view.steps.find(isWorking) ?? view.steps.find(({ id }) => id === view.current));
   const isParallel = lines.filter(({ status }) => status === 'running').length > 1;
-  const openLine = (line: RunLine | undefined): void =>
+  const openLine = (line: RunStage | undefined): void =>
     onSelect(line === undefined ? null : (leadingStep(line)?.id ?? null));
   const moveLine = (by: 1 | -1) => (): void =>
     openLine(
@@ -195,9 +195,9 @@ export function LineList(props: LineListProps) {
           )}
         </div>
       ))}
-      <OutsideLines {...props}>
-        {step !== null && lineOfStep(lines, step) === undefined && <StepRow {...props} step={step} isShown />}
-      </OutsideLines>
+      <OutsideStages {...props}>
+        {step !== null && stageOfStep(lines, step) === undefined && <StepRow {...props} step={step} isShown />}
+      </OutsideStages>
     </nav>
   );
 }

@@ -1,7 +1,7 @@
 /** The panel around the current step: the stage preview, passed checks and the next step that needs input. */
 import type { ReactNode } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
-import { cannotBeUndone, linesOfRun, needsPerson, openSteps } from '../../../../../electron/contract/run/stages.ts';
+import { cannotBeUndone, stagesOfRun, needsPerson, openSteps } from '../../../../../electron/contract/run/stages.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { StepCommands } from '../StepCommands.tsx';
 import { Prose } from '../../../components/Prose.tsx';
@@ -13,7 +13,7 @@ import { APPROVAL } from '../dialogs/texts.ts';
 import { lineStartedBy } from '../next-action.ts';
 import { PassedChecks } from '../PassedChecks.tsx';
 import { PanelHead } from '../StepHead.tsx';
-import { comingStops, isWorking, lineOfStep, outlookOf } from './stage-steps.ts';
+import { comingStops, isWorking, stageOfStep, outlookOf } from './stage-steps.ts';
 import { LINE_PANEL, LINES } from './texts.ts';
 import { useTransferForecast } from './use-printed-progress.ts';
 
@@ -42,7 +42,7 @@ function PlannedSteps({ steps }: { steps: readonly StepView[] }) {
 
 function ComingStops({ view, now }: { view: RunView; now: number }) {
   const expected = useTransferForecast(view, now);
-  const [next, ...later] = comingStops(linesOfRun(expected, now), view.rebuild !== undefined);
+  const [next, ...later] = comingStops(stagesOfRun(expected, now), view.rebuild !== undefined);
   if (next === undefined) return <p className="coming t2">{LINE_PANEL.nothingAhead}</p>;
   return (
     <section className="line-facts coming">
@@ -83,10 +83,10 @@ interface LinePanelProps {
   onSelect(id: string): void;
 }
 
-export function LinePanel({ view, step, children, onSelect }: LinePanelProps) {
+export function StagePanel({ view, step, children, onSelect }: LinePanelProps) {
   const now = useNow();
-  const lines = linesOfRun(view, now);
-  const line = lineOfStep(lines, step);
+  const lines = stagesOfRun(view, now);
+  const line = stageOfStep(lines, step);
   const ahead = line === undefined ? [] : openSteps(line);
   if (line !== undefined && lineStartedBy(view, step) !== undefined)
     return (

@@ -2,11 +2,11 @@
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import {
   cannotBeUndone,
-  isLineStep,
-  linesOfRun,
+  isStageStep,
+  stagesOfRun,
   needsPerson,
   openSteps,
-  type RunLine,
+  type RunStage,
 } from '../../../../../electron/contract/run/stages.ts';
 import { stepStatusLabel } from '../../../components/texts.ts';
 import { waitingLabel } from '../waiting-label.ts';
@@ -14,22 +14,22 @@ import { LINE_PANEL, LINES } from './texts.ts';
 import { findLatestOutput } from '../../../../../electron/contract/run/step-commands.ts';
 
 /** These statuses take precedence over a stage's notifications and cleanup steps. */
-const ACTIVE: ReadonlySet<RunLine['status']> = new Set(['ready', 'running', 'waiting', 'failed', 'unknown']);
+const ACTIVE: ReadonlySet<RunStage['status']> = new Set(['ready', 'running', 'waiting', 'failed', 'unknown']);
 
 /**
  * Returns the stages for the list. They include their notifications and cleanup steps, so that the current step always
  * has a row.
  */
-export function listedStages(view: RunView, now: number): RunLine[] {
-  return linesOfRun(view, now).map((line) => {
+export function listedStages(view: RunView, now: number): RunStage[] {
+  return stagesOfRun(view, now).map((line) => {
     const steps = view.steps.filter(({ phase, off_path }) => phase === line.id && off_path !== true);
-    const open = steps.find((step) => !isLineStep(step) && (step.waiting_for !== null || isWorking(step)));
+    const open = steps.find((step) => !isStageStep(step) && (step.waiting_for !== null || isWorking(step)));
     if (open === undefined || ACTIVE.has(line.status)) return { ...line, steps };
     return { ...line, steps, status: open.state === 'failed' || open.state === 'running' ? open.state : 'waiting' };
   });
 }
 
-export function lineOfStep(lines: readonly RunLine[], step: StepView | null | undefined): RunLine | undefined {
+export function stageOfStep(lines: readonly RunStage[], step: StepView | null | undefined): RunStage | undefined {
   return lines.find(({ steps }) => steps.some(({ id }) => id === step?.id));
 }
 
@@ -38,7 +38,7 @@ export function isWorking({ state, kind }: StepView): boolean {
 }
 
 /** Returns the step that represents a stage's current position. */
-export function leadingStep({ steps }: RunLine): StepView | undefined {
+export function leadingStep({ steps }: RunStage): StepView | undefined {
   return (
     steps.find(({ waiting_for }) => waiting_for !== null) ??
     steps.find(isWorking) ??
@@ -122,7 +122,7 @@ function delayRecovery(view: RunView, ends: ReadonlyMap<string, number>): Partia
 
 /** Returns the upcoming steps that need operator input, earliest first. */
 export function comingStops(
-  lines: readonly RunLine[],
+  lines: readonly RunStage[],
   isRebuild = false,
 ): { step: StepView; title: string; at: number }[] {
   return lines

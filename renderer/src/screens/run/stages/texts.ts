@@ -1,9 +1,9 @@
 /** UI strings for the step list. The UI says "stage", because "line" could mean a line of a file or of output. */
-import { LINE_STATUS_LABELS, type LineStatus } from '../../../../../electron/contract/run/stages.ts';
+import { STAGE_STATUS_LABELS, type StageStatus } from '../../../../../electron/contract/run/stages.ts';
 import { formatRoughDuration, pluralize } from '../../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
 
-const LOOKS: Readonly<Record<LineStatus, Omit<StatusLabel, 'word'>>> = {
+const LOOKS: Readonly<Record<StageStatus, Omit<StatusLabel, 'word'>>> = {
   pending: { shape: 'pending', tone: 'grey' },
   ready: { shape: 'needs', tone: 'amber' },
   running: { shape: 'running', tone: 'blue' },
@@ -20,8 +20,8 @@ const LOOKS: Readonly<Record<LineStatus, Omit<StatusLabel, 'word'>>> = {
   'not-needed': { shape: 'skipped', tone: 'grey' },
 };
 
-export function lineStatusLabel(status: LineStatus): StatusLabel {
-  return { word: LINE_STATUS_LABELS[status], ...LOOKS[status] };
+export function lineStatusLabel(status: StageStatus): StatusLabel {
+  return { word: STAGE_STATUS_LABELS[status], ...LOOKS[status] };
 }
 
 /** The stage list. */

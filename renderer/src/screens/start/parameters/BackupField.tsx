@@ -1,6 +1,6 @@
 /** Selects one backup of a system, instead of the one that the restore point selects. */
 import { useState } from 'react';
-import type { CopySlot, OfferedRestorePoint } from '../../../../../electron/contract/restore-points.ts';
+import type { RestorePointSlot, OfferedRestorePoint } from '../../../../../electron/contract/restore-points.ts';
 import type { ParamQuestion } from '../../../../../electron/contract/run-methods.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
@@ -11,7 +11,7 @@ import { COPIES } from '../texts.ts';
 
 interface BackupFieldProps {
   runbook: string;
-  slot: CopySlot;
+  slot: RestorePointSlot;
   question: ParamQuestion | undefined;
   value: string;
   since: number | null;

@@ -1,13 +1,17 @@
 /** Tests the backups of the selected restore point, one at a time, while the form is being filled in. */
 import { useEffect, useEffectEvent, useState } from 'react';
 import { type ErrorEnvelope, toEnvelope } from '../../../../../electron/contract/errors.ts';
-import type { CopyToTest } from '../../../../../electron/contract/restore-timeline.ts';
-import { findNextTest, keyOfCopy, listUntested } from '../../../../../electron/contract/timeline/test-points.ts';
+import type { RestorePointToTest } from '../../../../../electron/contract/restore-timeline.ts';
+import {
+  findNextTest,
+  keyOfRestorePoint,
+  listUntested,
+} from '../../../../../electron/contract/timeline/test-points.ts';
 import { useEngine } from '../../../engine-context.ts';
 import type { PreparedPlan } from '../use-recovery-plan.ts';
 
 interface PointTests {
-  current: CopyToTest | undefined;
+  current: RestorePointToTest | undefined;
   isOffered: boolean;
   error: ErrorEnvelope | null;
   toggle(): void;
@@ -41,7 +45,7 @@ export function usePointTests(
       void client.call('run.prove-copy.stop', current).catch(() => undefined);
     };
   });
-  const currentKey = current && keyOfCopy(current);
+  const currentKey = current && keyOfRestorePoint(current);
   useEffect(() => (currentKey === undefined ? undefined : start(currentKey)), [currentKey]);
   return {
     current,

@@ -4,11 +4,11 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync 
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { inspectDump } from '../../../../../electron/engine/databases/postgres/dump/inspect-dump.ts';
-import { startScratchPostgres } from '../../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
+import { startTempPostgres } from '../../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { readSqlDump } from '../../../../../electron/engine/databases/postgres/dump/read-sql.ts';
 import { restoreDump } from '../../../../../electron/engine/databases/postgres/dump/restore-dump.ts';
 import { StatementRunner } from '../../../../../electron/engine/databases/postgres/dump/run-statement.ts';
-import { ScratchCluster } from '../../../../../electron/engine/databases/postgres/dump/temp-cluster.ts';
+import { TempCluster } from '../../../../../electron/engine/databases/postgres/dump/temp-cluster.ts';
 import { startSource, type Source } from '../../../../support/postgres.ts';
 import { makeBench, type Bench } from '../../../../support/probe.ts';
 import { TEXTS } from '../../../../support/texts.ts';
@@ -188,8 +188,8 @@ describe('a restored dump', () => {
   });
 
   it('cannot run programs, write files or gain privileges', async () => {
-    const server = await startScratchPostgres(bench.context(), { user: 'keeper', database: 'harbour' });
-    const cluster = await ScratchCluster.open(server, new AbortController().signal);
+    const server = await startTempPostgres(bench.context(), { user: 'keeper', database: 'harbour' });
+    const cluster = await TempCluster.open(server, new AbortController().signal);
     const runner = new StatementRunner(cluster);
     const run = (sql: string): Promise<void> => runner.run(Buffer.from(sql), 1);
     try {
@@ -223,7 +223,7 @@ describe('a restored dump', () => {
 
   it('is not failed for a version mismatch or a missing locale', async () => {
     const restored = async (sql: string): Promise<unknown> => {
-      const server = await startScratchPostgres(bench.context(), { user: 'keeper', database: 'harbour' });
+      const server = await startTempPostgres(bench.context(), { user: 'keeper', database: 'harbour' });
       try {
         return await restoreDump(
           readSqlDump(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunCommand } from '../../../../../electron/contract/run.ts';
 import { approvalScope } from '../../../../../electron/contract/run/approval-scope.ts';
-import { linesOfRun, linesOfRunbook } from '../../../../../electron/contract/run/stages.ts';
+import { stagesOfRun, stagesOfRunbook } from '../../../../../electron/contract/run/stages.ts';
 import { simulatedRun, type SimulatedRunOptions, type SimulatedRun } from '../../../../support/paper-run.ts';
 import { openLab, step } from '../../../../support/run-lab.ts';
 import { runView, stepView } from '../../../../support/run-view.ts';
@@ -146,7 +146,7 @@ describe('a stage', () => {
     [{ state: 'unknown', finished_at: null }, 'unknown'],
   ] as const)('with a step that is %j counts as %s', (second, status) => {
     const steps = [stepView({ id: 'a', number: 1 }), stepView({ id: 'b', number: 2, ...second })];
-    expect(linesOfRun(runView({ steps }), 0)[0]?.status).toBe(status);
+    expect(stagesOfRun(runView({ steps }), 0)[0]?.status).toBe(status);
   });
 });
 
@@ -167,9 +167,9 @@ it("waits at each stage, and at a called runbook's command that a parameter make
   const after = async (command: RunCommand): Promise<unknown[]> => {
     await lab.runs.executeCommand(live.id, command);
     await live.whenIdle();
-    return [live.view().current, ...linesOfRun(live.view(), 0).map(({ status }) => status)];
+    return [live.view().current, ...stagesOfRun(live.view(), 0).map(({ status }) => status)];
   };
-  expect(linesOfRunbook(live.runState.plan.snapshot.root.runbook).map(({ title }) => title)).toEqual([
+  expect(stagesOfRunbook(live.runState.plan.snapshot.root.runbook).map(({ title }) => title)).toEqual([
     'Phase',
     'Second',
   ]);
