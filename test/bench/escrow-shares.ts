@@ -18,7 +18,7 @@ import { verifyShares } from '../../electron/engine/keys/quorum/ask-quorum.ts';
 import { commitShare } from '../../electron/engine/keys/quorum/commitment.ts';
 import { compareShares } from '../../electron/engine/keys/share/agreement.ts';
 import { binaryField, BYTE_FIELD } from '../../electron/engine/keys/share/field.ts';
-import { pentanomial } from '../../electron/engine/keys/share/pentanomials.ts';
+import { pentanomial } from '../../electron/engine/keys/share/ssss.ts';
 import { evaluatePolynomial } from '../../electron/engine/keys/share/polynomial.ts';
 
 const ROUNDS = 3;

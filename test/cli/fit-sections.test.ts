@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fitSections } from '../../electron/cli/recover/fit-sections.ts';
+import { fitSections } from '../../electron/cli/recover/brief-result.ts';
 
 const lines = (name: string, count: number): string[] => Array.from({ length: count }, (_, index) => `${name}${index}`);
 

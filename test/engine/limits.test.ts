@@ -31,7 +31,7 @@ const DISPLAY_ONLY = [
   'keys/register/key-source.ts',
   'platforms/hand-over.ts',
   'platforms/jobs/platform.ts',
-  'platforms/kubernetes/measure/stat-records.ts',
+  'platforms/kubernetes/measure/claims.ts',
   'platforms/kubernetes/measure/workloads.ts',
   'platforms/old-address.ts',
   'platforms/server/platform.ts',

@@ -1,7 +1,7 @@
 // @needs hosts
 /** Which targets count as in use for a whole server: not a provider's image, but any database, service or open port. */
 import { beforeAll, expect, it } from 'vitest';
-import { FIND_USE, listForeignUses } from '../../electron/engine/platforms/server/rebuild/find-use.ts';
+import { FIND_USE, listForeignUses } from '../../electron/engine/platforms/server/rebuild/inspect-server.ts';
 import { HostFacts } from '../../electron/engine/rebuild/host-facts.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import { type Host, USE_SSH_SOCKET } from '../support/hosts/host.ts';

@@ -6,8 +6,7 @@ import { onTestFinished } from 'vitest';
 import type { Draft, Item, StepItem } from '../../electron/contract/editor/draft.ts';
 import { proposeStep } from '../../electron/contract/editor/propose-step.ts';
 import { planSaving, type SavingPlan } from '../../electron/engine/features/editor/plan-saving.ts';
-import { reviewPlan } from '../../electron/engine/features/editor/review-draft.ts';
-import { writePlannedFiles } from '../../electron/engine/features/editor/save-draft.ts';
+import { writePlannedFiles, reviewPlan } from '../../electron/engine/features/editor/save-draft.ts';
 import { readSavedFile } from '../../electron/engine/features/editor/saved-file.ts';
 
 const AUTHOR = { owner: 'kim', now: new Date('2026-10-01') };

@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 import { Draft } from '../../electron/contract/editor/draft.ts';
 import { isStep } from '../../electron/contract/editor/edits.ts';
 import { planSaving } from '../../electron/engine/features/editor/plan-saving.ts';
-import { reviewPlan } from '../../electron/engine/features/editor/review-draft.ts';
+import { reviewPlan } from '../../electron/engine/features/editor/save-draft.ts';
 import { importDocument } from '../../electron/engine/runbooks/authoring/import/import-document.ts';
 import type { ImportedDocument } from '../../electron/engine/runbooks/authoring/import/read-source.ts';
 

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Command } from 'commander';
 import {
   DEMO_CARD,
   DEMO_MISTAKE,
@@ -14,7 +15,7 @@ import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { Prerequisite } from '../../contract/prerequisites.ts';
 import { type DataFolder, openDataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { runReadinessChecks } from '../../engine/data-folder/open/run-readiness-checks.ts';
-import { DEMO_ENVIRONMENT, demoFolderOptions, prepareDemo } from '../../engine/features/demo/open-demo.ts';
+import { DEMO_ENVIRONMENT, demoFolderOptions, prepareDemo, openDemo } from '../../engine/features/demo/open-demo.ts';
 import { exportReport } from '../../engine/features/after-incident/export-report.ts';
 import { type Answers, parseAnswers } from '../../engine/recovery/run/manager/answers.ts';
 import { CliCommand } from '../cli-command.ts';
@@ -28,7 +29,6 @@ import { systemName } from '../../contract/wording.ts';
 import { openExample, setBroken } from '../../engine/features/demo/examples/example-demo.ts';
 import { printPrerequisites } from '../print-systems.ts';
 import { chooseFrom } from '../run-in-terminal/choose-from.ts';
-import { demoPrepareCommand } from './demo-prepare.ts';
 import { Use } from '../../contract/uses.ts';
 import { printUses } from '../print-uses.ts';
 
@@ -226,4 +226,18 @@ async function askWhatToBreak(questions: Questions): Promise<Prerequisite | unde
   questions.say('\nYou can break a prerequisite to see its check fail:');
   const prompt = 'Type a number, or press Enter to start the recovery: ';
   return (await requireAnswer(chooseFrom({ questions, empty: null }, choices, prompt)))?.id;
+}
+
+function demoPrepareCommand(): CliCommand {
+  return new CliCommand('prepare')
+    .description('create the sample data of the practice run (exercises first) without running it')
+    .option('--fresh', 'recreate the sample data')
+    .example('blackstart demo prepare --fresh')
+    .handle(async ({ terminal, folderOptions }, _options: unknown, command: Command) => {
+      // `demo` also has --fresh, and commander assigns an option to the parent command first.
+      const { folder, made } = await openDemo(folderOptions, command.optsWithGlobals<{ fresh?: boolean }>().fresh);
+      await folder.close();
+      terminal.document({ made, data_dir: folder.dataDir });
+      terminal.line(`${made ? 'Created' : 'Already exists'}: ${folder.dataDir}`);
+    });
 }

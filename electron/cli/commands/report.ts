@@ -22,11 +22,11 @@ import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
 import type { ReportFormat } from '../../engine/reports/run-report/render-report.ts';
 import { printPackVerification, reportPackCommand } from './report-pack.ts';
-import { reportRestoreTestCommand } from './report-restore-test.ts';
 import { reportYearCommand } from './report-year.ts';
 import { wholeNumber } from '../option-values.ts';
 import { notEndedRefusal } from '../../engine/reports/run-report/reports.ts';
 import { refuseUnassigned } from '../../engine/reports/run-report/unassigned-items.ts';
+import { writePage } from '../prove/write-page.ts';
 
 interface Options {
   format: ReportFormat | 'pdf';
@@ -268,4 +268,20 @@ function printVerification(terminal: Terminal, verification: ReportVerification)
   if (device?.fingerprint !== undefined) terminal.line(`  device key fingerprint: ${device.fingerprint}`);
   for (const { kind, message } of problems) terminal.line(`  ${kind}: ${message}`);
   return ok ? EXIT.good : EXIT.bad;
+}
+
+function reportRestoreTestCommand(): CliCommand {
+  return new CliCommand('restore-test')
+    .description('export a restore test as a signed HTML test report')
+    .argument('[test]', 'ID from "prove --list", or an ID prefix', 'last')
+    .example('blackstart report restore-test last -o test-report.html')
+    .handle(async (session, id: string, _options: unknown, command: CliCommand) => {
+      const { output, format } = command.optsWithGlobals<{ output?: string; format: string }>();
+      if (format !== 'html' || (output !== undefined && !/\.html$/iu.test(output)))
+        throw new EngineError('usage', 'Test reports are only available as HTML.', {
+          hint: 'Use -o FILE.html. To get a PDF, print that file.',
+        });
+      const folder = await session.signing();
+      session.terminal.document({ path: writePage(session, folder, folder.proofs.get(id), output) });
+    });
 }

@@ -12,7 +12,6 @@ import { describeOpenRecords, formatNextStep, formatPausedArchiving } from '../n
 import { toOneLine } from '../printable.ts';
 import type { Session } from '../session.ts';
 import type { Terminal } from '../terminal.ts';
-import { fitSections } from './fit-sections.ts';
 
 /** Leaves room for the two lines that say how to close the incident. */
 const MAX_LINES = 23;
@@ -64,4 +63,18 @@ export function printBriefResult(
   ];
   const whole = `The report has the rest: ${command(['incident', 'report', incident, '-o', 'incident.html'])}`;
   terminal.line('', ...fitSections(sections, MAX_LINES - next.length - 1, whole), ...next);
+}
+
+/**
+ * Joins sections of lines. If they exceed `most`, the longest lose their last lines and say how many.
+ * @param whereAll The last line of a result that was shortened.
+ */
+export function fitSections(sections: readonly (readonly string[])[], most: number, whereAll: string): string[] {
+  const countWith = (limit: number): number => sections.reduce((sum, { length }) => sum + Math.min(length, limit), 0);
+  if (countWith(Infinity) <= most) return sections.flat();
+  let limit = most;
+  while (limit > 2 && countWith(limit) >= most) limit -= 1;
+  const shorten = (lines: readonly string[]): readonly string[] =>
+    lines.length <= limit ? lines : [...lines.slice(0, limit - 1), `  … and ${lines.length - limit + 1} more lines`];
+  return [...sections.flatMap(shorten), whereAll];
 }

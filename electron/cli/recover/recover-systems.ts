@@ -1,7 +1,7 @@
 /** Starts the live recovery of one system or several. */
 import { EngineError } from '../../contract/errors.ts';
 import type { ExitStatus } from '../../contract/exit-codes.ts';
-import { blocksStart } from '../../contract/incident-check.ts';
+import { blocksStart, type IncidentCheck } from '../../contract/incident-check.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
 import { readServerStatus, findingsOfServer } from '../../engine/features/servers/server-status.ts';
@@ -18,13 +18,12 @@ import {
   askWhyUnsigned,
   listUnsigned,
 } from './ask-confirmations.ts';
-import { askFailovers } from './ask-failovers.ts';
 import { askIncidentStart } from './ask-incident-start.ts';
 import { askLiveOperator } from './ask-operator.ts';
 import { askRestorePoint, printRestorePoint } from './ask-restore-point.ts';
 import { askTargets, confirmTargets, printCheck } from './ask-targets.ts';
 import { conductInTerminal } from './conduct-in-terminal.ts';
-import { isForSeveral, readRequest, type RecoverOptions } from './read-request.ts';
+import { isForSeveral, readRequest, type RecoverOptions, listNames } from './read-request.ts';
 import { StartDraft } from './start-draft.ts';
 import { readSystemAnswers } from './system-answers.ts';
 import { START_UNSIGNED } from '../../engine/recovery/run/manager/validate-start.ts';
@@ -34,13 +33,18 @@ import { consentToPackages } from './ask-packages.ts';
 import { askImageSources } from './ask-image-source.ts';
 import { describeSearch } from '../../contract/restore-points.ts';
 import { locateBackups } from '../../engine/features/test-and-restore/locate-backups.ts';
-import { fetchPublishedKit } from './fetch-published-kit.ts';
 import { findDefaultPoint } from './find-default-point.ts';
 import { findingsFor, nameOwners } from '../../contract/findings.ts';
 import { logInUnattended, readLoginOptions } from './ask-login.ts';
 import { LATEST } from '../../contract/incident-start.ts';
-import { askDnsCorrection, mentionDnsCorrection } from './ask-dns-correction.ts';
 import { provisionFirst } from './provision-first.ts';
+import { readNightlyServer } from '../../engine/runbooks/kit/nightly-server-events.ts';
+import { CONSENT, CORRECT_DNS, CORRECTION_TEXTS, findCorrectionOffer } from '../../contract/dns-correction.ts';
+import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
+import { describeStandby, NOT_AFTER_DAMAGE, type SurvivingStandby } from '../../contract/failover.ts';
+import { systemName } from '../../contract/wording.ts';
+import { offerFailovers } from '../../engine/features/start-incident/failover/offer-failovers.ts';
+import { agrees } from '../consent.ts';
 
 export async function recoverSystems(
   session: Session,
@@ -162,4 +166,96 @@ async function previewUnattended(draft: StartDraft): Promise<void> {
     throw new EngineError('waiting', 'Nothing was started, because not all targets passed the pre-flight check.', {
       hint: 'Fix the problems above, or start anyway with --proceed-not-ready REASON.',
     });
+}
+
+/**
+ * A laptop that was in the safe first fetches the nightly server's kit. Without such a server, this loads no code.
+ * @param attackedAt The start of an attack. Later kits then do not count.
+ */
+async function fetchPublishedKit(
+  session: Session,
+  folder: DataFolder,
+  { attackedAt, mayAsk }: { attackedAt?: string; mayAsk: boolean },
+): Promise<void> {
+  if ([undefined, 'server'].includes(readNightlyServer(folder)?.knownAs)) return;
+  const { fetchForRecovery } = await import('../commands/kit-fetch.ts');
+  await fetchForRecovery(session, folder, {
+    before: attackedAt === undefined ? undefined : Date.parse(attackedAt),
+    mayAsk,
+  });
+}
+
+// Offers to correct the old addresses in the rebuilt DNS servers.
+
+/** Returns null if there is nothing to correct, or if the operator has already decided with the parameter. */
+function findOpenOffer(draft: StartDraft, check: IncidentCheck): string | null {
+  const isDecided = check.systems.some(({ system }) => CORRECT_DNS in draft.paramsOf(system));
+  return isDecided ? null : findCorrectionOffer(check);
+}
+
+async function askDnsCorrection(draft: StartDraft, check: IncidentCheck): Promise<void> {
+  const offer = findOpenOffer(draft, check);
+  if (offer === null) return;
+  draft.questions.say(CORRECTION_TEXTS.scope);
+  if (!(await askYesOrNo({ questions: draft.questions }, `${offer}?`, 'yes'))) return;
+  for (const { system, runbook } of selectSystems(draft.folder, draft.request))
+    if (runbook.front.params?.[CORRECT_DNS] !== undefined) draft.setParams(system, { [CORRECT_DNS]: CONSENT });
+}
+
+function mentionDnsCorrection(draft: StartDraft, check: IncidentCheck): void {
+  const offer = findOpenOffer(draft, check);
+  if (offer !== null)
+    draft.questions.say(
+      `${offer}: to agree, add --param ${CORRECT_DNS}=${CONSENT}. Without that parameter, they are only listed.`,
+    );
+}
+
+function refuseWithOtherOptions({ attack, restorePoint, time, all }: RecoverOptions): void {
+  if (attack === true || all === true || (restorePoint ?? time) !== undefined)
+    throw new EngineError('usage', '--promote cannot be combined with --all, --attack, --restore-point or --time.', {
+      hint: NOT_AFTER_DAMAGE,
+    });
+}
+
+/** An operator who has named a target or a restore point has decided on a restore. */
+const isUndecided = ({ to = [], attack, restorePoint, time }: RecoverOptions): boolean =>
+  attack !== true && (restorePoint ?? time) === undefined && to.every((text) => text.includes('='));
+
+async function agreesToFailover(
+  session: Session,
+  standby: SurvivingStandby,
+  options: RecoverOptions,
+): Promise<boolean> {
+  const hasTarget = options.to?.some((text) => text.startsWith(`${standby.system}=`)) === true;
+  if (standby.is_newer_than_backup === false || !isUndecided(options) || hasTarget) return false;
+  session.terminal.progress(NOT_AFTER_DAMAGE);
+  return agrees(session, {}, `Promote it, instead of restoring ${systemName(standby.system)}?`);
+}
+
+/**
+ * Offers to promote a standby that has survived, before anything is asked about new servers and backups. Returns the
+ * names, with the path of a failover runbook in place of each system whose standby is promoted.
+ */
+async function askFailovers(
+  session: Session,
+  folder: DataFolder,
+  names: readonly string[],
+  options: RecoverOptions & { isAttended: boolean },
+): Promise<readonly string[]> {
+  const { promote = false, isAttended } = options;
+  if (promote) refuseWithOtherOptions(options);
+  if (options.all === true || options.attack === true) return names;
+  const systems = listNames(folder, names, options);
+  const runbooks = new Map<string, string>();
+  for (const standby of await offerFailovers(folder, systems)) {
+    // The start itself refuses a second primary.
+    if (standby.state !== 'promoted' || promote) session.terminal.progress(describeStandby(standby));
+    if (standby.runbook !== null && (promote || (isAttended && (await agreesToFailover(session, standby, options)))))
+      runbooks.set(standby.system, standby.runbook);
+  }
+  if (promote && runbooks.size === 0)
+    throw new EngineError('not-found', 'No standby can be promoted.', {
+      hint: 'Its server must be a system and answer over SSH, and its primary must be down. Otherwise, remove --promote.',
+    });
+  return runbooks.size === 0 ? names : systems.map((system) => runbooks.get(system) ?? system);
 }

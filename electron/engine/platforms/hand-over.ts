@@ -3,13 +3,13 @@ import { type PausedJob, SITE_HANDOVER, SiteHandover } from '../../contract/rebu
 import { listServerWarnings } from '../rebuild/database-tasks.ts';
 import { listRenewals } from '../rebuild/expired-certificates.ts';
 import { platformOf } from './registry.ts';
-import type { Runner, TaskContext } from '../rebuild/task.ts';
+import type { Runner, TaskContext, ContextOf } from '../rebuild/task.ts';
 import { describeHandover } from '../rebuild/describe-handover.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { PRIVATE_KEY } from '../rebuild/examine-secrets.ts';
 import { withArchiveChecks } from './systemd/rebuild/archive-release.ts';
 import { searchRestored } from './search-restored.ts';
-import { findAddressesInDatabases } from './addresses-in-databases.ts';
+import { mapLostAddresses } from '../rebuild/lost-addresses.ts';
 
 /** A capture has to fit into one event of the audit log. */
 const CAPTURE_BYTES = 7_500;
@@ -119,3 +119,36 @@ export const moveSite: Runner<'move-site'> = async (context) => {
   records.recordMove(needsKey);
   return {};
 };
+
+/** The cutover waits for the search. */
+const SECONDS = 30;
+
+type Found = Pick<SiteHandover, 'databases' | 'old_addresses' | 'unsearched'>;
+
+/**
+ * Names the restored tables that have the address of a lost server. Data is never edited. A failure must not stop a
+ * recovery, so it only makes the search incomplete.
+ */
+async function findAddressesInDatabases(context: ContextOf<'hand-over'>): Promise<Found> {
+  const { comparing, settings, signal } = context;
+  const deployment = context.snapshot();
+  const holders = [
+    ...deployment.database_servers.map(({ id }) => id),
+    ...deployment.data.flatMap(({ name, file }) => (file === undefined ? [] : name)),
+  ];
+  let lost = mapLostAddresses(context, []);
+  if (comparing?.access == null || holders.length === 0 || Object.keys(lost).length === 0) return {};
+  const withReaders = platformOf(settings).measuring.rebuilt({ ...context, access: comparing.access });
+  const search = withReaders(signal, async (readers) => {
+    lost = mapLostAddresses(context, (await readers.addresses?.()) ?? []);
+    const addresses = Object.keys(lost);
+    return addresses.length === 0 ? undefined : readers.searchDatabases?.({ deployment, addresses, seconds: SECONDS });
+  });
+  const { found = [], incomplete = [] } = (await search.catch(() => ({ found: [], incomplete: holders }))) ?? {};
+  if (found.length + incomplete.length === 0) return {};
+  return {
+    databases: found,
+    old_addresses: lost,
+    unsearched: incomplete.map((holder) => `The search of ${holder} was cut short, or is not possible.`),
+  };
+}

@@ -14,11 +14,11 @@ import { isLoopback } from '../base/platform/socket-address.ts';
 import type { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { parseAddressMap } from './addresses.ts';
 import { describeRenewal, isOfHealthCheck } from './expired-certificates.ts';
-import { isInstallerPage } from './installer-pages.ts';
 import { isWildcard } from '../base/platform/socket-address.ts';
 import { serviceOnPort, ServiceWatch } from './service-watch.ts';
 import { type CommandResult, type ContextOf, type Runner, waitUntil } from './task.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
+import { APPLICATIONS } from '../applications/catalogue.ts';
 
 const SERVES_PAGES: readonly Workload['role'][] = ['proxy', 'application'];
 /** Ports that an application publishes for something other than HTTP. */
@@ -182,3 +182,15 @@ export const requestPage: Runner<'health-request'> = async (context) => {
   context.print(`Warning: ${warning}`);
   return { captures };
 };
+
+/** A title such as "Installation - Gitea" or "WordPress › Installation", but not "Installation guide". */
+const TITLE =
+  /(?:^|[›»|:–—-] |&rsaquo; )(?:install(?:ation|er)?|setup|setup wizard|initial (?:setup|configuration))(?: [›»|:–—-]|$)/iu;
+
+/**
+ * Recognises the setup pages that applications show when their database is empty. A baseline makes this unnecessary.
+ */
+export function isInstallerPage(html: string): boolean {
+  const heading = /<title[^>]*>([^<]{1,300})</iu.exec(html)?.[1]?.trim() ?? '';
+  return TITLE.test(heading) || APPLICATIONS.some(({ installer_page: sign }) => sign?.test(html));
+}

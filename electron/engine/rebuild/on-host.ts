@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { proxiedUrlsOf, type Need, needsOf } from '../../contract/links.ts';
-import type { SiteHandover, PausedJob } from '../../contract/rebuild.ts';
+import { type SiteHandover, type PausedJob, type DnsRecord, isNameRecord } from '../../contract/rebuild.ts';
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { attempt } from '../base/platform/attempt.ts';
 import { measuredUrls } from '../comparison/measured-urls.ts';
@@ -24,7 +24,6 @@ import { ownAddresses, parseAddressMap } from './addresses.ts';
 import { findEndpoint, requestPage } from './health-tasks.ts';
 import { inspectHost } from './inspect-host.ts';
 import { installTasks } from './install-tasks.ts';
-import { sortServedRecords } from './site-records.ts';
 import { probeOldHost } from './old-site.ts';
 import type { HostPlatform, PlatformRebuild } from './platform.ts';
 import type { ContextOf, Runners, SiteMove, TaskContext, TaskResult } from './task.ts';
@@ -32,6 +31,7 @@ import { listKeptFiles } from './kept-files.ts';
 import { installKnownPackages, installReviewedPackages } from './install-packages.ts';
 import { mergeRecords } from '../../contract/handover-lists.ts';
 import { listAdmittingHosts } from './admitting-hosts.ts';
+import { resolveRecord } from './resolve-record.ts';
 
 // Starts the paused tunnels and VPNs of a live rebuild: after the cutover, or at the hand-over if another system needs them.
 
@@ -190,4 +190,29 @@ async function moveHost(context: ContextOf<'move-site'>): Promise<SiteMove | str
     ...moveHealthCheck(context, hosts.old.host),
   ];
   return { address: destination, fields };
+}
+
+/**
+ * Sets apart the DNS records that need no change, because the site's own DNS server was rebuilt with them. A public
+ * address may also be in a zone elsewhere, so its record stays listed.
+ * @param own What the DNS servers on this host answer with a new address.
+ */
+async function sortServedRecords(
+  { snapshot, values }: TaskContext,
+  records: readonly DnsRecord[],
+  own: readonly DnsRecord[],
+): Promise<Pick<SiteHandover, 'dns' | 'served_dns'>> {
+  const moved = parseAddressMap(readValue(values, 'address_map')) ?? {};
+  const servers = snapshot().links?.resolver?.servers.flatMap((server) => moved[server] ?? []) ?? [];
+  const isServed = async (record: DnsRecord): Promise<boolean> => {
+    if (!isNameRecord(record) || record.type === 'CNAME' || !isPrivate(record.new)) return false;
+    if (own.some(({ name, new: now }) => name === record.name && now === record.new)) return true;
+    const found = servers.length === 0 ? null : await resolveRecord(record.name, record.type, servers);
+    return found?.includes(record.new) === true && !found.includes(record.old);
+  };
+  const served = await Promise.all(records.map(isServed));
+  return {
+    dns: records.filter((_, index) => served[index] !== true),
+    served_dns: [...own, ...records.filter((_, index) => served[index] === true)],
+  };
 }

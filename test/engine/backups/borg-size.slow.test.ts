@@ -3,7 +3,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { readRecordedSize } from '../../../electron/engine/backups/formats/borg/recorded-size.ts';
+import { readRecordedSize } from '../../../electron/engine/backups/formats/borg/borg.ts';
 import { commandFolder } from '../../support/command-folder.ts';
 
 it('takes the size of a large archive from its metadata, and leaves a small one to its listing', async () => {

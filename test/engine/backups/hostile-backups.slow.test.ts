@@ -15,7 +15,7 @@ import type { ReadinessReport } from '../../../electron/contract/readiness.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import type { Journal } from '../../../electron/engine/audit-log/journal/journal.ts';
 import { openJournal } from '../../../electron/engine/audit-log/journal/open-journal.ts';
-import { rankSuspects } from '../../../electron/engine/checks/readiness/rank-suspects.ts';
+import { rankSuspects } from '../../../electron/engine/checks/readiness/build-readiness-report.ts';
 import { createReadinessChecks } from '../../../electron/engine/checks/readiness/readiness.ts';
 import { loadRunbook } from '../../support/load-runbook.ts';
 import { createSecretStore } from '../../../electron/engine/base/secrets/secret-store.ts';

@@ -1,6 +1,6 @@
 /** These stores have no server that a test could run, so only the translation is checked. */
 import { expect, it } from 'vitest';
-import { rcloneRemoteOf } from '../../../electron/engine/backups/formats/restic/rclone-remote.ts';
+import { rcloneRemoteOf } from '../../../electron/engine/backups/formats/restic/target-source.ts';
 
 it.each([
   [

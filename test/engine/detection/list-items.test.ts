@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { listItems } from '../../../electron/engine/detection/parts/list-items.ts';
+import { listItems } from '../../../electron/engine/detection/parts/find-parts.ts';
 import { joinFolders } from '../../../electron/engine/detection/restore-points/join-folders.ts';
 
 const ROOT = '/nonexistent/restored';

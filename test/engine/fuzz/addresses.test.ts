@@ -7,7 +7,7 @@ import { formatIdMap, parseIdMap } from '../../../electron/engine/restore/stagin
 import { parseRecoveryTime } from '../../../electron/contract/point-in-time.ts';
 import { Timestamp } from '../../../electron/contract/scalars.ts';
 import { iso } from '../../../electron/contract/wording.ts';
-import { parsePostgresTime } from '../../../electron/engine/databases/postgres/replay/postgres-time.ts';
+import { parsePostgresTime } from '../../../electron/engine/databases/postgres/replay/recovery-target.ts';
 import { parseTarget } from '../../../electron/engine/restore/staging/restore-target.ts';
 import { parseDatabaseAddress } from '../../../electron/engine/snapshots/checks/data/database-address.ts';
 import { formatAddressMap, parseHostMap, replaceAddresses } from '../../../electron/engine/rebuild/addresses.ts';

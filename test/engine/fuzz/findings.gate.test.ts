@@ -13,7 +13,7 @@ import { ArchiveBytes } from '../../../electron/engine/databases/postgres/dump/a
 import { readToEnd } from '../../../electron/engine/databases/postgres/dump/dump-item.ts';
 import { openArchive } from '../../../electron/engine/databases/postgres/dump/read-archive.ts';
 import { SqlSplitter } from '../../../electron/engine/databases/postgres/dump/split-sql.ts';
-import { readManifest } from '../../../electron/engine/detection/applications/read-manifest.ts';
+import { readManifest } from '../../../electron/engine/detection/applications/find-layouts.ts';
 import { FaultError } from '../../../electron/engine/backups/core/fault.ts';
 import { listBackups } from '../../../electron/engine/databases/postgres/barman/barman-catalog.ts';
 import { chainOf, findBackupSets } from '../../../electron/engine/backups/formats/duplicity/backup-sets.ts';
@@ -40,7 +40,7 @@ import { parseEntries } from '../../../electron/engine/snapshots/sources/host-fi
 import { readReleases } from '../../../electron/engine/platforms/kubernetes/read/helm-releases.ts';
 import { parseSettings } from '../../../electron/engine/base/files/read-settings.ts';
 import { guessAccounts } from '../../../electron/engine/features/lost-server/guess-accounts.ts';
-import { parseOldNetwork } from '../../../electron/engine/features/lost-server/old-network.ts';
+import { parseOldNetwork } from '../../../electron/engine/features/lost-server/server-copy.ts';
 import { qcow2, sparseVmdk } from '../../support/disk-images.ts';
 import { chunksOf, inFolder, readSample, streamOf } from '../../support/fuzz.ts';
 import { makeBench } from '../../support/probe.ts';

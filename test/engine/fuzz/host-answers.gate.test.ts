@@ -9,11 +9,11 @@ import { measureLayer } from '../../../electron/engine/platforms/compose/measure
 import { listContainers } from '../../../electron/engine/platforms/compose/measure/services.ts';
 import { parseContainers } from '../../../electron/engine/platforms/compose/read/inspect.ts';
 import { JobHost } from '../../../electron/engine/platforms/jobs/read/job-host.ts';
-import { listTimers } from '../../../electron/engine/platforms/jobs/read/list-timers.ts';
+import { listTimers } from '../../../electron/engine/platforms/jobs/read/list-jobs.ts';
 import { ScriptWalk } from '../../../electron/engine/platforms/jobs/read/script-walk.ts';
 import { readDetails } from '../../../electron/engine/snapshots/sources/measure/files/read-details.ts';
 import type { MeasureRequest } from '../../../electron/engine/snapshots/sources/measure/request.ts';
-import { measureMounts } from '../../../electron/engine/snapshots/sources/measure/services/write-access.ts';
+import { measureMounts } from '../../../electron/engine/snapshots/sources/measure/services/measure-services.ts';
 import type { ProductionHost } from '../../../electron/engine/snapshots/sources/production-host.ts';
 import { SURVEY, surveyServer } from '../../../electron/engine/snapshots/sources/survey-server.ts';
 import { answeringShell, withAnswers } from '../../support/answering-host.ts';

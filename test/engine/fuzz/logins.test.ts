@@ -3,7 +3,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { z } from 'zod';
-import { logInAsRoot } from '../../../electron/engine/sandbox/application/mysql-login.ts';
+import { logInAsRoot } from '../../../electron/engine/sandbox/application/database-bridge.ts';
 import { damaged, fuzz } from '../../support/fuzz.ts';
 
 const packet = (text: string): Buffer => Buffer.from(`${String.fromCharCode(text.length)}\0\0\0${text}`, 'latin1');

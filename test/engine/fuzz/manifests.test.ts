@@ -2,15 +2,17 @@ import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { MetadataFiles } from '../../../electron/engine/databases/postgres/base-backup/inspect-data-files.ts';
+import {
+  MetadataFiles,
+  ManifestCheck,
+} from '../../../electron/engine/databases/postgres/base-backup/inspect-data-files.ts';
 import { parseJson } from '../../../electron/engine/base/platform/attempt.ts';
-import { readManifest } from '../../../electron/engine/detection/applications/read-manifest.ts';
+import { readManifest } from '../../../electron/engine/detection/applications/find-layouts.ts';
 import { findWalGap, segmentOf } from '../../../electron/engine/databases/postgres/replay/wal-names.ts';
 import { FaultError } from '../../../electron/engine/backups/core/fault.ts';
 import { listBackups } from '../../../electron/engine/databases/postgres/barman/barman-catalog.ts';
 import { chainOf, findBackupSets } from '../../../electron/engine/backups/formats/duplicity/backup-sets.ts';
 import { findChain } from '../../../electron/engine/databases/sqlite/litestream/replica-chain.ts';
-import { ManifestCheck } from '../../../electron/engine/databases/postgres/base-backup/backup-manifest.ts';
 import { damaged, fuzz, inFolder, oneDamaged } from '../../support/fuzz.ts';
 
 describe('a corrupt manifest', () => {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { InconclusiveError } from '../../../electron/engine/backups/core/outcome.ts';
 import { parseChecksums } from '../../../electron/engine/backups/core/sums-text.ts';
-import { readArchiveOwners } from '../../../electron/engine/backups/formats/borg/archive-owners.ts';
+import { readArchiveOwners } from '../../../electron/engine/backups/formats/borg/selected-pass.ts';
 import { classifyStatement } from '../../../electron/engine/databases/mysql/dump/classify-statement.ts';
 import { MysqlSplitter, type MysqlStatement } from '../../../electron/engine/databases/mysql/dump/split-mysql.ts';
 import { parseNode } from '../../../electron/engine/backups/formats/restic/list-nodes.ts';

@@ -9,7 +9,7 @@ import { FileListing } from '../../../electron/engine/backups/transfer/file-list
 import { MeasuredServer } from '../../../electron/engine/comparison/host/measured.ts';
 import { findRoot } from '../../../electron/engine/features/lost-server/find-root.ts';
 import { guessAccounts } from '../../../electron/engine/features/lost-server/guess-accounts.ts';
-import { parseOldNetwork } from '../../../electron/engine/features/lost-server/old-network.ts';
+import { parseOldNetwork } from '../../../electron/engine/features/lost-server/server-copy.ts';
 import {
   ACCOUNT_FILES,
   describeAccounts,
@@ -17,8 +17,7 @@ import {
   parseAccounts,
 } from '../../../electron/engine/platforms/server/account-files.ts';
 import { parseStatus, withDependencies } from '../../../electron/engine/platforms/server/dpkg/database.ts';
-import { parseFirewall } from '../../../electron/engine/platforms/server/measure/parse-firewall.ts';
-import { measureServer } from '../../../electron/engine/platforms/server/measure/read-state.ts';
+import { measureServer, parseFirewall } from '../../../electron/engine/platforms/server/measure/read-state.ts';
 import {
   type DiskEntry,
   listDisks,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MAX_RESULTS, readScriptResults } from '../../../electron/engine/health/script-results.ts';
+import { MAX_RESULTS, readScriptResults } from '../../../electron/engine/health/check-script.ts';
 
 const read = (output: string, status: number | null = 0) =>
   readScriptResults(output, status).map(({ name, result }) => [name, result]);

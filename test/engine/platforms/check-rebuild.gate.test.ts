@@ -10,9 +10,8 @@ import { serviceImages } from '../../../electron/engine/platforms/compose/rebuil
 import { inspectEngine } from '../../../electron/engine/platforms/compose/rebuild/inspect-engine.ts';
 import { projectOf } from '../../../electron/engine/platforms/compose/rebuild/project.ts';
 import { describeAccountsError } from '../../../electron/engine/rebuild/database-tasks.ts';
-import { findFault } from '../../../electron/engine/rebuild/health-tasks.ts';
+import { findFault, isInstallerPage } from '../../../electron/engine/rebuild/health-tasks.ts';
 import { HostFacts, inspectionScript } from '../../../electron/engine/rebuild/host-facts.ts';
-import { isInstallerPage } from '../../../electron/engine/rebuild/installer-pages.ts';
 import type { CheckRequest } from '../../../electron/engine/rebuild/platform.ts';
 import { changesSinceAccepted, selectSnapshot } from '../../../electron/engine/rebuild/select-snapshot.ts';
 import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';

@@ -15,7 +15,7 @@ import { readTraefik } from '../../../electron/engine/platforms/links/routes/tra
 import { ServerMap } from '../../../electron/engine/platforms/links/server-map.ts';
 import type { Instance } from '../../../electron/engine/snapshots/sources/measure/services/instance.ts';
 import { sampleReading } from '../../support/snapshots.ts';
-import { findOutsideRoutes } from '../../../electron/engine/platforms/links/outside-routes.ts';
+import { findOutsideRoutes } from '../../../electron/engine/platforms/links/read-links.ts';
 import { withStoppedProxies } from '../../../electron/engine/platforms/links/stopped-proxies.ts';
 import { linkSystems } from '../../../electron/engine/snapshots/links/link-systems.ts';
 

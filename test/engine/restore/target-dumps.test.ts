@@ -14,8 +14,7 @@ import { mysqlPass } from '../../../electron/engine/databases/mysql/dump/mysql-p
 import { readSqlDump } from '../../../electron/engine/databases/postgres/dump/read-sql.ts';
 import { SqlDumpNotes } from '../../../electron/engine/databases/postgres/dump/sql-dump-notes.ts';
 import { sqlPass } from '../../../electron/engine/databases/postgres/dump/sql-pass.ts';
-import { readOutline } from '../../../electron/engine/restore/target-dumps/read-outline.ts';
-import { selectDump } from '../../../electron/engine/restore/target-dumps/select-dump.ts';
+import { readOutline, selectDump } from '../../../electron/engine/restore/target-dumps/target-dump.ts';
 import { ROOT } from '../../../scripts/places.mjs';
 
 const SHOP = { kind: 'one', database: 'shop' } as const;

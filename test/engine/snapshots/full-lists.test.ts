@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { SNAPSHOT_LIMITS } from '../../../electron/contract/snapshot.ts';
-import { findFullLists } from '../../../electron/engine/snapshots/store/full-lists.ts';
+import { findFullLists } from '../../../electron/engine/snapshots/store/describe-reading.ts';
 import { sampleReading } from '../../support/snapshots.ts';
 
 it('reports a list that has reached its limit, and no other', async () => {

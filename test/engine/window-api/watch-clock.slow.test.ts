@@ -6,7 +6,7 @@ import { DAY_MS, DAY_S, HOUR_MS } from '../../../electron/contract/wording.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { openConsoleEngine } from '../../../electron/engine/window-api/page-engine.ts';
 import { watchClock } from '../../../electron/engine/window-api/watch-clock.ts';
-import { needsRefetch } from '../../../renderer/src/refetch.ts';
+import { needsRefetch } from '../../../renderer/src/engine-context.ts';
 import { callEngine } from '../../support/call-engine.ts';
 import { setClock } from '../../support/set-clock.ts';
 import { addTill, proveNights } from '../../support/till.ts';

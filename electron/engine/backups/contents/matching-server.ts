@@ -2,17 +2,31 @@
  * Selects the temporary server for every database format: one on this laptop if it matches the backup, otherwise
  * production's own image, and otherwise the closest one on this laptop.
  */
+import { randomBytes } from 'node:crypto';
+import { devNull } from 'node:os';
+import { basename } from 'node:path';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { BackupContext } from '../core/context.ts';
 import { verdictFromError } from '../core/finding-of.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import { QueryFailed, type RestoredBackup } from '../core/restored.ts';
-import { findLocalEngine, listLocalEngines, requireOwnProcessor } from '../servers/container-engine.ts';
-import type { ServerFamily } from '../servers/describe-image.ts';
+import {
+  findLocalEngine,
+  listLocalEngines,
+  requireOwnProcessor,
+  ENGINE_MS,
+  type LocalEngine,
+} from '../servers/container-engine.ts';
+import { type ServerFamily, describeImage, type ServerImage } from '../servers/describe-image.ts';
 import { describeImageUse, type ProductionImage } from '../servers/production-image.ts';
 import { toDisplayName } from './count-tables.ts';
-import { loadImage } from './load-image.ts';
 import { type ServerChoice, RehearsalNeeded, ServerMismatch } from './server-choice.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { ownedFolderMark } from '../../base/tool/owned-folder.ts';
+import { isLiving } from '../../base/tool/process-table.ts';
+import { runProgram } from '../core/run-program.ts';
+import { runSetupProgram } from '../servers/run-setup-program.ts';
+import { startTempServer } from './temp-server.ts';
 
 /** The reasons that another server may not have. */
 const SERVER_REASON = /^(?:(?:extension|locale|plugin|tool)-missing|server-\w+|version|unsupported)$/u;
@@ -146,4 +160,68 @@ function withCause<Restored extends RestoredBackup>(
   const { unproven } = result;
   if (unproven === undefined) return result;
   return { ...result, unproven: { ...unproven, message: `${unproven.message} ${cause}` } };
+}
+
+const REMOVE = scriptFile(new URL('./remove-image.sh', import.meta.url));
+/** A tag names the process that owns it, like a temporary folder. */
+const REPOSITORY = 'localhost/blackstart-restore-test';
+
+interface LoadedImage {
+  image: ServerImage;
+  /** Also removes its containers. Never throws. */
+  remove(): Promise<void>;
+}
+
+/**
+ * Loads production's image into this laptop's container engine for the duration of one restore.
+ * @throws EngineError if the image is not available, or cannot run here
+ */
+async function loadImage(
+  context: BackupContext,
+  local: LocalEngine,
+  family: ServerFamily,
+  production: ProductionImage,
+): Promise<LoadedImage> {
+  const { clock, signal } = context;
+  const { engine } = local;
+  const env = { ...context.env, ...local.variables };
+  const name = toDisplayName(production.name);
+  const tag = `${REPOSITORY}:${ownedFolderMark()}-${randomBytes(4).toString('hex')}`;
+  context.progress(`loading production's image ${name}`);
+  await removeLeftoverImages(context, local);
+  const stream = await production.archive(tag, signal);
+  const remover = await startTempServer({
+    clock,
+    name: basename(engine),
+    argv: removalCommand(engine, tag),
+    env,
+    cwd: '/',
+    log: devNull,
+    holdsInput: true,
+    isReady: () => true,
+    withinMs: ENGINE_MS,
+    stopWith: 'SIGKILL',
+  });
+  const remove = (): Promise<void> => remover.close(ENGINE_MS).catch(() => {});
+  try {
+    const hint = `Check that ${basename(engine)} has free disk space, and that the system's images are intact.`;
+    await runSetupProgram([engine, 'load', '--quiet'], { env, signal, cwd: '/', stdin: { stream } }, hint);
+    const image = await describeImage(family, { ...local, id: tag, image: name }, { env, signal });
+    return { image, remove };
+  } catch (thrown) {
+    await remove();
+    throw thrown;
+  }
+}
+
+const removalCommand = (engine: string, tag: string): string[] => ['/bin/sh', '-c', REMOVE, 'sh', engine, tag];
+
+/** After a power failure, nothing has removed the image. */
+async function removeLeftoverImages(context: BackupContext, { engine, variables }: LocalEngine): Promise<void> {
+  const request = { env: variables, cwd: '/', timeoutMs: ENGINE_MS };
+  const listed = await runProgram(context, { ...request, argv: [engine, 'images', '--format={{.Tag}}', REPOSITORY] });
+  for (const [tag, pid, startTime = ''] of listed.stdout.text.matchAll(/^(\d+)-(\d+)-\w+$/gmu)) {
+    if (isLiving({ pid: Number(pid), startTime })) continue;
+    await runProgram(context, { ...request, argv: removalCommand(engine, `${REPOSITORY}:${tag}`) });
+  }
 }

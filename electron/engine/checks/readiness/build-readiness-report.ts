@@ -10,7 +10,6 @@ import { findDownDependencies, blocksRecovery } from '../../audit-log/service-st
 import type { CheckScope } from './check-scopes.ts';
 import type { CheckPlan, PlannedCheck } from './plan-checks.ts';
 import { findRecorded, type RecordedChecks } from './recorded-checks.ts';
-import { rankSuspects } from './rank-suspects.ts';
 import { isNotTheBackupsFault } from '../../backups/core/outcome.ts';
 import { findAlarm } from '../../../contract/comparison.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
@@ -19,6 +18,8 @@ import { withClockStatus } from './with-clock-status.ts';
 import { warnOfClock } from '../../../contract/wrong-clock.ts';
 import { withSandboxData } from './sandbox-restores.ts';
 import { isOnlyPlan } from '../../../contract/plan-only.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { symptomRelevance } from './symptom-relevance.ts';
 
 /** A result this far in the future was recorded with a different clock setting, so its age is unknown. */
 const AHEAD_MS = 120_000;
@@ -214,4 +215,44 @@ function warningsOf({ runbook, checks }: CheckPlan, now: number): string[] {
       'The runbook has no required check to verify that a recovery would work. Add one with “severity: blocker”.',
     );
   return warnings;
+}
+
+type Symptom = Runbook['symptoms'][number];
+
+/** For comparison, a match on the fault itself scores up to 7. */
+const CHECK_WEIGHTS = { for: 3, against: -3 } as const;
+
+/**
+ * Ranks the suspected causes of a failed check, using its result and the results of the checks linked to each suspect.
+ * The sort is stable, so suspects without evidence keep the author's order.
+ * @param results The results of all of the runbook's checks.
+ */
+export function rankSuspects(
+  check: CheckResult,
+  runbook: Pick<Runbook, 'symptoms'>,
+  results: readonly CheckResult[],
+): CheckResult {
+  if (check.outcome !== 'fail' || check.suspects.length < 2) return check;
+  const { fault } = factsOf(check.evidence);
+  const weights = new Map(
+    check.suspects.map((id) => {
+      const symptom = runbook.symptoms.find((one) => one.id === id);
+      return [
+        id,
+        symptom === undefined
+          ? 0
+          : (fault === undefined ? 0 : symptomRelevance(symptom, fault)) + linkedCheckWeight(symptom, check, results),
+      ];
+    }),
+  );
+  return { ...check, suspects: check.suspects.toSorted((a, b) => (weights.get(b) ?? 0) - (weights.get(a) ?? 0)) };
+}
+
+/** A symptom can reference a check. It is more likely if that check failed, and less likely if it passed. */
+function linkedCheckWeight(symptom: Symptom, { id }: CheckResult, results: readonly CheckResult[]): number {
+  const other =
+    symptom.check === undefined || symptom.check === id ? undefined : results.find((one) => one.id === symptom.check);
+  if (other === undefined || other.expired) return 0;
+  if (other.outcome === 'fail') return CHECK_WEIGHTS.for;
+  return other.outcome === 'pass' ? CHECK_WEIGHTS.against : 0;
 }

@@ -1,8 +1,8 @@
 /** Compares the services of a rebuilt system with production's. No side effects. */
+import { posix } from 'node:path';
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import type { Compared, Occasion } from '../occasion.ts';
 import { type Cells, different, expected, matching, notCompared } from '../rows.ts';
-import { compareMounts } from './compare-mounts.ts';
 import { describeState } from './describe-state.ts';
 import {
   awaitsHealthCheck,
@@ -13,10 +13,16 @@ import {
   pairServices,
   type ServiceFault,
   type ServicePair,
+  isUp,
 } from './judge-state.ts';
 import { findMissingHardware, findOutsideHost, lacksInternet, lastMessage } from './log-evidence.ts';
-import { isMeasuredService, type MeasuredServices } from './measured.ts';
-import { compareJob } from './compare-job.ts';
+import {
+  isMeasuredService,
+  type MeasuredServices,
+  type MeasuredService,
+  type MeasuredMount,
+  type WriteAccess,
+} from './measured.ts';
 import { ROOT_HINT } from '../root-hint.ts';
 import { devicesOf } from '../../../contract/devices.ts';
 
@@ -134,4 +140,90 @@ function compareUsers({ production, found }: ServicePair): ComparisonRow[] {
     found: found.users.join(', '),
   };
   return [different(cells, { identity: [production.name, 'user', ...found.users], effect: 'at-risk' })];
+}
+
+function describeJob({ state, schedule }: MeasuredService): string {
+  if (schedule === undefined) return 'Missing';
+  return state === 'running' ? `Runs ${schedule}` : `Paused (${schedule})`;
+}
+
+/** Compares a cron job or timer. It must come back with its schedule, and paused. */
+export function compareJob({ production, found }: ServicePair): ComparisonRow {
+  const { name } = production;
+  const cells: Cells = {
+    part: 'services',
+    item: `Job ${name}`,
+    production: describeJob(production),
+    found: describeJob(found),
+  };
+  if (found.schedule !== production.schedule)
+    return different(cells, { identity: [name, 'schedule', cells.found], effect: 'not-ready' });
+  if (found.state !== 'running') return expected(cells, 'paused until it is released');
+  return different({ ...cells, found: 'Not paused' }, { identity: [name, 'not-paused'], effect: 'at-risk' });
+}
+
+const NAMED_PATHS = 3;
+const NEEDS_ROOT =
+  'Testing write access needs root, setpriv and GNU find on the host, and a running process of the user.';
+
+function describeSource({ kind, source, device }: MeasuredMount): string {
+  if (kind === 'anonymous') return 'Anonymous volume';
+  if (kind === 'bind') return source;
+  return device === undefined ? `Volume ${source}` : `Volume ${source} at ${device}`;
+}
+
+function isSameSource(production: MeasuredMount, found: MeasuredMount): boolean {
+  if (production.kind !== found.kind) return false;
+  if (production.kind === 'anonymous') return true;
+  const hasDevices = production.device !== undefined && found.device !== undefined;
+  return production.source === found.source && (!hasDevices || production.device === found.device);
+}
+
+/** Leaves out the paths below a folder that is listed itself. */
+function lostPaths(production: WriteAccess, found: WriteAccess): string[] {
+  const writable = new Set(production.writable);
+  const lost = new Set(found.denied.filter(({ digest }) => writable.has(digest)).map(({ path }) => path));
+  if (lost.has('')) return [''];
+  return [...lost].filter((path) => !lost.has(posix.dirname(path))).toSorted();
+}
+
+function compareAccess(pair: ServicePair, production: MeasuredMount, found: MeasuredMount): ComparisonRow[] {
+  const { name, users } = pair.production;
+  const { target } = production;
+  const item = `Write access of ${name} to ${target}`;
+  const successor = found.access.find(({ user }) => !users.includes(user));
+  const writers = production.access.filter(({ writable }) => writable.length > 0);
+  return writers.flatMap((before) => {
+    const cells: Cells = { part: 'services', item, production: `User ${before.user} can write`, found: 'Not tested' };
+    const after = found.access.find(({ user }) => user === before.user) ?? successor;
+    if (after === undefined) return [notCompared(cells, NEEDS_ROOT)];
+    const lost = lostPaths(before, after);
+    if (lost.length === 0) return [];
+    const named = lost.slice(0, NAMED_PATHS).map((path) => posix.join(target, path));
+    const more = lost.length > named.length ? ` and ${lost.length - named.length} more` : '';
+    const text = `User ${after.user} cannot write to ${named.join(', ')}${more}`;
+    return [different({ ...cells, found: text }, { identity: [name, 'write', target, ...lost], effect: 'not-ready' })];
+  });
+}
+
+/** Compares what a service has mounted, and where it can write. Returns no row for a mount that matches. */
+function compareMounts(pair: ServicePair): ComparisonRow[] {
+  const { name, mounts } = pair.production;
+  return mounts.flatMap((production) => {
+    const { target } = production;
+    const differs = (found: string): ComparisonRow =>
+      different(
+        { part: 'services', item: `Mount ${target} of ${name}`, production: describeSource(production), found },
+        { identity: [name, 'mount', target, found], effect: 'not-ready' },
+      );
+    const found = pair.found.mounts.find((mount) => mount.target === target);
+    if (found === undefined) return [differs('Not mounted')];
+    if (!isSameSource(production, found)) return [differs(describeSource(found))];
+    if (found.is_read_only && !production.is_read_only) return [differs('Read-only')];
+    if (!isUp(pair.found)) return [];
+    if (production.access.length > 0 || found.access.every(({ denied }) => denied.length === 0))
+      return compareAccess(pair, production, found);
+    const item = `Write access of ${name} to ${target}`;
+    return [notCompared({ part: 'services', item, production: 'Not tested', found: 'Partly denied' }, NEEDS_ROOT)];
+  });
 }

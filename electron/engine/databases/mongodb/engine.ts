@@ -8,9 +8,18 @@ import { summarizeRestore, SYSTEM_DATABASES } from './clients.ts';
 import { describePutBack, intoMongoDb } from './load.ts';
 import { connectMongoDb, READ_SESSION, mongoScript } from './connect.ts';
 import { MONGODB_MEASURING } from './measuring.ts';
-import { MONGODB_STAGING } from './staging.ts';
 import { parseMongoDb } from './parse.ts';
 import { PRINT_STATE, PREPARE, prepareMongoDb } from './prepare.ts';
+import type { ManualStaging } from '../core/manual-staging.ts';
+
+const MONGODB_STAGING: ManualStaging = {
+  script: scriptFile(new URL('./stage.sh', import.meta.url)),
+  facts: ['form', 'databases'],
+  formats: { mongodump: [] },
+  clients: ['sh'],
+  programs: [],
+  summary: String.raw`s/.*[^0-9]([0-9]+) document.s. restored successfully\. ([0-9]+) document.*/\1 restored, \2 failed/p`,
+};
 
 const server: ServerEngine<DatabaseTarget<'mongodb'>> = {
   detect: {

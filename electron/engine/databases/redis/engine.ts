@@ -6,9 +6,43 @@ import type { ServerEngine } from '../server-engine.ts';
 import { parseRedis } from './parse.ts';
 import { statedFacts } from './stated-facts.ts';
 import { REDIS_MEASURING } from './measuring.ts';
-import { REDIS_STAGING } from './staging.ts';
-import { describePutBack, intoRedis } from './load.ts';
 import { REDIS_LOGIN, connectRedis } from './connect.ts';
+import type { ManualStaging } from '../core/manual-staging.ts';
+import type { StepAction } from '../../../contract/step.ts';
+import { type LoadTarget, type ReplacedData, stagedFile, keptName, script } from '../core/load-target.ts';
+import { requireEmpty } from '../core/require-empty.ts';
+
+// Loads a snapshot into a running Redis or Valkey server. It takes twice the memory of the data.
+
+const LOAD = scriptFile(new URL('./load.sh', import.meta.url));
+const COUNT_DATABASES = `$BLACKSTART_CLIENT info keyspace | awk '/^db/ { n++ } END { if (NR) print n + 0 }'`;
+
+function intoRedis(target: LoadTarget): StepAction[] {
+  const { mode, fact } = target;
+  const load: StepAction = {
+    title: 'Load the snapshot into a staging server, keep the previous keys, replicate it and count the keys',
+    run: target.client(script([LOAD], fact('new'), fact('kept')), true),
+    stdin: stagedFile(target, 'data'),
+    capture: keptName(target),
+    on_failure: {
+      left: `If the keys were already replaced, the previous ones are in ${fact('kept')}.rdb in the data directory.`,
+    },
+  };
+  if (mode === 'replace') return [load];
+  return [requireEmpty('The server has no keys', target.client(script([COUNT_DATABASES]))), load];
+}
+
+const describePutBack = ({ kept }: ReplacedData): string =>
+  `stop the server, copy ${kept} over its snapshot (usually dump.rdb), and start it with appendonly off. If that was on, then run: CONFIG SET appendonly yes`;
+
+/** How the printed steps stage a snapshot. */
+const REDIS_STAGING: ManualStaging = {
+  script: scriptFile(new URL('./stage.sh', import.meta.url)),
+  facts: [],
+  formats: { redis: ['rdb'] },
+  clients: [],
+  programs: [],
+};
 
 const server: ServerEngine<DatabaseTarget<'redis'>> = {
   detect: {

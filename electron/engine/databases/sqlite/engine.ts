@@ -1,11 +1,48 @@
 /** SQLite. A database is a file, so there is no server. */
 import type { DatabaseTarget } from '../../../contract/databases.ts';
-import type { DatabaseEngine } from '../engine.ts';
+import type { DatabaseEngine, ClientSetting } from '../engine.ts';
 import { STANDARD_QUOTES } from '../core/connect.ts';
 import { describePutBack, intoSqlite } from './load.ts';
-import { connectSqlite } from './connect.ts';
-import { SQLITE_MEASURING } from './measuring.ts';
-import { SQLITE_STAGING } from './staging.ts';
+import { programOf, withQuotedValues } from '../../base/shell/placed-command.ts';
+import { type TargetBehaviour, MACHINE_ANSWERS, TEMPORARY_FOLDER } from '../../base/shell/target-behaviour.ts';
+import type { FileMeasuring } from '../measuring.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import type { ManualStaging } from '../core/manual-staging.ts';
+
+const SQLITE_STAGING: ManualStaging = {
+  script: scriptFile(new URL('./stage.sh', import.meta.url)),
+  facts: ['staged_sha256'],
+  formats: { sqlite: ['sqlite', 'sqlite3', 'db'], 'sqlite-text': ['sql'] },
+  clients: [],
+  programs: ['sqlite3'],
+};
+
+const HAS_SEQUENCES = "SELECT count(*) FROM sqlite_schema WHERE name = 'sqlite_sequence'";
+const POSITION = '(SELECT max(seq) FROM sqlite_sequence s WHERE s.name = t.name)';
+const LAST_ROWID_QUERY = `iif(name IN (SELECT name FROM pragma_table_list WHERE wr), '',
+  printf('SELECT coalesce(max(_rowid_), 0) FROM "%w"', name))`;
+
+const listTables = (
+  position: string,
+): string => `SELECT json_quote(name), json_quote(name), ${position}, '""', json_quote(${LAST_ROWID_QUERY}) FROM sqlite_schema t
+  WHERE type = 'table' AND rootpage > 0 AND name NOT GLOB 'sqlite_*'
+  AND NOT EXISTS (SELECT 1 FROM sqlite_schema v WHERE v.type = 'table' AND v.rootpage = 0
+    AND t.name IN (v.name || '_data', v.name || '_idx', v.name || '_segments', v.name || '_segdir'))`;
+
+/** Measures an SQLite database. */
+const SQLITE_MEASURING: FileMeasuring = {
+  kind: 'file',
+  searchScript: scriptFile(new URL('./search.sh', import.meta.url)),
+  units: { group: 'table', item: 'row' },
+  async measure(file, digest) {
+    const { measureFile } = await import('./measure-file.ts');
+    return measureFile(file, digest);
+  },
+  async listRestored(query) {
+    const hasSequences = Number(await query(HAS_SEQUENCES)) > 0;
+    return query(listTables(hasSequences ? POSITION : 'NULL'));
+  },
+};
 
 export const sqlite = {
   id: 'sqlite',
@@ -38,3 +75,24 @@ export const sqlite = {
     targetFor: (path, owner) => ({ sqlite: path, owner }),
   },
 } satisfies DatabaseEngine<DatabaseTarget<'sqlite'>>;
+
+/** Reaches a SQLite file with its standard client. */
+function connectSqlite(place: DatabaseTarget<'sqlite'>, setting: ClientSetting): TargetBehaviour {
+  const path = setting.resolvePath(place.sqlite);
+  return {
+    title: `the database ${path}`,
+    fields: { path, owner: place.owner },
+    takes: (argv) => programOf(argv) === 'sqlite3',
+    enter: (command) => command,
+    // Only the host is tested, because the file may be what was lost.
+    test: MACHINE_ANSWERS,
+    // With mode=rw, a missing file causes an error instead of being created.
+    ask: (statements) => [
+      'sqlite3',
+      '-bail',
+      `file:${path}?mode=rw`,
+      ...statements.map((sql) => withQuotedValues(sql, STANDARD_QUOTES)),
+    ],
+    temporary: (scratch) => ({ spec: TEMPORARY_FOLDER, place: { sqlite: `{{${scratch}.path}}/database.sqlite` } }),
+  };
+}

@@ -1,19 +1,21 @@
 /**
  * Detects which applications the restored files belong to, and checks the files against their layouts and manifests.
  */
-import { openSync } from 'node:fs';
-import { join } from 'node:path';
+import { openSync, createReadStream, readFileSync, statSync } from 'node:fs';
+import { join, basename } from 'node:path';
+import { parse as parseYaml } from 'yaml';
 import type { BackupFault } from '../../../contract/readiness.ts';
-import { countOf } from '../../../contract/wording.ts';
+import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { readAt, withFile } from '../../base/files/file-access.ts';
 import { concatenate, filesWithPrefix, findFile, namesOfFiles } from '../../backups/core/file-list.ts';
 import { type RestoredFiles, commonFolder } from '../../backups/core/restored-files.ts';
 import type { Application } from '../../applications/application.ts';
 import type { Layout, Manifest } from '../../applications/backup-layout.ts';
 import { APPLICATIONS } from '../../applications/catalogue.ts';
-import { readManifest, valuesOf } from './read-manifest.ts';
 import { EVERY_PATH } from '../../backups/core/restore-scope.ts';
 import { FOREIGN_FOLDERS } from '../../backups/names/folders.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { InconclusiveError } from '../../backups/core/outcome.ts';
 
 /** The texts are full sentences and never quote data from the backup. */
 export type Finding = { text: string; advice?: string; isOfLayout?: boolean } & (
@@ -150,4 +152,81 @@ async function checkAgainstManifest(
     findings.push(failed('missing', `${named}; ${countOf(seen.absent, 'is', 'are')} missing or empty.`));
   else if (seen.named > 0) findings.push({ outcome: 'pass', text: `${named}; none are missing.` });
   return { findings, isLocked: seen.isLocked };
+}
+
+// Parses manifests. JSON arrays are streamed entry by entry, because a manifest can contain an entire database.
+
+const MAX_YAML_BYTES = 1024 * 1024;
+const MAX_ENTRY_CHARACTERS = 64 * 1024 * 1024;
+
+const BLANKS = ' \t\r\n\ufeff';
+type ParserState = 'start' | 'before-entry' | 'after-entry' | 'end';
+/** Tokens allowed between entries. Any other character may be the remainder of a corrupt entry. */
+const STATE_TRANSITIONS: Record<ParserState, Partial<Record<string, ParserState>>> = {
+  start: { '{': 'end', '[': 'before-entry' },
+  'before-entry': { '{': 'after-entry' },
+  'after-entry': { ',': 'before-entry', ']': 'end' },
+  end: {},
+};
+
+/** Returns false if the manifest could not be parsed to the end. */
+export async function readManifest(
+  path: string,
+  onEntry: (entry: unknown) => void,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (!path.endsWith('.yml')) return readJsonEntries(path, onEntry, signal);
+  if (statSync(path).size > MAX_YAML_BYTES) throw tooLarge(path, MAX_YAML_BYTES);
+  const entry = attempt((): unknown => parseYaml(readFileSync(path, 'utf8'), { logLevel: 'error' }));
+  onEntry(entry);
+  return typeof entry === 'object' && entry !== null;
+}
+
+/** Accepts a single object or an array of objects. */
+async function readJsonEntries(path: string, onEntry: (entry: unknown) => void, signal: AbortSignal): Promise<boolean> {
+  let entry = '';
+  let objects = 0;
+  let place: ParserState | undefined = 'start';
+  let isInText = false;
+  let isEscaped = false;
+  for await (const piece of createReadStream(path, { encoding: 'utf8', signal })) {
+    const text = String(piece);
+    let start = 0;
+    for (let at = 0; at < text.length; at += 1) {
+      const character = text.charAt(at);
+      if (objects === 0 && !BLANKS.includes(character)) place = STATE_TRANSITIONS[place][character];
+      if (place === undefined) return false;
+      if (isEscaped) isEscaped = false;
+      else if (character === '"') isInText = !isInText;
+      else if (isInText) isEscaped = character === '\\';
+      else if (character === '{' && ++objects === 1) start = at;
+      else if (character === '}' && --objects === 0) {
+        const whole = entry + text.slice(start, at + 1);
+        const value = attempt((): unknown => JSON.parse(whole));
+        if (value === null) return false;
+        onEntry(value);
+        entry = '';
+      }
+    }
+    if (objects > 0) entry += text.slice(start);
+    if (entry.length > MAX_ENTRY_CHARACTERS) throw tooLarge(path, MAX_ENTRY_CHARACTERS);
+  }
+  return place === 'end' && objects === 0;
+}
+
+function tooLarge(path: string, limit: number): InconclusiveError {
+  return new InconclusiveError(
+    'too-large',
+    `${basename(path)} has an entry of more than ${formatBytes(limit)}, so the backup was not compared with it. Test the backup with the application's own restore.`,
+  );
+}
+
+/** @param field dotted path that also traverses arrays */
+function valuesOf(entry: unknown, field: string): string[] {
+  const step = (values: unknown[], key: string): unknown[] =>
+    values.flatMap((value): unknown => (typeof value === 'object' && value !== null ? Reflect.get(value, key) : []));
+  return field
+    .split('.')
+    .reduce(step, [entry])
+    .flatMap((value) => (typeof value === 'string' || typeof value === 'boolean' ? String(value) : []));
 }

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { type FoundLayout, isRebuilt, layoutOfPart } from '../applications/find-layouts.ts';
 import type { FoundRestorePoint } from '../restore-points/find-restore-points.ts';
-import type { JoinedItem } from '../restore-points/join-folders.ts';
+import { type JoinedItem, filterJoinable, joinFolders } from '../restore-points/join-folders.ts';
 import { possiblePieces } from '../restore-points/split-file.ts';
 import { type FileList, filesWithPrefix, findFile, namesOfFiles } from '../../backups/core/file-list.ts';
 import { commonFolder, isAvailable, listWholeBackup, type RestoredFiles } from '../../backups/core/restored-files.ts';
@@ -15,7 +15,6 @@ import { BACKUP_WORD, marksProject, MAY_BE_PART, UNNAMED_DUMP } from '../../back
 import { isChecksumList } from '../../backups/core/sums-beside.ts';
 import { isNearTop, mayBeUnused, MAX_SHARE, type PartRole, type PartSigns, roleOfPart } from './role-of-part.ts';
 import { type Sniffed, sniffPart } from './sniff-part.ts';
-import { listItems } from './list-items.ts';
 import { dateParts, type PartDates } from './date-parts.ts';
 
 export interface FoundPart extends FoundRestorePoint, PartDates, Pick<PartSigns, 'named' | 'share'> {
@@ -226,4 +225,34 @@ function isInSourceTree(name: string, { projects, withCode }: SourceTrees): bool
 /** A part includes its own file, its content if it is a folder, and companion files such as `-wal` and `.sha256`. */
 export function possibleOwners(name: string): string[] {
   return ['.', name, ...[...name.matchAll(/[/._-]/gu)].map(({ index }) => name.slice(0, index))];
+}
+
+interface Selection {
+  /** The folder that the names are relative to. */
+  root: string;
+  /** Selects the files that are needed whatever their size. */
+  isNamed(name: string): boolean;
+  /** This many of the largest items keep their rank. */
+  largest: number;
+}
+
+/**
+ * Lists the items of a backup that the search for parts can tell apart. A server has too many files to join and sort
+ * all. Returns the items by size, largest first. It leaves out the single files that are neither named nor large.
+ */
+export function listItems(list: FileList, { root, isNamed, largest }: Selection): JoinedItem[] {
+  const isJoinable = filterJoinable(list, root);
+  const isNeeded = new Uint8Array(list.length);
+  const sizesOfRest = new Float64Array(list.length);
+  Iterator.from(list).forEach(({ name, size }, index) => {
+    isNeeded[index] = Number(isNamed(name) || isJoinable(name));
+    sizesOfRest[index] = isNeeded[index] === 1 ? -1 : size;
+  });
+  const smallest = sizesOfRest.sort().at(-largest) ?? -1;
+  let tiesLeft = largest;
+  const selected = list.filter(
+    ({ size }, index) => isNeeded[index] === 1 || size > smallest || (size === smallest && tiesLeft-- > 0),
+  );
+  const placed = Array.from(selected, ({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
+  return joinFolders(placed, root, { isInsideBackup: true }).toSorted((a, b) => b.size - a.size);
 }

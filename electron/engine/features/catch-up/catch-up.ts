@@ -8,8 +8,8 @@ import { describeError, EngineError } from '../../../contract/errors.ts';
 import { shellCommand } from '../../../contract/quoting.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { formatBytes, formatUtcDateTime, iso } from '../../../contract/wording.ts';
-import { findFile } from '../../backups/core/file-list.ts';
-import { repositoryOf } from '../../detection/formats/registry.ts';
+import { findFile, FILE_PACKING, type FileList } from '../../backups/core/file-list.ts';
+import { repositoryOf, FORMATS } from '../../detection/formats/registry.ts';
 import { packListing, unpackListing } from '../../comparison/host/disk-listing.ts';
 import type { Measurement } from '../../comparison/measurement.ts';
 import { BaselineStore } from '../../comparison/store.ts';
@@ -28,14 +28,13 @@ import { listStoredLayers } from '../../snapshots/store/layer-images.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import type { CopyHost } from '../lost-server/copy-host.ts';
 import { hasAllSettings, hasSoftware } from '../lost-server/find-root.ts';
-import type { RestoredRoot, RootRequest } from '../lost-server/restore-root.ts';
+import { type RestoredRoot, type RootRequest, restoreToSandbox } from '../lost-server/restore-root.ts';
 import { startServerCopy } from '../lost-server/server-copy.ts';
 import { withoutCredentials } from '../recovery-plan/safe-text.ts';
 import { measureProduction } from '../refresh/record-baseline.ts';
 import { takeSnapshot } from '../refresh/take-snapshot.ts';
 import { type OpenRestorePoint, withOfferedRestorePoint } from '../test-and-restore/test-offered-restore-point.ts';
 import { completeCopy, completePartialCopy } from './complete-copy.ts';
-import { listBackup } from './list-backup.ts';
 import {
   hasSameDatabaseServers,
   listNewData,
@@ -43,7 +42,7 @@ import {
   mergeReadings,
   withKnownPrograms,
 } from './merge-readings.ts';
-import { findNewerFiles, type KnownServer } from './newer-files.ts';
+import { findNewerFiles, type KnownServer, type BackupListing } from './newer-files.ts';
 import {
   isExcluded,
   listUnitsWithoutPackage,
@@ -51,6 +50,14 @@ import {
   type PartialBackup,
   withEarlierLayers,
 } from './partial-backup.ts';
+import { FILES } from '../../backups/contents/content.ts';
+import { PackedList } from '../../backups/core/packed-list.ts';
+import type { BackupContext } from '../../backups/core/context.ts';
+import { listWholeBackup, type RestoredFile } from '../../backups/core/restored-files.ts';
+import type { BackupSpec } from '../../backups/core/spec.ts';
+import { judgeNode } from '../../restore/judge/judge-node.ts';
+import { openForRestore } from '../../restore/open/open-for-restore.ts';
+import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
 
 /** Reading a larger backup twice would delay the recovery by too much, so only its /etc is read. */
 const MAX_BYTES = 20e9;
@@ -230,4 +237,46 @@ export async function catchUp(folder: DataFolder, request: CatchUpRequest): Prom
   }
   print(`Only the data is from the restore point. The settings and software are those of ${since}.`);
   return { snapshot };
+}
+
+const SETTINGS = 'etc';
+
+/** @throws EngineError `bad` if the backup cannot be read */
+async function listFiles(spec: BackupSpec, given: BackupContext): Promise<FileList> {
+  const withoutSettings = new AbortController();
+  const context: BackupContext = {
+    ...given,
+    passwordSecret: spec.cipher?.secret ?? given.passwordSecret,
+    signal: AbortSignal.any([given.signal, withoutSettings.signal]),
+  };
+  const onListed = (names: Iterable<string>): void => {
+    if (!Iterator.from(names).some((name) => name.startsWith(`${SETTINGS}/`))) withoutSettings.abort();
+  };
+  let files: FileList | undefined;
+  const opening = { spec: { ...spec, level: 'restored' }, context, isPart: false, enclosure: undefined } as const;
+  const node = await openForRestore(
+    { ...opening, only: SETTINGS, paths: [SETTINGS], onListed },
+    async ({ restored }) => {
+      files = restored?.files && listWholeBackup(restored.files);
+    },
+  );
+  if (withoutSettings.signal.aborted) return [];
+  if (files === undefined) throw new EngineError('bad', judgeNode(node, { isCheck: true }).summary);
+  return files;
+}
+
+/**
+ * Lists a restore point's files. Of a repository, only /etc is read for that. Returns null if the backup has no /etc at
+ * its top.
+ */
+function listBackup(folder: DataFolder, request: RootRequest): Promise<BackupListing | null> {
+  return restoreToSandbox(folder, request, SETTINGS, async (spec, context) => {
+    if (FORMATS[spec.engine].content !== FILES) return null;
+    const files = await withStoredCredentials(spec, context, (withKeys) => listFiles(spec, withKeys));
+    const settings: RestoredFile[] = [];
+    const others = new PackedList(FILE_PACKING);
+    for (const { name, size, mtimeMs } of files)
+      (name.startsWith(`${SETTINGS}/`) ? settings : others).push({ name: `/${name}`, size, mtimeMs });
+    return settings.length === 0 ? null : { settings, others };
+  });
 }

@@ -14,7 +14,7 @@ import { readTextFile } from '../../base/files/read-text-file.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { ShareInput } from '../../keys/quorum/quorum.ts';
 import { inspectNetwork } from '../../keys/register/network.ts';
-import { obtainVerifiedKey } from '../../keys/register/verify.ts';
+import { obtainVerifiedKey, examineEnrolledKey } from '../../keys/register/verify.ts';
 import { joinPages } from '../../../contract/join-pages.ts';
 import { trySheet } from '../../keys/sheet/read-sheet.ts';
 import { importPeople, PEOPLE_FILE, type PeopleImport } from '../../audit-log/people/people-file.ts';
@@ -38,11 +38,13 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { adoptBaselines } from '../../snapshots/store/kit-baselines.ts';
 import { decryptImportedKit } from '../../snapshots/store/kit-cipher.ts';
 import { decryptWithStoredKey } from './decrypt-kit.ts';
-import { markKitKey, recordSealedCopy } from './kit-key.ts';
 import { SnapshotSecrets } from './seal-secrets.ts';
 import { locateKitBackups } from '../test-and-restore/locate-backups.ts';
 import { checkImportedSigner } from './kit-signer.ts';
 import { PLATFORM_STEPS } from '../../platforms/steps.ts';
+import { recordVerification } from '../../keys/register/record-verification.ts';
+import { currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
+import { type KeyRegisterHost, toKeyEvent } from '../../keys/register/register.ts';
 
 export interface KitSetup {
   kit: InstalledKit;
@@ -234,4 +236,33 @@ async function keepKeys(
       createPrivateFolder(snapshotsFolder(dataDir));
       writeFileDurably(saltPath(dataDir), salt);
     });
+}
+
+// Opening a kit also tests its key shares, which the register must learn.
+
+function markKitKey(host: KeyRegisterHost, key: string): void {
+  if (host.registerState().keys.get(key)?.opensKit === false)
+    host.journal.append(toKeyEvent('escrow.kit-key', { key }));
+}
+
+/**
+ * Records that the printed sealed copy has opened the kit. A sheet from before a rotation or a split says nothing about
+ * the current one, so it is recorded neither as a pass nor as a failure.
+ */
+async function recordSealedCopy(
+  host: KeyRegisterHost,
+  { key, sheet, by }: { key: string; sheet: Uint8Array; by: string },
+): Promise<void> {
+  const registered = host.registerState().keys.get(key);
+  if (registered === undefined || currentGeneration(currentVersion(registered)).enrolled.sheets?.share_lines !== 0)
+    return;
+  const { findings } = await examineEnrolledKey(host, {
+    key,
+    brought: { whole: sheet },
+    purpose: 'transfer',
+    operator: by,
+    trials: [],
+    network: inspectNetwork(host.clock.now()),
+  });
+  if (findings.quorum?.state === 'match') recordVerification(host, findings);
 }

@@ -1,5 +1,7 @@
 /** Starts a backup of a server's root in a sandbox, so that the readers of production can scan it. */
 import { posix } from 'node:path';
+import { isIPv4 } from 'node:net';
+import { z } from 'zod';
 import { listAbsentMounts } from '../../detection/parts/absent-mounts.ts';
 import { call } from './call.ts';
 import type { LoadedDatabase, ServerCopy } from '../../snapshots/sources/source-request.ts';
@@ -7,18 +9,21 @@ import { listLargeOwners, type RootRequest, type RestoredRoot, restoreRoot } fro
 import { CopyHost } from './copy-host.ts';
 import type { SnapshotGap } from '../../../contract/snapshot.ts';
 import { gap } from '../../snapshots/sources/gaps.ts';
-import { parseOldNetwork, NETWORK_FILE } from './old-network.ts';
-import { parseDaemonSettings, listRunning, startContainers } from './start-containers.ts';
 import { isOwnUnit } from '../../platforms/server/name-patterns.ts';
 import { ENTER_BACKUP, BOOT_BACKUP } from '../../sandbox/scripts/host-scripts.ts';
 import { initialiseDatabases, loadDatabases } from './load-databases.ts';
 import { lostAddressOf } from '../../../contract/lost-server.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { parseResolver } from '../../platforms/server/read/resolver.ts';
-import { findDnsFiles } from './find-dns-files.ts';
-import { lookUp, readSiteNames } from './site-names.ts';
+import { lookUp, readSiteNames, DNS_FILE, type DnsFile } from './site-names.ts';
 import type { HostMount } from '../../sandbox/throwaway-host.ts';
 import { findRoot } from './find-root.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import { inChunks } from '../../base/platform/in-chunks.ts';
+import type { Resolver } from '../../../contract/links.ts';
+import { textOf } from '../../rebuild/addresses.ts';
+import { SnapshotStore } from '../../snapshots/store/store.ts';
+import { readSnapshotKey } from '../refresh/snapshot-key.ts';
 
 export interface RunningCopy extends ServerCopy {
   stop(): Promise<void>;
@@ -134,4 +139,124 @@ export async function startServerCopy(folder: DataFolder, request: CopyRequest):
   } finally {
     signal?.removeEventListener('abort', cancel);
   }
+}
+
+// Reads a lost server's name, interface and static addresses from its settings.
+
+const NETWORK_FILE = /^etc\/(?:network\/interfaces(?:\.d\/[\w.-]+)?|netplan\/.+\.yaml|systemd\/network\/.+\.network)$/u;
+
+/** In Netplan, only the server's own addresses have a prefix length, apart from the networks of routes. */
+const ADDRESS = /^[ \t]*(?:address\s+([\d.]+)|(?:Address=|addresses: *\[|-) *["']?([\d.]+)\/\d)/gmu;
+const INTERFACE = /^[ \t]*(?:iface\s+|Name=|ethernets:\s+)(?!lo\b)(\w[\w-]{0,14})(?=[:\s]|$)/mu;
+
+export function parseOldNetwork(files: { hostname: string; hosts: string; network: string }) {
+  const name = /^[a-z\d][a-z\d.-]{0,62}/imu.exec(files.hostname)?.[0] ?? 'server';
+  const configured = [...files.network.matchAll(ADDRESS)].map(([, plain, prefixed]) => plain ?? prefixed ?? '');
+  const lines = files.hosts.split('\n').map((line) => line.replace(/#.*/u, '').trim().split(/\s+/u));
+  const named = lines.flatMap(([address = '', ...names]) => (names.includes(name) ? address : []));
+  const addresses = [...new Set([...configured, ...named])].filter((one) => isIPv4(one) && !/^(?:0|127)\./u.test(one));
+  return { name, addresses, interface: INTERFACE.exec(files.network)?.[1] ?? 'eth0' };
+}
+
+// Starts the containers in the copy of a lost server, and names those that the backup cannot bring back.
+
+/** The settings that say where Docker's images and networks are. The others may not work in a sandbox. */
+const DaemonSettings = z.object({
+  'data-root': z.string().default('/var/lib/docker'),
+  'storage-driver': z.unknown().optional(),
+  'default-address-pools': z.unknown().optional(),
+  features: z.unknown().optional(),
+  bip: z.unknown().optional(),
+});
+
+const COMPOSE_FILE = /^(?:etc|home|opt|root|srv|docker|data)\/(?:[^/.][^/]*\/){0,3}(?:docker-)?compose\.ya?ml$/u;
+const FILES_PER_CALL = 100;
+
+const parseDaemonSettings = (text: string) =>
+  DaemonSettings.safeParse(parseJson(text)).data ?? DaemonSettings.parse({});
+
+/** Call this before the host boots, because Docker then marks them as stopped. */
+async function listRunning(host: CopyHost, engineFolder: string): Promise<{ id: string; image: string }[]> {
+  const lines = await host.run(call('list_running_containers'), [engineFolder]);
+  return lines.map((line) => line.split(' ')).map(([id = '', image = '']) => ({ id, image }));
+}
+
+const notRebuilt = (why: string): SnapshotGap =>
+  gap(
+    'config',
+    'fail',
+    `${why} After the rebuild, restore their volumes with "blackstart restore", and create them again.`,
+    'containers',
+  );
+
+async function listComposeImages(host: CopyHost, { paths }: RestoredRoot): Promise<string[]> {
+  const files = [...paths.keys()].filter((path) => COMPOSE_FILE.test(path));
+  let lines = '';
+  for (const some of inChunks(files, FILES_PER_CALL))
+    lines += `${(await host.ask('cd /; grep -h image: "$@" /dev/null', some)).stdout}\n`;
+  return lines.match(/(?<=^[^#\n]{0,80}\bimage: {1,9}["']?)[\w./:@${}-]+/gmu) ?? [];
+}
+
+async function startContainers(
+  host: CopyHost,
+  root: RestoredRoot,
+  engineFolder: string,
+  running: readonly { id: string; image: string }[],
+): Promise<SnapshotGap[]> {
+  const gaps: SnapshotGap[] = [];
+  const images = new Set<string>();
+  for (const { id, image } of running)
+    if ((await host.ask('timeout 120 docker start -- "$1"', [id])).status !== 0) images.add(image);
+  if (images.size > 0)
+    gaps.push(
+      notRebuilt(`Some containers do not start from the backup. It may lack their images: ${[...images].join(', ')}.`),
+    );
+  const folder = posix.join('.', engineFolder, 'containers');
+  // An exclusion of a folder's contents leaves the folder itself in the backup.
+  if (root.paths.has('usr/bin/docker') && ![...root.paths.keys()].some((path) => path.startsWith(`${folder}/`))) {
+    const named = [...new Set(await listComposeImages(host, root))].join(', ');
+    const which = named === '' ? '' : ` The Compose files need these images: ${named}.`;
+    if (named !== '' || !root.paths.has(folder))
+      gaps.push(notRebuilt(`The backup lacks the containers in ${engineFolder}, so they are not rebuilt.${which}`));
+  }
+  const ofOthers =
+    /^(?:var\/lib|home\/[^/]+\/\.local\/share)\/containers\/storage\/\w+-containers\/\w{64}$|\/\.local\/share\/docker\/containers\/\w+$/u;
+  if ([...root.paths.keys()].some((path) => ofOthers.test(path)))
+    gaps.push(notRebuilt('The containers of Podman and rootless Docker cannot be read from a backup.'));
+  return gaps;
+}
+
+async function readFromBackup(host: CopyHost, root: RestoredRoot): Promise<DnsFile[]> {
+  const paths = [...root.paths.keys()].filter((path) => DNS_FILE.test(`/${path}`));
+  const files: DnsFile[] = [];
+  for (const path of paths) files.push({ path: `/${path}`, text: await host.read(root.folder + path) });
+  return files;
+}
+
+async function readFromSnapshots(folder: DataFolder, { servers }: Resolver): Promise<DnsFile[]> {
+  const store = new SnapshotStore(folder.dataDir);
+  const asked = store
+    .systems()
+    .flatMap((system) => store.latest(system) ?? [])
+    .filter(({ host }) => host?.ip_addresses.some((address) => servers.includes(address)));
+  const key = asked.length === 0 ? null : await readSnapshotKey(folder);
+  if (key === null) return [];
+  try {
+    // Its own checks report a snapshot that cannot be opened.
+    const opened = await Promise.all(asked.map((snapshot) => store.open(snapshot, key).catch(() => null)));
+    const files = opened.flatMap((one) => one?.files ?? []).filter(({ path }) => DNS_FILE.test(path));
+    return files.map((file) => ({ path: file.path, text: textOf(file) ?? '' }));
+  } finally {
+    key.fill(0);
+  }
+}
+
+/** Collects the settings of a lost server's DNS server: from its own backup, and from the systems that are added. */
+async function findDnsFiles(
+  folder: DataFolder,
+  host: CopyHost,
+  root: RestoredRoot,
+  resolver: Resolver,
+): Promise<DnsFile[]> {
+  return [...(await readFromBackup(host, root)), ...(await readFromSnapshots(folder, resolver))];
 }

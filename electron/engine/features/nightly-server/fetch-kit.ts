@@ -4,6 +4,7 @@
  */
 import { renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { hash } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
 import type { FetchedKit } from '../../../contract/nightly-server.ts';
 import { formatUtcDateTime, iso, toSentence } from '../../../contract/wording.ts';
@@ -24,6 +25,7 @@ import {
   nightlyServerFolder,
   readNightlyServer,
   toServerStatus,
+  KIT_ALARMS_FETCHED,
 } from '../../runbooks/kit/nightly-server-events.ts';
 import { findIdentity } from '../../snapshots/store/key.ts';
 import { KitCipher } from '../../snapshots/store/kit-cipher.ts';
@@ -32,7 +34,6 @@ import { readRepositoryAccess } from '../kit/repository-access.ts';
 import { readSnapshotKey } from '../refresh/snapshot-key.ts';
 import { PublishedResults } from '../status/published-results.ts';
 import { downloadKit, openUploadedKit, refuseUpload } from './download-kit.ts';
-import { fetchAlarms, isFaultOfUpload } from './fetch-alarms.ts';
 import { CHECK_WRITERS, type KitRepository, type UploadedKit, withKitRepository } from './kit-repository.ts';
 import { fetchedKitFolder, recordFetched } from './review-kit.ts';
 import {
@@ -43,6 +44,7 @@ import {
   takeBaselines,
   takeSnapshots,
 } from './take-snapshots.ts';
+import { FaultError } from '../../backups/core/fault.ts';
 
 /** Forged kits must not keep a recovery waiting. */
 const MAX_TRIED = 20;
@@ -176,4 +178,31 @@ export async function fetchKit(folder: DataFolder, request: FetchRequest): Promi
       hint: CHECK_WRITERS,
     });
   });
+}
+
+// After an attack, the later kits are not used. But only they may have the alarm that tells when the attack began.
+
+/** Whether another upload may still be usable. */
+const isFaultOfUpload = (thrown: unknown): thrown is Error =>
+  thrown instanceof FaultError || (thrown instanceof EngineError && ['refused', 'bad'].includes(thrown.code));
+
+/** @param later Highest number first. The first one that the server has signed is used. */
+async function fetchAlarms(
+  { journal }: DataFolder,
+  store: KitRepository,
+  later: readonly UploadedKit[],
+  vkey: string,
+): Promise<void> {
+  for (const uploaded of later) {
+    try {
+      const { number, files } = await openUploadedKit(store, uploaded, vkey);
+      const text = await store.readText(uploaded, KIT_PATHS.results);
+      if (files.find(({ path }) => path === KIT_PATHS.results)?.sha256 !== hash('sha256', text)) continue;
+      const results = { ...journal.blobs.put(Buffer.from(text)) };
+      journal.append({ type: KIT_ALARMS_FETCHED, run: null, actor: 'engine', data: { vkey, number, results } });
+      return;
+    } catch (thrown) {
+      if (!isFaultOfUpload(thrown)) throw thrown;
+    }
+  }
 }

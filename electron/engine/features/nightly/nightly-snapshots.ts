@@ -15,7 +15,7 @@ import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { pruneSnapshots } from '../refresh/keep-snapshots.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { listSettledRebuilds } from '../../recovery/incident/carried-findings.ts';
-import { listAttempts } from '../status/rehearsals.ts';
+import { listAttempts, type Attempt, isFullyCompared } from '../status/rehearsals.ts';
 import {
   readNightlyRehearsals,
   recordMissedRehearsal,
@@ -36,7 +36,6 @@ import { inAllTiers } from '../../backups/names/rotation.ts';
 import { waiveDifferences } from '../../checks/readiness/waive-differences.ts';
 import { readAcceptances } from '../../findings/acceptances.ts';
 import { selectBaseline } from '../../rebuild/select-baseline.ts';
-import { needsRepeating } from './repeat-rehearsal.ts';
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 import { awaitsSandbox } from '../../checks/readiness/sandbox-restores.ts';
 import { loadsInRehearsal } from '../system-plan/sandbox-target.ts';
@@ -45,6 +44,8 @@ import { measureSteps } from '../../recovery/run/rules/rehearsed-times.ts';
 import { sampledIn } from '../../comparison/files/measure-backup.ts';
 import { BaselineStore } from '../../comparison/store.ts';
 import { filesOfBaselines } from '../../comparison/backups/restore-measurement.ts';
+import { DAY_MS } from '../../../contract/wording.ts';
+import { isCurrent } from '../status/judge-rehearsals.ts';
 
 const NOT_EXAMINED = 'The system was not refreshed, checked or rehearsed.';
 
@@ -209,4 +210,22 @@ export async function pruneUnneeded(
   }
   const oldest = Math.min(...times);
   if (Number.isFinite(oldest)) await pruneSnapshots(folder, system, oldest);
+}
+
+/** A rehearsal is repeated before it expires, because the laptop may miss some nights. */
+const RENEW_EARLY_MS = 7 * DAY_MS;
+/** A system that has passed its health check may have a part that can never be compared. */
+const COMPARE_AGAIN_MS = 7 * DAY_MS;
+
+/**
+ * Decides whether the nightly run rehearses a snapshot again. Each new backup may have fixed a failure or a difference,
+ * so those are rehearsed every night.
+ */
+export function needsRepeating(last: Attempt, now: number, hasBaseline: () => boolean): boolean {
+  const { result, coverage, at } = last;
+  if (result !== 'passed' && result !== 'unconfirmed') return true;
+  if (!isCurrent(last, now) || !isCurrent(last, now + RENEW_EARLY_MS)) return true;
+  if (isFullyCompared(coverage) || !hasBaseline()) return false;
+  if (result === 'unconfirmed' || coverage.comparison?.has_baseline !== true) return true;
+  return now - Date.parse(at) > COMPARE_AGAIN_MS;
 }

@@ -1,23 +1,26 @@
 /** The sections of the plan that cover all systems. */
 import type { Element } from 'hast';
-import { h } from 'hastscript';
+import { h, s } from 'hastscript';
 import type { SystemRow } from '../../../contract/home.ts';
 import { roundedDuration } from '../../../contract/incident-times.ts';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatRecoveryTime, isWithinRto, describeLinkCondition } from '../../../contract/recovery-time.ts';
 import type { SourceKind } from '../../../contract/system.ts';
-import { capitalize, formatDuration, joinWithAnd, SPELLED_OUT } from '../../../contract/wording.ts';
+import { capitalize, formatDuration, joinWithAnd, SPELLED_OUT, formatBytes } from '../../../contract/wording.ts';
 import { renderTable } from '../../base/document/render-part.ts';
 import type { PlannedPerson } from './plan-contacts.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import type { PlannedKey, PlannedShare } from './plan-keys.ts';
-import { describeQuorum, SECTIONS, sectionNumber, titleOf } from './shared-parts.ts';
+import { describeQuorum, SECTIONS, sectionNumber, titleOf, isBackupInKit, listKitFiles } from './shared-parts.ts';
 import { viewFindings } from './plan-findings.ts';
-import { renderBackups } from './backups-section.ts';
-import { renderMap } from './map-drawing.ts';
-import { listReplacements } from '../../../contract/recovery-map.ts';
+import { listReplacements, groupByServer, MAP_STATE_LABELS, type MapItem } from '../../../contract/recovery-map.ts';
 import { renderScripts } from './scripts-section.ts';
 import { describeRehearsals } from '../../../contract/plan-only.ts';
+import { ITEM_SIZE, layOutMap, type MapLayout } from '../../../contract/map-layout.ts';
+import { describeKeepers } from '../../../contract/paper-alone.ts';
+import { describeAddress } from './plan-backups.ts';
+import type { PlannedSecret, PlannedSystem } from './plan-content.ts';
+import { describeTransfer } from '../../../contract/transfer-forecast.ts';
 
 const RECOVERIES: Readonly<Record<SourceKind, string>> = {
   compose: 'Rebuild the Compose project on an empty host',
@@ -195,5 +198,103 @@ export function renderOverview(facts: PlanFacts, gaps: readonly PlanGap[]): Elem
     section('keys', facts.keys.length === 0 ? [h('p', 'No key is split into shares.')] : facts.keys.flatMap(renderKey)),
     section('backups', renderBackups(facts)),
     section('gaps', [renderGaps(gaps), ...renderSettled(facts)]),
+  ];
+}
+
+/** More characters do not fit in a box. */
+const MAX_NAME = 22;
+
+function shorten(name: string): string {
+  const characters = Array.from(name);
+  return characters.length > MAX_NAME ? `${characters.slice(0, MAX_NAME - 1).join('')}…` : name;
+}
+
+function renderItem({ x, y, name, state, kind, summary }: MapLayout['items'][number]): Element {
+  const isSystem = kind === 'system' || kind === 'server';
+  return s('g', { transform: `translate(${x} ${y})`, className: state }, [
+    s('rect', { ...ITEM_SIZE, rx: 4 }),
+    s('text.name', { x: 8, y: 20 }, shorten(name)),
+    s('text', { x: 8, y: 38 }, isSystem ? shorten(summary) : MAP_STATE_LABELS[state]),
+  ]);
+}
+
+/** Draws the recovery map for the printed plan. Words and line styles carry the states, because paper has no colour. */
+function renderMap(facts: PlanFacts): Element[] {
+  if (facts.map.links.length === 0) return [];
+  const withTitle = (item: MapItem): MapItem =>
+    item.kind === 'system' ? { ...item, name: titleOf(facts, item.systems[0] ?? '') } : item;
+  const { width, height, items, links } = layOutMap(
+    groupByServer({ ...facts.map, items: facts.map.items.map(withTitle) }),
+  );
+  const drawing = s('svg', { viewBox: `0 0 ${width} ${height}`, width, role: 'img', ariaLabel: 'Recovery map' }, [
+    ...links.map(({ path, state }) => s('path', { d: path, className: state })),
+    ...items.map(renderItem),
+  ]);
+  const caption =
+    'Each item needs those that are linked to its left side. A solid line is verified, and a dashed one is not.';
+  return [h('figure.map', [drawing, h('figcaption', caption)])];
+}
+
+function describeSizes({ id }: PlannedSystem, { rows }: PlanFacts): string[][] {
+  const { transfer, disk_space: disk } = rows.get(id) ?? {};
+  if (transfer === undefined && disk === undefined) return [];
+  const space =
+    disk &&
+    `${disk.is_lower_bound ? 'At least' : 'About'} ${formatBytes(disk.target_bytes)} on the target, and ${formatBytes(disk.recovery_bytes)} on the laptop`;
+  return [[transfer === undefined ? 'Not measured' : describeTransfer(transfer), space ?? 'Not measured']];
+}
+
+const describeImport = ({ snapshotBytes: bytes }: PlanFacts): string[] =>
+  bytes === 0 ? [] : [`Importing the kit takes a further ${formatBytes(bytes)} on another laptop.`];
+
+function describeBackups({ id, backups, secrets }: PlannedSystem, facts: PlanFacts): string[][] {
+  return backups.flatMap(({ name, addresses, secret }) => {
+    const locations = addresses.map((address) => describeAddress(address, facts.laptop));
+    if (isBackupInKit(facts, id, name)) locations.push('In the kit, as of the day on which it was packed');
+    const key = secret === null ? 'None recorded' : (secrets.find((one) => one.name === secret)?.title ?? secret);
+    return locations.map((location) => [name, location, key]);
+  });
+}
+
+function describeSecret(
+  system: string,
+  { name, escrowed, kept, hasOutdatedShares }: PlannedSecret,
+  facts: PlanFacts,
+): string {
+  const places = [
+    ...escrowed.map(
+      (key) =>
+        `In the key shares of “${facts.keys.find((one) => one.key === key)?.title ?? key}” (section ${sectionNumber('keys')}).`,
+    ),
+    ...listKitFiles(facts, system, name).map((file) => `In the kit (${file}), encrypted with the snapshot key.`),
+    ...(kept.length === 0 ? [] : [`Stored ${describeKeepers(kept)}.`]),
+  ];
+  const doubt = hasOutdatedShares ? ' Its key shares may no longer decrypt the backups.' : '';
+  return `${places.join(' ') || 'No location outside this laptop is recorded.'}${doubt}`;
+}
+
+/** The plan's section on where the backups and their keys are, and how much a recovery transfers. */
+function renderBackups(facts: PlanFacts): Element[] {
+  // Systems with the same cells share a row.
+  const table = (
+    head: readonly string[],
+    rowsOf: (system: PlannedSystem, facts: PlanFacts) => string[][],
+  ): Element[] => {
+    const all = facts.systems.flatMap((system) =>
+      rowsOf(system, facts).map((cells) => ({ cells, title: system.title })),
+    );
+    const groups = [...Map.groupBy(all, ({ cells }) => JSON.stringify(cells)).values()];
+    const rows = groups.map((same) => [same.map(({ title }) => title).join(', '), ...(same[0]?.cells ?? [])]);
+    return rows.length === 0 ? [] : [renderTable(['System', ...head], rows)];
+  };
+  const backups = table(['Backup', 'Location', 'Key'], describeBackups);
+  return [
+    ...(backups.length === 0 ? [h('p', 'No backup is recorded.')] : backups),
+    ...facts.jumpHosts.map((text) => h('p', text)),
+    ...table(['Key or password', 'Location'], ({ id, secrets }) =>
+      secrets.map((secret) => [secret.title, describeSecret(id, secret, facts)]),
+    ),
+    ...table(['Transfer', 'Free disk space'], describeSizes),
+    ...describeImport(facts).map((text) => h('p', text)),
   ];
 }

@@ -1,4 +1,5 @@
 /** Reads what the plan says until someone changes it. Measurements are not part of this, so they never outdate it. */
+import { sep } from 'node:path';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { describeError } from '../../../contract/errors.ts';
 import type { Keeper } from '../../../contract/paper-alone.ts';
@@ -22,13 +23,13 @@ import { readSuspicions, type SuspicionSources } from '../../data-folder/open/re
 import { readDeviceVkey } from '../../data-folder/open/trusted-keys.ts';
 import { type PrintedSteps, readPrintedSteps } from './cached-steps.ts';
 import { type LaptopStorage, listPlannedBackups, type PlannedBackup } from './plan-backups.ts';
-import { listPlannedChecks } from './plan-checks.ts';
 import { listPlannedAudiences, type PlannedAudience } from './plan-contacts.ts';
 import { listPlannedKeys, type PlannedKey } from './plan-keys.ts';
 import { type KitReference, readKitReference } from './plan-kit.ts';
-import { listLaptopFolders } from './safe-text.ts';
-import { type ScreenedSteps, screenSteps } from './screen-steps.ts';
+import { listLaptopFolders, withoutCredentials, hasUrlPassword } from './safe-text.ts';
 import { recoveryOrder } from '../../recovery/incident/recovery-order.ts';
+import { type ListedCheck, listHealthChecks, titleOfCheck } from '../../../contract/health-checks.ts';
+import type { PrintedProcedure, PrintedStep } from '../../script-writer/printed-step.ts';
 
 export type PlanSources = SuspicionSources & { readonly dataDir: string };
 
@@ -183,5 +184,55 @@ export function readPlanContent(folder: PlanSources, now: number): PlanContent {
     laptop,
     kit: readKitReference(folder, now),
     fingerprint: vkey === null ? null : keyFingerprint(vkey),
+  };
+}
+
+/** A command or a query can contain a password, so only its name is printed. */
+function describeCheck(check: ListedCheck): string {
+  if ('run' in check) return check.name ?? 'The command in the system file succeeds';
+  if ('sql' in check) return check.name ?? 'The query in the system file finds the data';
+  return 'script' in check ? `The script ${titleOfCheck(check)} passes` : titleOfCheck(check);
+}
+
+/** Lists the health checks of a system for the printed plan. */
+function listPlannedChecks(filled: readonly FilledRunbook[]): string[] {
+  const own = filled.find(({ runbook }) => runbook.system !== undefined);
+  if (own === undefined) return [];
+  return listHealthChecks(own.runbook.system?.definition).map((check) =>
+    withoutCredentials(own.fill(describeCheck(check))),
+  );
+}
+
+interface ScreenedSteps {
+  procedures: PrintedProcedure[];
+  /** The titles of the steps that contain a password or token. */
+  stepsWithSecrets: string[];
+  /** The titles of the steps that need a file on this laptop. */
+  stepsWithLaptopFiles: string[];
+}
+
+/** A value that starts with `$` is a variable. */
+const LITERAL_SECRETS = [
+  /(?<=[?&][\w.-]{0,40}(?:token|key|secret|password|signature|sig)=)(?!\$)[^\s&'"]+/iu,
+  /(?<=(?:\s--[a-z-]{0,20}(?:password|token)|\b[A-Z_]{0,40}(?:PASSWORD|_PWD|TOKEN))=['"]?)[^\s$'"]+/u,
+];
+
+const hasSecret = ({ prose, text, commands }: PrintedStep): boolean =>
+  [prose, ...text, ...commands].some((part) => hasUrlPassword(part) || LITERAL_SECRETS.some((one) => one.test(part)));
+
+/**
+ * Finds what a runbook's author wrote into a step, but a recovery script should not contain or rely on.
+ * @param folders Those of this laptop. A step that acts on a server may use the same path there.
+ */
+export function screenSteps(procedures: readonly PrintedProcedure[], folders: readonly string[]): ScreenedSteps {
+  const steps = procedures.flatMap(({ stages }) => stages.flatMap((stage) => stage.steps));
+  const usesLaptop = ({ where, commands, backup }: PrintedStep): boolean =>
+    where === null &&
+    backup === undefined &&
+    commands.some((line) => folders.some((folder) => ` ${line}`.replace(/['"=]/gu, ' ').includes(` ${folder}${sep}`)));
+  return {
+    procedures: [...procedures],
+    stepsWithSecrets: steps.filter(hasSecret).map(({ title }) => title),
+    stepsWithLaptopFiles: steps.filter(usesLaptop).map(({ title }) => title),
   };
 }

@@ -1,5 +1,5 @@
 /** Tells each rebuild of an incident the new addresses and host keys of the other servers, which its config may name. */
-import { isIP } from 'node:net';
+import { isIP, isIPv4 } from 'node:net';
 import { EngineError } from '../../../contract/errors.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { readStoreAddresses } from '../../backups/sources/store-addresses.ts';
@@ -19,15 +19,15 @@ import { checkRebuildTarget } from '../test-targets/check-rebuild-target.ts';
 import type { IncidentPlan, PlannedSystem } from './plan-incident.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { resolveHost } from '../../rebuild/inspect-host.ts';
-import { chooseRehearsalAddresses } from './rehearsal-addresses.ts';
 import { hostSpecOf, rebuildsNamespace } from './select-systems.ts';
 import { isFailover } from '../../../contract/failover.ts';
 import { addressesAfterFailover } from './failover/failover-runbook.ts';
 import { withRenamedNamespaces } from './cluster-neighbours.ts';
-import type { Deployment } from '../../../contract/snapshot.ts';
+import type { Deployment, Snapshot } from '../../../contract/snapshot.ts';
 import { isPrivate } from '../../base/platform/socket-address.ts';
 import { outsideDatabaseNeedsOf } from '../../snapshots/links/outside-databases.ts';
 import { isOnHostOf } from '../../snapshots/links/provides.ts';
+import { needsOf, servicesUsedBy } from '../../../contract/links.ts';
 
 type Move = Pick<PlannedSystem, 'system' | 'site' | 'target' | 'locator' | 'params' | 'runbook'>;
 
@@ -166,4 +166,38 @@ async function readMove(
   const chosen = parseHostMap(params['addresses'] ?? '');
   const map = Object.fromEntries(Object.entries(found).map(([old, now]) => [old, chosen?.[old] ?? now]));
   return { map, hostKey: check?.public_key, snapshot, name: parseHostAddress(target ?? '')?.host };
+}
+
+const LAST_OCTETS = 256;
+
+const listUsedAddresses = (snapshot: Snapshot): string[] => [
+  ...reachedAddresses(snapshot),
+  ...[...needsOf(snapshot), ...servicesUsedBy(snapshot)].flatMap(({ at }) => ('host' in at ? at.addresses : [])),
+];
+
+/** The nearest free address stays in the subnets that a firewall admits, and in the same reverse zone. */
+function findNearby(address: string, taken: ReadonlySet<string>): string | undefined {
+  const prefix = address.slice(0, address.lastIndexOf('.') + 1);
+  const last = Number(address.slice(prefix.length));
+  const octets = Array.from({ length: LAST_OCTETS }, (_, bits) => last ^ bits);
+  const candidates = octets.filter((octet) => octet > 1 && octet < LAST_OCTETS - 1).map((octet) => `${prefix}${octet}`);
+  return candidates.find((candidate) => !taken.has(candidate));
+}
+
+/**
+ * A site comes back under new addresses, so its rehearsal gets other addresses than production too. An address that two
+ * servers share, such as a floating one, stays.
+ * @param others The known addresses of other machines.
+ */
+export function chooseRehearsalAddresses(servers: readonly Snapshot[], others: Iterable<string> = []): AddressMap {
+  const taken = new Set([...servers.flatMap(listUsedAddresses), ...others]);
+  const all = servers.flatMap(reachedAddresses).filter((address) => isIPv4(address));
+  const map: AddressMap = {};
+  for (const old of all.filter((address) => all.indexOf(address) === all.lastIndexOf(address))) {
+    const now = findNearby(old, taken);
+    if (now === undefined) continue;
+    taken.add(now);
+    map[old] = now;
+  }
+  return map;
 }

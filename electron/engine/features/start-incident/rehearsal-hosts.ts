@@ -1,5 +1,6 @@
 /** Owns the throwaway hosts and namespaces of a joint rehearsal, and decides whether each system can be rebuilt there. */
 import { join } from 'node:path';
+import { isIP } from 'node:net';
 import { dependenciesOf, dependsOnAll } from '../../../contract/recovery-order.ts';
 import { listClientChecks } from '../../../contract/health-checks.ts';
 import { TARGET_OPTION } from '../../../contract/ssh-target.ts';
@@ -13,15 +14,20 @@ import type { RunState } from '../../recovery/run/state/state.ts';
 import type { Placement } from '../../recovery/run/manager/shared-host.ts';
 import { showArgv } from '../../recovery/run/rules/template-variables.ts';
 import { defaultsOf } from '../../runbooks/system-file/health-check-address.ts';
-import { parseAddressMap } from '../../rebuild/addresses.ts';
+import { parseAddressMap, type AddressMap, reachedAddresses } from '../../rebuild/addresses.ts';
 import { chooseClientAddress } from '../../health/client-address.ts';
-import { HostGroup } from '../../sandbox/host-group.ts';
+import { HostGroup, type PlannedHost } from '../../sandbox/host-group.ts';
 import { Machine } from '../../sandbox/machine.ts';
-import { readGuest } from '../../sandbox/rebuild-host.ts';
+import { readGuest, type Guest } from '../../sandbox/rebuild-host.ts';
 import { MissingPrerequisiteError } from '../../sandbox/throwaway-host.ts';
-import { planHosts, type SitedGuest } from './plan-hosts.ts';
 import { hostSpecOf, rebuildsServer, siteKeyOf } from './select-systems.ts';
 import { NamespaceGroup, type RehearsedSystem } from './namespace-group.ts';
+import { parseHostAddress } from '../../../contract/host-address.ts';
+import { needsOf, servicesUsedBy } from '../../../contract/links.ts';
+import type { Snapshot } from '../../../contract/snapshot.ts';
+import { isPrivate } from '../../base/platform/socket-address.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { isSameHost } from '../../snapshots/links/provides.ts';
 
 /** Returns the run of a dependency, or why it could not start. */
 type FindRun = (runbook: string) => RunState | string;
@@ -176,4 +182,73 @@ function toGuest({ dataDir, runs }: DataFolder, planned: RehearsedSystem): Sited
     moves: parseAddressMap(params['addresses'] ?? '') ?? {},
     urls: measuredUrls(dataDir, system),
   };
+}
+
+export interface SitedGuest extends Guest {
+  site: string;
+  /** The addresses that replace production's. */
+  moves?: AddressMap;
+  /** The sites that it serves. */
+  urls: string[];
+}
+
+const latestOf = (guests: readonly Guest[]): Snapshot[] => guests.flatMap(({ snapshots }) => snapshots.slice(-1));
+
+/** One server may have been added under two addresses. */
+const isSameServer = (a: SitedGuest, b: SitedGuest): boolean =>
+  a.site === b.site || isSameHost(a.snapshots.at(-1)?.host ?? null, b.snapshots.at(-1)?.host ?? null);
+
+/** Assigns the systems of a rehearsal to throwaway hosts, with the addresses and names that production had. */
+export function planHosts(all: readonly SitedGuest[]): PlannedHost[] {
+  const servers = Map.groupBy(all, (guest) => all.find((other) => isSameServer(guest, other))?.site);
+  return [...servers.values()].map((guests) => {
+    const current = latestOf(guests).flatMap(reachedAddresses);
+    // An older backup is rehearsed with an older snapshot, whose address may belong to another server by now.
+    const taken = latestOf(all).flatMap(reachedAddresses);
+    const former = guests.flatMap(({ snapshots }) => snapshots).flatMap(reachedAddresses);
+    const addresses = [...new Set([...current, ...former.filter((address) => !taken.includes(address))])];
+    const move = (address: string): string => guests[0]?.moves?.[address] ?? address;
+    const names = [...listResolvedNames(all, addresses), ...listOwnNames(guests, addresses)]
+      .filter(({ name }) => name !== '' && isIP(name) === 0 && !isServedBySite(name, all))
+      .map(({ name, address }) => ({ name, address: move(address) }));
+    return { guests, addresses: addresses.map(move), names };
+  });
+}
+
+/** Such a name is left to the site's own DNS server, so that the rehearsal tests it. */
+function isServedBySite(name: string, all: readonly Guest[]): boolean {
+  const snapshots = latestOf(all);
+  const servers = snapshots.filter((one) => modelOf(one).isWholeServer).flatMap(reachedAddresses);
+  return snapshots.every((snapshot) => {
+    const { servers: [first = ''] = [], search = [] } = snapshot.links?.resolver ?? {};
+    return (
+      modelOf(snapshot).isWholeServer && servers.includes(first) && search.some((domain) => name.endsWith(`.${domain}`))
+    );
+  });
+}
+
+/** Returns the names that production's systems resolved to one of these addresses. */
+function listResolvedNames(clients: readonly Guest[], addresses: readonly string[]): PlannedHost['names'] {
+  const needs = clients
+    .flatMap(({ snapshots }) => snapshots.toReversed())
+    .flatMap((snapshot) => [...needsOf(snapshot), ...servicesUsedBy(snapshot)]);
+  return needs.flatMap(({ at }) => {
+    if (!('host' in at)) return [];
+    const own = at.addresses.filter((address) => addresses.includes(address));
+    return own.toSorted((a, b) => isIP(a) - isIP(b)).map((address) => ({ name: at.host, address }));
+  });
+}
+
+function listOwnNames(guests: readonly SitedGuest[], addresses: readonly string[]): PlannedHost['names'] {
+  const ipv4 = addresses.filter((address) => isIP(address) === 4);
+  const [first = addresses[0]] = ipv4;
+  if (first === undefined) return [];
+  const inner = ipv4.find(isPrivate) ?? first;
+  const outer = ipv4.find((address) => !isPrivate(address)) ?? first;
+  const ofHost = latestOf(guests).flatMap(({ host }) => [host?.name, parseHostAddress(host?.address ?? '')?.host]);
+  const ofSites = guests.flatMap(({ urls }) => urls).map((url) => URL.parse(url)?.hostname);
+  return [
+    ...ofHost.map((name = '') => ({ name, address: inner })),
+    ...ofSites.map((name = '') => ({ name, address: outer })),
+  ];
 }

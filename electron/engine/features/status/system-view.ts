@@ -1,8 +1,9 @@
 /** Builds the detail view for one system. */
+import { X509Certificate } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
 import type { SecretSource } from '../../../contract/front-matter.ts';
 import type { Audience, Runbook } from '../../../contract/runbook.ts';
-import type { SystemTarget, SystemView } from '../../../contract/system-view.ts';
+import type { SystemTarget, SystemView, SnapshotView } from '../../../contract/system-view.ts';
 import { describePeriod } from './typed-period.ts';
 import { CountsStore } from '../../comparison/previous/kept-counts.ts';
 import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
@@ -22,7 +23,6 @@ import { toHistory } from './backup-history.ts';
 import { HEALTH_CHECK_ADDRESS } from '../../runbooks/system-file/health-check-address.ts';
 import { compareTitles } from '../../runbooks/format/compare-titles.ts';
 import { viewHealth } from './system-health.ts';
-import { viewSnapshot } from './snapshot-view.ts';
 import { listChecksToRun, listOpenChecks } from './prerequisite-checks.ts';
 import { type JudgedSystem, withoutInputs } from './system-row.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
@@ -30,6 +30,16 @@ import { addressOfSandbox } from '../system-plan/sandbox-target.ts';
 import { prerequisiteOf } from '../../../contract/prerequisites.ts';
 import { viewStorage } from './storage/view-storage.ts';
 import { fillForDisplay } from '../../runbooks/format/fill-for-display.ts';
+import type { ProductionComparison } from '../../../contract/production-comparison.ts';
+import { imagesOf, type SnapshotCertificate, type SnapshotChange } from '../../../contract/snapshot.ts';
+import { iso } from '../../../contract/wording.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { withVeleroNeed } from '../../snapshots/links/cluster-links.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { compareSnapshots } from '../../snapshots/store/changes.ts';
+import { listRequirements } from './requirements.ts';
+import type { DiskSpace } from '../../../contract/disk-space.ts';
+import { findProviders } from '../../snapshots/links/cluster-providers.ts';
 
 export function viewSystem(folder: DataFolder, judged: JudgedSystem): SystemView {
   const row = withoutInputs(judged);
@@ -140,4 +150,58 @@ function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemTar
   return places.length > 0 || loose.length === 0
     ? places
     : [{ name: 'server', title: loose.map(({ value }) => value).join(', '), fields: loose }];
+}
+
+/** Describes a system's latest snapshot for its page. It contains nothing from the encrypted part. */
+function viewSnapshot(
+  dataDir: string,
+  system: string,
+  disk: DiskSpace | undefined,
+  needsVelero: boolean,
+  rebuild: ProductionComparison | null,
+): SnapshotView | null {
+  const catalog = new SnapshotCatalog(dataDir);
+  const snapshot = catalog.latest(system);
+  if (snapshot === null) return null;
+  const { id, taken_at, host, workloads, images, files, certificates } = snapshot;
+  const { last, confirmed } = catalog.history(system);
+  const before = catalog.find(system, catalog.ids(system).findLast((one) => one < id) ?? '');
+  const drift: SnapshotChange[] = last?.outcome === 'drifted' ? last.changes : [];
+  return {
+    id,
+    taken_at,
+    drift,
+    requirements: listRequirements(
+      withVeleroNeed(snapshot, needsVelero),
+      disk,
+      findProviders(catalog, snapshot),
+      rebuild,
+    ),
+    confirmed_at: host === null ? null : (confirmed[id] ?? taken_at),
+    changes: before === null ? [] : compareSnapshots(before, snapshot),
+    certificates: certificates.map(viewCertificate),
+    images: images.map((image) => ({
+      ...image,
+      workloads: workloads.filter((one) => imagesOf(one).some((used) => used.id === image.id)).map(({ name }) => name),
+    })),
+    files: files.filter(({ kind }) => kind !== 'folder').map(({ hint: _, ...file }) => file),
+  };
+}
+
+function viewCertificate({
+  path,
+  chain,
+  key_path,
+  key_matches,
+}: SnapshotCertificate): SnapshotView['certificates'][number] {
+  const leaf = attempt(() => new X509Certificate(chain));
+  const oneLine = (name = ''): string => name.replaceAll('\n', ', ');
+  return {
+    path,
+    key_path,
+    key_matches,
+    names: leaf?.subjectAltName?.replace(/(?:DNS|IP Address):/gu, '') ?? oneLine(leaf?.subject),
+    issuer: oneLine(leaf?.issuer),
+    expires_at: leaf === null ? null : iso(Date.parse(leaf.validTo)),
+  };
 }

@@ -2,7 +2,6 @@
  * Provides escrowed keys to runs and checks from a quorum of share files. Each share is verified first, and every
  * access is recorded.
  */
-import { HeldKeys } from './held-keys.ts';
 import { readVaultSecret } from './vault-snapshots.ts';
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -163,4 +162,42 @@ export function shareFilesIn(folder: string): string[] {
 /** @throws EngineError `not-found` or `refused`, in the same cases as `readShareFile` */
 export function readShareFiles(files: readonly string[], scheme: ShareScheme): ShareInput[] {
   return joinPages(files.map((path) => ({ label: basename(path), bytes: readShareFile(path, scheme) })));
+}
+
+const HOLD_MS = 60 * 60_000;
+
+/**
+ * Keeps a Vault's unseal key in memory for an hour after a run has obtained it. A recovery needs it for each secret in
+ * the snapshot and for the unsealing, and the custodians should only have to come once.
+ */
+class HeldKeys {
+  readonly #held = new Map<string, FoundSecret & { timer: NodeJS.Timeout }>();
+
+  has(key: string): boolean {
+    return this.#held.has(key);
+  }
+
+  /** Keeps a copy. */
+  put(key: string, found: FoundSecret): void {
+    this.#forget(key);
+    const timer = setTimeout(() => this.#forget(key), HOLD_MS).unref();
+    this.#held.set(key, { ...found, bytes: Buffer.from(found.bytes), timer });
+  }
+
+  /** Returns a copy, which the caller must zero. */
+  get(key: string): FoundSecret | undefined {
+    const held = this.#held.get(key);
+    return held && { kind: 'found', source: held.source, bytes: Buffer.from(held.bytes) };
+  }
+
+  forgetAll(): void {
+    for (const key of this.#held.keys()) this.#forget(key);
+  }
+
+  #forget(key: string): void {
+    const held = this.#held.get(key);
+    clearTimeout(held?.timer);
+    held?.bytes.fill(0);
+    this.#held.delete(key);
+  }
 }

@@ -1,7 +1,7 @@
 /** Completes a reading with what the system needs from the rest of its server, and from other hosts. */
 
 import { isIP } from 'node:net';
-import { needsOf, NO_LINKS, type Links, type Need } from '../../../contract/links.ts';
+import { needsOf, NO_LINKS, type Links, type Need, type OutsideRoute } from '../../../contract/links.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { isExcludedNeed } from '../../snapshots/links/link-systems.ts';
@@ -14,16 +14,16 @@ import { isLoopback } from '../../base/platform/socket-address.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import { findServices } from './find-services.ts';
 import { mergeNeeds, withinLimits } from './merge-needs.ts';
-import { parseNeighbours, type Neighbour, isRunning } from './neighbours.ts';
+import { parseNeighbours, type Neighbour, isRunning, isTunnel } from './neighbours.ts';
 import { mayBeEntrance, probeProxies, runsProxy } from './probe-proxies.ts';
 import { RoutedProxy } from './routed-proxy.ts';
 import { readRouting } from './routes/read-routing.ts';
 import { canReach, isLocal, projectAt, ServerMap } from './server-map.ts';
-import { findOutsideRoutes } from './outside-routes.ts';
 import { mountsUsedBy, readNetworkMounts } from '../../snapshots/sources/network-mounts.ts';
 import { type Surroundings, withOutsideAddresses } from './outside-addresses.ts';
 import { isDefaultHost } from './named-addresses.ts';
 import { isPausedTunnel } from '../../snapshots/inventory/tunnels.ts';
+import { statedAddresses } from '../../snapshots/sources/site/host-names.ts';
 
 type OpenProxy = (proxy: Neighbour) => Promise<RoutedProxy>;
 
@@ -221,4 +221,23 @@ export function withKnownNames(reading: Reading, resolve: (name: string) => stri
   return withDeployment(reading, {
     links: { ...links, needs: links.needs.map(complete), ...(addresses && { addresses }) },
   });
+}
+
+/** Finds evidence that users reach a system through something outside its server. */
+export function findOutsideRoutes(server: ServerMap, reading: Reading, needs: readonly Need[]): OutsideRoute[] {
+  const { workloads, certificates } = reading.deployment;
+  if (workloads.every(({ role }) => role === 'database' || role === 'job')) return [];
+  const proxies = needs.filter(({ kind }) => kind === 'proxy');
+  const inFront = server.others.filter((other) => proxies.some(({ name }) => name === other.name));
+  const entrances = [...server.own, ...inFront];
+  const tunnel = server.all.filter(isTunnel).find((one) => entrances.some((entrance) => canReach(one, entrance)));
+  if (tunnel !== undefined) return [{ kind: 'tunnel', name: tunnel.name }];
+  const hasTls = certificates.length > 0 || server.own.some(({ ports }) => ports.some(isTls));
+  const mayAddTls = ({ routes }: Need): boolean =>
+    routes.length === 0 || routes.some(({ url }) => url.startsWith('https:'));
+  if (hasTls || proxies.some(mayAddTls)) return [];
+  const stated = statedAddresses(reading).find(
+    ({ url, isCertain }) => isCertain && url.protocol === 'https:' && !isLocal(url.hostname),
+  );
+  return stated === undefined ? [] : [{ kind: 'https', name: stated.url.hostname.slice(0, 253) }];
 }

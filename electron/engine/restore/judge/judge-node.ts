@@ -1,19 +1,28 @@
 /** Computes the verdict for one tree node, including the effect of its parts. */
 import { isVerified } from '../../../contract/nightly.ts';
-import { hasOnlySystemData } from '../../backups/contents/system-dumps.ts';
+import { hasOnlySystemData, ONLY_SYSTEM_DATA } from '../../backups/contents/system-dumps.ts';
 import { type Caveats, joinCaveats } from '../../backups/core/caveats.ts';
-import { backupFailed } from '../../backups/core/fault.ts';
-import { findLoss, firstFailed, levelFailed, type LevelResult, levelUnverified } from '../../backups/core/ladder.ts';
-import { unknown, type CheckVerdict, withBlame } from '../../backups/core/outcome.ts';
+import { backupFailed, faultEmpty } from '../../backups/core/fault.ts';
+import {
+  findLoss,
+  firstFailed,
+  levelFailed,
+  type LevelResult,
+  levelUnverified,
+  levelVerified,
+} from '../../backups/core/ladder.ts';
+import { unknown, type CheckVerdict, withBlame, warn } from '../../backups/core/outcome.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
-import type { BackupNode, NodeContent, OpenedNode } from '../read/node.ts';
+import type { BackupNode, NodeContent, OpenedNode, ContentCounts } from '../read/node.ts';
 import { type AgeDemands, withAge } from './judge-age.ts';
-import { factsOfAnswers, judgeAsserted, type JudgedCounts, withCounts } from './judge-content.ts';
 import { factsWithLevels, judgeLevels, type Wording } from './judge-levels.ts';
 import { BY_MAIN_FILES, judgeMainFiles } from './judge-main-files.ts';
 import { type JudgedParts, judgeParts, type PartsVerdict } from './judge-parts.ts';
 import { type NodeVerdict, withoutContent } from './node-verdict.ts';
 import { describeImageUse } from '../../backups/servers/production-image.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import { pluralize } from '../../../contract/wording.ts';
+import { toDisplayName } from '../../backups/contents/count-tables.ts';
 
 const NOT_COUNTED = { tables: [], amount: '', isEmpty: false, databases: [], roots: [], isOnlyRoles: false };
 
@@ -142,4 +151,85 @@ function addNotes(facts: OpenedNode['facts'], ofFiles: string | undefined, image
   const ofImage = image === undefined ? undefined : describeImageUse(image);
   const notes = [facts.note, ofFiles, ofImage].filter((note) => note !== undefined);
   if (notes.length > 0) facts.note = notes.join(' ');
+}
+
+// Evaluates the counts and query results of a restored backup: sets the `asserted` level and summarises the content.
+
+const ANSWERS_SHOWN = 3;
+const DATABASES_SHOWN = 5;
+
+interface JudgedCounts extends ContentCounts {
+  /** True if the dump contains only roles and system databases. Such a dump normally accompanies per-database dumps. */
+  isOnlyRoles: boolean;
+}
+
+/**
+ * A runbook check is decided by its own queries, so an empty backup does not fail it. Returns null if there were no
+ * queries.
+ */
+function judgeAsserted(content: NodeContent, counts: JudgedCounts, { isCheck }: Wording): LevelResult | null {
+  const { answers, cut } = content;
+  if (counts.isEmpty && !counts.isOnlyRoles && isCheck !== true)
+    return levelFailed(
+      'counting',
+      faultEmpty(
+        `the restore succeeded, but the backup is empty: ${counts.amount}. Check the source and options of the backup job`,
+      ),
+    );
+  const failed = answers.find(({ ok }) => !ok);
+  if (failed !== undefined) {
+    const { title, found, failure } = failed;
+    const detail = `the restore succeeded, but the check "${title}" failed: found ${found}`;
+    if (isCheck === true && failure !== undefined) return levelFailed(title, failure);
+    return levelFailed(title, { fault: failure?.fault ?? 'wrong-content', detail });
+  }
+  if (cut !== null) return levelFailed('application layout', cut);
+  const asked = answers.filter(({ is_sample: isSample }) => isSample !== true);
+  if (asked.length === 0) return null;
+  const shown = asked.slice(0, ANSWERS_SHOWN).map(({ title, found }) => `${title}: ${found}`);
+  const more = asked.length > ANSWERS_SHOWN ? [`and ${asked.length - ANSWERS_SHOWN} more`] : [];
+  const detail = isCheck === true ? [...shown, ...more].join('; ') : 'all checks passed';
+  return levelVerified(pluralize(asked.length, 'query', 'queries'), detail);
+}
+
+/** Only results before the first failure are included. */
+function factsOfAnswers({ answers }: NodeContent): BackupFacts {
+  if (answers.length === 0) return {};
+  const failedAt = answers.findIndex(({ ok }) => !ok);
+  const passed = failedAt < 0 ? answers : answers.slice(0, failedAt);
+  const captures = passed.flatMap(({ capture }) =>
+    capture === undefined ? [] : [[capture.name, capture.value] as const],
+  );
+  return { asserted: passed.length, ...(captures.length === 0 ? {} : { captures: Object.fromEntries(captures) }) };
+}
+
+/** Appends the content summary and any skipped queries to the verdict of a restore test. */
+function withCounts(verdict: CheckVerdict, counts: JudgedCounts, leftOut: string[]): CheckVerdict {
+  const { amount, isOnlyRoles, databases, roots } = counts;
+  const { outcome } = verdict;
+  if (outcome === 'unknown') return verdict;
+  const summary = [
+    verdict.summary,
+    ...(outcome === 'fail' ? [] : [`It contains ${amount}.`]),
+    ...(isOnlyRoles ? [ONLY_SYSTEM_DATA] : []),
+    ...describeDatabases(counts),
+  ].join(' ');
+  const evidence = {
+    ...verdict.evidence,
+    ...(databases.length <= 1 ? {} : { databases: databases.map(({ name }) => name) }),
+    ...(roots.length === 0 ? {} : { roots }),
+  };
+  if (outcome === 'fail' || leftOut.length === 0)
+    return { outcome: isOnlyRoles && outcome === 'pass' ? 'warn' : outcome, summary, evidence };
+  return warn(
+    `${summary} This backup predates the runbook and does not contain the data for these checks: "${leftOut.join('", "')}". Confirm that this data was added later.`,
+    { ...evidence, checks_left_out: leftOut },
+  );
+}
+
+function describeDatabases({ databases, isEmpty }: ContentCounts): string[] {
+  if (databases.length <= 1 || isEmpty) return [];
+  const shown = databases.slice(0, DATABASES_SHOWN).map(({ name, amount }) => `${toDisplayName(name)} has ${amount}`);
+  const more = databases.length > DATABASES_SHOWN ? `; and ${databases.length - DATABASES_SHOWN} more` : '';
+  return [`The backup has ${databases.length} databases: ${shown.join('; ')}${more}.`];
 }

@@ -11,20 +11,23 @@ import { THIS_LAPTOP } from '../../detection/restore-points/this-laptop.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { backupFailed, describeFault, faultCorrupt } from '../../backups/core/fault.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
-import { firstFailed } from '../../backups/core/ladder.ts';
+import { firstFailed, levelUnverified, levelVerified } from '../../backups/core/ladder.ts';
 import { unknown, type CheckVerdict } from '../../backups/core/outcome.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
 import { BACKUP_SECRET, type BackupSpec, specFor } from '../../backups/core/spec.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
 import { findParts, type FoundPart } from '../../detection/parts/find-parts.ts';
-import { type BackupNode, closedNode, type PartNode } from '../read/node.ts';
+import { type BackupNode, closedNode, type PartNode, type OpenedNode } from '../read/node.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { BACKUP_WORD } from '../../backups/names/part-names.ts';
 import { isDated } from '../../backups/names/series.ts';
 import { MAX_SHARE } from '../../detection/parts/role-of-part.ts';
 import { type FoundRepository, listRepository } from '../../detection/restore-points/list-repository.ts';
 import { selectAffordable, type StreamedPart, supplyParts } from './supply-parts.ts';
-import { describeDirectory, isDirectoryOfSystem, orUnstarted } from './unstarted-directory.ts';
+import type { DatabaseId } from '../../../contract/databases.ts';
+import { filesWithPrefix, findFile } from '../../backups/core/file-list.ts';
+import { LIVE_POSTGRES_COPY, warnOfLiveCopy } from '../../backups/formats/copied-directory.ts';
+import { NOT_LOADED } from '../read/read-dump.ts';
 
 /** Maximum nesting depth, including the backup itself. */
 const DEEPEST = 6;
@@ -239,4 +242,62 @@ function withoutFormat(found: FoundPart, kind: IdentifiedBackup): PartNode {
 function closedPart(found: FoundPart, why: CheckVerdict, title = 'Not opened', isDatabase = false): PartNode {
   const looksLikeDatabase = isDatabase || found.named === 'dump' || found.named === 'database';
   return { found, name: toDisplayName(found.name), title, looksLikeDatabase, node: closedNode(why) };
+}
+
+// Describes a copied data directory on which only a rehearsal can start a server.
+
+/** Returns true if the part is a data directory, and the tested system has stored a server for it. */
+function isDirectoryOfSystem({ folder }: FoundPart, { productionImages }: BackupContext): boolean {
+  const wanted: DatabaseId | undefined =
+    folder?.engine === 'postgres-files' ? 'postgres' : folder?.unopened?.directory?.engine;
+  return wanted !== undefined && productionImages?.().some(({ engine }) => engine === wanted) === true;
+}
+
+/** Of an append-only directory, only the base is found as a part. The server reads the rest when it starts. */
+function isRedisLog({ name }: FoundPart, files: RestoredFiles, { productionImages }: BackupContext): boolean {
+  const manifest = name.replace(/\.\d+\.base\.rdb$/u, '.manifest');
+  if (manifest === name || findFile(files.list, manifest) === undefined) return false;
+  return productionImages?.().some(({ engine }) => engine === 'redis') === true;
+}
+
+/** Only needs the listing. Returns null for any other part. */
+function describeDirectory(found: FoundPart, files: RestoredFiles, context: BackupContext): BackupNode | null {
+  if (isRedisLog(found, files, context)) return unstarted(undefined);
+  const { directory, advice = '' } = found.folder?.unopened ?? {};
+  if (directory === undefined) return null;
+  const prefix = found.name === '.' ? '' : `${found.name}/`;
+  const inside = filesWithPrefix(files.list, prefix);
+  const evidence = directory.findUnclean(new Map(inside.map(({ name, size }) => [name.slice(prefix.length), size])));
+  const warning = evidence === null ? undefined : warnOfLiveCopy(evidence, directory.dumpCommand);
+  if (isDirectoryOfSystem(found, context)) return unstarted(warning);
+  return { state: 'not-opened', reason: 'unsupported', message: [warning ?? [], advice].flat().join('. '), facts: {} };
+}
+
+/** PostgreSQL is started in the restore test, unless this laptop lacks something for that. */
+function orUnstarted(node: BackupNode, found: FoundPart, context: BackupContext): BackupNode {
+  if (node.state !== 'opened' || node.interruption?.outcome !== 'unknown' || node.levels.listed?.ok !== true)
+    return node;
+  const isPlain = found.folder?.marks.some((mark) => mark.endsWith('/pg_control')) === true;
+  const needsWal = context.unusedWal !== undefined;
+  if (!isPlain || needsWal || context.signal.aborted || !isDirectoryOfSystem(found, context)) return node;
+  return unstarted(node.facts.is_live_copy === true ? LIVE_POSTGRES_COPY : undefined);
+}
+
+function unstarted(warning: string | undefined): OpenedNode {
+  return {
+    state: 'opened',
+    engine: 'folder',
+    label: 'Its backup',
+    wanted: 'restored',
+    levels: {
+      listed: { ...levelVerified('listing', 'a data directory'), warning, ms: 0 },
+      restored: { ...levelUnverified('restore', 'not started'), warning: NOT_LOADED.directory, ms: 0 },
+    },
+    facts: { not_loaded: true, not_started: true, databases_not_restored: 1 },
+    timing: null,
+    remarks: [],
+    seriesWarnings: [],
+    interruption: null,
+    content: null,
+  };
 }

@@ -1,24 +1,24 @@
 /** Reads a backup from any location and in any format. This is the entry point for both restore tests and restores. */
-import { basename, join } from 'node:path';
+import { basename, join, posix } from 'node:path';
+import { mkdirSync } from 'node:fs';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
-import { findRestorePoints } from '../../detection/restore-points/find-restore-points.ts';
+import { findRestorePoints, type FoundRestorePoint } from '../../detection/restore-points/find-restore-points.ts';
 import { THIS_LAPTOP } from '../../detection/restore-points/this-laptop.ts';
 import { verdictFromReadError } from '../../backups/core/finding-of.ts';
 import { mapTexts } from '../../backups/core/map-texts.ts';
 import { unknown, type CheckVerdict, withBlame } from '../../backups/core/outcome.ts';
 import { Reading, type ReadTask, type OpenBackupFile } from '../../backups/core/reading.ts';
-import type { BackupSpec } from '../../backups/core/spec.ts';
+import { type BackupSpec, emptyBackupFacts } from '../../backups/core/spec.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
 import { refuseUnusedArchive } from '../../databases/postgres/base-backup/unused-archive.ts';
-import { isReadAsRemote } from '../../backups/sources/remote/open-remote.ts';
+import { isReadAsRemote, openRemote } from '../../backups/sources/remote/open-remote.ts';
 import { isS3Address } from '../../backups/sources/s3/s3-address.ts';
 import { type BackupNode, closedNode } from './node.ts';
 import { readFile } from './read-file.ts';
 import { readInS3 } from './read-in-s3.ts';
 import { readLatest } from './read-latest.ts';
-import { readRemote } from './read-remote.ts';
-import { takeLocalBackup, type TakenFile } from './taken-backup.ts';
+import { takeLocalBackup, type TakenFile, joinPieces, type TakenBackup, type TakenFolder } from './taken-backup.ts';
 import { readShared } from './read-shared.ts';
 import type { StoredBytes } from '../../backups/core/backup-input.ts';
 import { dateBackup, nameWithDate } from '../../backups/names/made-at.ts';
@@ -27,6 +27,16 @@ import { findAddressProblem } from '../../backups/sources/repository/address-pro
 import { attempt } from '../../base/platform/attempt.ts';
 import { firstFailed } from '../../backups/core/ladder.ts';
 import { forgetReads } from '../../backups/streamed/read-history.ts';
+import { isCompanionFile } from '../../base/files/is-companion-file.ts';
+import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
+import { backupFailed } from '../../backups/core/fault.ts';
+import type { Format } from '../../backups/formats/format.ts';
+import { withFreeSpace } from '../../backups/core/with-free-space.ts';
+import { isRemoteAddress } from '../../backups/sources/remote/remote-address.ts';
+import type { RemoteFiles } from '../../backups/sources/stored-folder.ts';
+import type { StoredFile } from '../../backups/sources/stored-file.ts';
+import type { ListedFile } from '../../backups/sources/location.ts';
+import { folderOnRemote } from '../../backups/sources/remote/remote-folder.ts';
 
 export interface ReadRequest extends Omit<ReadTask, 'reading' | 'use'> {
   use(copy: OpenBackupFile, reading: Reading): Promise<void>;
@@ -152,4 +162,85 @@ function findAddressRefusal(at: string, engine: BackupSpec['engine']): CheckVerd
     'unsupported',
     `${scheme}:// addresses are not supported for backups. Copy the backup to this laptop first.`,
   );
+}
+
+/**
+ * Reads a backup on an SFTP server, another rclone remote or a recovery kit's drive. Returns a verdict if there is
+ * nothing to read, or null otherwise.
+ */
+async function readRemote(task: ReadTask, format: Format): Promise<CheckVerdict | null> {
+  const { spec, context, reading } = task;
+  const place = openRemote(spec.at, spec.credentials, context);
+  const found = await findRestorePoints(spec.at, place, spec);
+  const take = (copy: FoundRestorePoint): TakenBackup =>
+    (copy.folder === undefined ? takeFile : takeFolder)(copy, spec.credentials);
+  if (!('repository' in format)) return readLatest(task, { place, found, take }, format);
+  const repository = found.copies.find(({ folder }) => folder !== undefined);
+  if (repository === undefined)
+    return backupFailed('missing', `No backup found at ${spec.at}.`, emptyBackupFacts(spec));
+  if (format.repository.readsRemotes === true && isRemoteAddress(spec.at)) return format.repository.read(task);
+  const taken = takeFolder(repository, spec.credentials);
+  return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
+    const { path, facts } = await taken.fetch(folder, context);
+    reading.note({ ...facts, path: repository.at });
+    const refusal = await format.repository.read({ ...task, spec: { ...spec, at: path } });
+    return refusal && { ...refusal, evidence: { ...refusal.evidence, path: repository.at } };
+  });
+}
+
+function takeFolder({ at, size }: FoundRestorePoint, credentials: string | undefined): TakenFolder {
+  return {
+    kind: 'folder',
+    facts: { path: at, size },
+    open: (context) => folderOnRemote(at, credentials, context),
+    async fetch(folder, context) {
+      context.progress('fetching the backup');
+      const start = context.clock.uptime();
+      const path = join(folder, 'fetched', posix.basename(at));
+      await withFreeSpace(context, size, (guarded) => openRemote(at, credentials, guarded).copyFolder(at, path));
+      return { path, proof: null, facts: { fetch_ms: Math.round(context.clock.uptime() - start) } };
+    },
+  };
+}
+
+function takeFile(copy: FoundRestorePoint, credentials: string | undefined): TakenFile {
+  const { at, size, split } = copy;
+  return {
+    kind: 'file',
+    facts: { path: at, size },
+    async open(parent, context) {
+      const folder = join(parent, 'fetched');
+      mkdirSync(folder, { mode: 0o700 });
+      const toStored = (file: ListedFile): StoredFile => remoteFile(file, folder, credentials);
+      if (split !== undefined) return joinPieces(split, split.pieces.map(toStored), folder);
+      await fetchCompanions(at, folder, openRemote(at, credentials, context));
+      return toStored(copy);
+    },
+  };
+}
+
+function remoteFile(file: ListedFile, folder: string, credentials: string | undefined): StoredFile {
+  const name = posix.basename(file.at);
+  let passes = 0;
+  return {
+    name,
+    size: file.size,
+    mtimeMs: file.mtimeMs,
+    path: join(folder, name),
+    isRemote: true,
+    read(context) {
+      passes += 1;
+      return openRemote(file.at, credentials, context).read(file, passes > 1);
+    },
+  };
+}
+
+/** Downloads the file's checksums and journal. */
+async function fetchCompanions(at: string, folder: string, place: RemoteFiles): Promise<void> {
+  const name = posix.basename(at);
+  const belongs = (other: string): boolean =>
+    isCompanionFile(other) && (other.startsWith(name.replace(/\.[^.]*$/u, '')) || /SUMS|\.sha\d+/u.test(other));
+  const others = (await place.neighbours(at)).map((other) => posix.basename(other));
+  const companions = others.filter((other) => other !== name && belongs(other));
+  if (companions.length > 0) await place.copyFolder(posix.dirname(at), folder, companions);
 }

@@ -1,4 +1,7 @@
 /** Decides which tests can share one read of a file repository's restore point, an archive or a dump. */
+import { utimesSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { CheckVerdict } from '../../backups/core/outcome.ts';
 import type { ReadTask } from '../../backups/core/reading.ts';
@@ -8,11 +11,13 @@ import { FORMATS, isFileRepository } from '../../detection/formats/registry.ts';
 import { type Read, SuspendedRead } from './suspended-read.ts';
 import type { CopyLocation } from './taken-backup.ts';
 import { hasRoom } from '../../backups/core/with-free-space.ts';
-import type { StoredFile } from '../../backups/sources/stored-file.ts';
+import { type StoredFile, factsOfFetch, localFile } from '../../backups/sources/stored-file.ts';
 import type { CountedDump } from './read-dump.ts';
 import type { VerifiedStream } from './verified-stream.ts';
-import { CopiedDump } from './copied-dump.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
+import type { BackupContext } from '../../backups/core/context.ts';
 
 const ARCHIVES: ReadonlySet<BackupEngine> = new Set(['tar', 'zip', '7z', 'folder']);
 const MIN_COPIED_BYTES = 1024 ** 2;
@@ -149,5 +154,53 @@ export async function withSharedDump(
     await work(copied.status === 'fulfilled' ? copy.replace(file) : file);
   } finally {
     copy.users -= 1;
+  }
+}
+
+/**
+ * Each test loads a dump into its own server, so tests that share their reads get a copy of it on this laptop. It holds
+ * the bytes as they are stored. Every test verifies and decrypts them itself.
+ */
+class CopiedDump implements KeptRead {
+  users = 0;
+  readonly diskBytes: number;
+  /** Resolves to the transfer statistics. */
+  readonly copied: Promise<BackupFacts>;
+  readonly #original: StoredFile;
+  readonly #folder: string;
+  readonly #path: string;
+
+  constructor(original: StoredFile, context: BackupContext) {
+    this.diskBytes = original.size;
+    this.#original = original;
+    this.#folder = createTemporaryFolder(context.scratchDir);
+    this.#path = join(this.#folder, basename(original.path));
+    this.copied = this.#copy(context);
+  }
+
+  /** @param file The same file as a test has opened it, with its checksum files next to it. */
+  replace({ name, path, listedAs = path }: StoredFile): StoredFile {
+    return { ...localFile(this.#path), name, listedAs, proof: () => this.#original.proof?.() ?? null };
+  }
+
+  async release(): Promise<void> {
+    await Promise.allSettled([removeRestoredFolder(this.#folder)]);
+  }
+
+  async #copy(context: BackupContext): Promise<BackupFacts> {
+    const { size, mtimeMs, isRemote } = this.#original;
+    const start = context.clock.uptime();
+    await writeFile(this.#path, this.#read(context), { mode: 0o600 });
+    utimesSync(this.#path, mtimeMs / 1000, mtimeMs / 1000);
+    return isRemote === true ? factsOfFetch(size, context.clock.uptime() - start) : {};
+  }
+
+  async *#read(context: BackupContext): AsyncGenerator<Buffer> {
+    let done = 0;
+    for await (const chunk of this.#original.read(context)) {
+      done += chunk.length;
+      context.progress('copying the backup', done, this.diskBytes, 'bytes');
+      yield chunk;
+    }
   }
 }

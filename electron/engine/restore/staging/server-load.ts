@@ -1,4 +1,5 @@
 /** The part of the `restore` command that loads a database into a server. */
+import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupRestore } from '../../../contract/restore.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
@@ -7,12 +8,14 @@ import type { BackupContext } from '../../backups/core/context.ts';
 import { databaseContentOf } from '../../detection/formats/database-contents.ts';
 import { loginsOf } from '../../databases/postgres/dump/role-script.ts';
 import { type Plan, planServerLoad, printPlan } from '../plan/plan.ts';
-import { checkForeignKeys, type ForeignKeyReport } from './check-foreign-keys.ts';
 import { type Delivery, NOTHING_WRITTEN, nothingWritten, type RestoreResult } from './conclude-restore.ts';
 import { prepareDatabase } from './prepare-database.ts';
 import { PlanRunner } from './run-plan.ts';
 import type { DumpDelivery, Staged, StagedDatabase } from './staged.ts';
-import type { ServerRoles, TargetServer } from './target-server.ts';
+import { type ServerRoles, type TargetServer, ServerRefused } from './target-server.ts';
+import { countOf } from '../../../contract/wording.ts';
+import { addForeignKey, countOrphans, tableOf } from '../../databases/postgres/server/foreign-keys.ts';
+import type { ForeignKey } from '../../backups/core/restored.ts';
 
 export type PrintedRestore = RestoreResult & Pick<BackupRestore, 'commands'>;
 
@@ -109,4 +112,60 @@ function refuseClash(
       `Database ${database} already contains ${listSome(taken)}, and a restore never overwrites existing data.`,
       { reason: 'target-in-use', hint: 'Specify a new database, or rename the existing tables first.' },
     );
+}
+
+interface ForeignKeyReport {
+  /** One sentence for each key that would break, or could not be checked. */
+  problems: string[];
+  /** How to add the keys again. */
+  notes: string[];
+}
+
+/**
+ * Finds the foreign keys that one table from an earlier time would break, because the other tables keep their newer
+ * rows. The table is loaded on trial, in a transaction that is rolled back.
+ */
+async function checkForeignKeys(
+  server: TargetServer,
+  { folder, file, names, foreignKeys = [] }: Staged & StagedDatabase,
+): Promise<ForeignKeyReport> {
+  const present = foreignKeys.length === 0 ? null : await server.listNames();
+  const tables = new Set([...names, ...(present ?? [])]);
+  const keys = foreignKeys.filter(({ child, parent }) => tables.has(tableOf(child)) && tables.has(tableOf(parent)));
+  if (present === null || keys.length === 0) return { problems: [], notes: [] };
+  const counts = await tryLoad(server, join(folder, file), keys);
+  const isValid = (index: number): boolean => typeof counts !== 'string' && counts[index] === 0;
+  const notes = keys.map(
+    (key, index) =>
+      `The foreign key ${key.name} is not restored. To add it, run: ${addForeignKey(key, isValid(index))}`,
+  );
+  if (typeof counts === 'string') return { problems: [`The foreign keys could not be checked: ${counts}.`], notes };
+  return {
+    problems: keys.flatMap((key, index) => (isValid(index) ? [] : describeBreak(key, counts[index] ?? 0))),
+    notes,
+  };
+}
+
+/** Returns the number of violating rows for each key, or the server's error. */
+async function tryLoad(server: TargetServer, path: string, keys: readonly ForeignKey[]): Promise<number[] | string> {
+  const script = [
+    'BEGIN;',
+    `\\include '${path.replace(/['\\]/gu, '$&$&')}'`,
+    // The dump clears the search path, where extensions have their operators.
+    'RESET search_path;',
+    `SELECT array_to_string(ARRAY[${keys.map(countOrphans).join(', ')}], ' ');`,
+    'ROLLBACK;',
+  ];
+  try {
+    const rows = await server.ask(`${script.join('\n')}\n`);
+    const counts = (rows.at(-1) ?? '').trim().split(' ').map(Number);
+    return counts.length === keys.length && counts.every(Number.isInteger) ? counts : 'the server gave no counts';
+  } catch (thrown) {
+    if (thrown instanceof ServerRefused) return thrown.message;
+    throw thrown;
+  }
+}
+
+function describeBreak({ name, child, parent }: ForeignKey, rows: number): string {
+  return `The foreign key ${name} breaks: ${tableOf(child)} has ${countOf(rows, 'row', 'rows')} without a match in ${tableOf(parent)}.`;
 }

@@ -13,8 +13,8 @@ import type { PreparedInput } from '../staging/prepared-input.ts';
 import { matchOwners } from './match-owners.ts';
 import { type BackupTree, selectContent, type SelectedContent } from '../../backups/streamed/select-content.ts';
 import type { StepRestore } from './step-restore.ts';
-import { findUnshift } from './unshift-owners.ts';
 import { EngineError } from '../../../contract/errors.ts';
+import type { NamespaceIds } from '../../../contract/snapshot.ts';
 
 export interface ContentRules {
   request: StageRequest;
@@ -226,4 +226,37 @@ export function findMainOwner(owners: Iterable<FileOwner>): FileOwner | undefine
     users.set(owner.uid, user);
   }
   return [...users.values()].toSorted((a, b) => b.count - a.count)[0]?.owner;
+}
+
+type Ranges = NamespaceIds['users'];
+
+function toInner(ranges: Ranges, id: number): number {
+  const range = ranges.find(({ outer, count }) => id >= outer && id < outer + count);
+  return range === undefined ? id : range.inner + id - range.outer;
+}
+
+/** The account's own id, such as 1000, usually exists in containers too, so it does not show where a backup was made. */
+const isOnlyOuter = (ranges: Ranges, id: number): boolean =>
+  toInner(ranges, id) !== id && !ranges.some(({ inner, count }) => id >= inner && id < inner + count);
+
+/**
+ * Gives the files of a rootless engine the owners that its containers see, if the backup has the host's ids.
+ * @param namespaces Those that production has had, the most likely first.
+ */
+export function findUnshift(
+  owners: readonly FileOwner[],
+  namespaces: readonly NamespaceIds[] = [],
+): (owner: FileOwner) => FileOwner {
+  const namespace = namespaces.find(({ users, groups }) =>
+    owners.some(({ uid, gid }) => isOnlyOuter(users, uid) || isOnlyOuter(groups, gid)),
+  );
+  if (namespace === undefined) return (owner) => owner;
+  const userOf = (id: number): number => toInner(namespace.users, id);
+  const groupOf = (id: number): number => toInner(namespace.groups, id);
+  return (owner) => {
+    const uid = userOf(owner.uid);
+    const gid = groupOf(owner.gid);
+    const attributes = owner.attributes && withAclIds(owner.attributes, userOf, groupOf);
+    return { ...owner, uid, gid, ...(attributes && { attributes }) };
+  };
 }

@@ -4,20 +4,34 @@
  */
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { gunzipSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { isStorableName } from '../../base/platform/paths.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import type { DataReceiver } from '../../backups/core/data-receiver.ts';
+import type { DataReceiver, ReceiverCommand } from '../../backups/core/data-receiver.ts';
 import { HELD_MARK, type LoadPhases, measureWithRows } from '../../backups/core/held-rows.ts';
-import type { FilesOnTarget, RepositorySource, TargetPolicy } from '../../backups/core/repository-source.ts';
+import type {
+  FilesOnTarget,
+  RepositorySource,
+  TargetPolicy,
+  ListedEntry,
+} from '../../backups/core/repository-source.ts';
 import { filesInFolder, type RestoredFile } from '../../backups/core/restored-files.ts';
 import type { OwnedDump } from '../../backups/formats/dump-pass.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
 import { type FileOnTarget, restoreFileOnTarget } from '../../backups/target-restore/restore-file.ts';
 import { TargetUnable } from '../../backups/target-restore/target-commands.ts';
-import { type DumpOnHost, readOutline } from './read-outline.ts';
-import { type DumpSelector, selectDump } from './select-dump.ts';
+import { ACCOUNT_TABLES } from '../../databases/mysql/dump/dump-logins.ts';
+import { outlineArchive } from '../../databases/postgres/dump/read-archive.ts';
+import { isChecksumFile } from '../../backups/core/sums-beside.ts';
+import { NOT_LITERAL } from '../../backups/formats/plan-extraction.ts';
+import { kindOfEnding } from '../../backups/names/endings.ts';
+import { UNNAMED_DUMP } from '../../backups/names/part-names.ts';
+import { pathPattern } from '../../backups/names/selection.ts';
+import { dateParts } from '../../detection/parts/date-parts.ts';
+import { preferDatabase, withoutCopies } from '../../detection/parts/select-parts.ts';
+import { parentOf } from '../../backups/streamed/entry-tree.ts';
 
 const FEED = scriptFile(new URL('./feed.sh', import.meta.url));
 const FEED_SESSIONS = scriptFile(new URL('./feed-sessions.pl', import.meta.url));
@@ -117,4 +131,94 @@ async function* frameSessions(phases: LoadPhases): AsyncGenerator<Buffer> {
   for (const [phase, sessions] of phases.entries())
     for (const session of sessions) yield* [Buffer.from(`${phase} ${session.length}\n`), session];
   yield Buffer.from('end\n');
+}
+
+const OUTLINE = scriptFile(new URL('./outline.sh', import.meta.url));
+const OUTLINE_DUMP = scriptFile(new URL('./outline-dump.pl', import.meta.url));
+/** This laptop holds an outline in memory. */
+const MAX_OUTLINE_BYTES = 64 * 1024 ** 2;
+/** The length of an archive's table of contents only shows when it is parsed. */
+const ARCHIVE_STARTS = [128 * 1024, 2 * 1024 ** 2, MAX_OUTLINE_BYTES];
+const PACKERS = new Map<string, (plain: Buffer) => Buffer>([
+  ['Packer: none', (plain) => plain],
+  ['Packer: gzip', (plain) => gzipSync(plain, { level: 1 })],
+  ['Packer: zstd', (plain) => zstdCompressSync(plain)],
+]);
+
+interface DumpOnHost {
+  path: string;
+  server: 'postgres' | 'mysql';
+  run(command: ReceiverCommand): Promise<void>;
+}
+
+/**
+ * Fetches the outline of a dump that is on the target. See `core/held-rows.ts`. The outline is compressed like the
+ * dump, so that it is recognised and described as the same kind of file.
+ * @throws TargetUnable
+ */
+export async function readOutline(dump: DumpOnHost): Promise<Buffer> {
+  for (const startBytes of ARCHIVE_STARTS) {
+    const { text, pack } = await fetchOutline(dump, startBytes);
+    const outline = text.toString('latin1', 0, 5) === 'PGDMP' ? await outlineArchive(text) : text;
+    if (outline !== null) return pack(outline);
+    if (text.length < startBytes) break;
+  }
+  throw new TargetUnable("the dump's table of contents could not be read");
+}
+
+async function fetchOutline(dump: DumpOnHost, startBytes: number) {
+  const chunks: Buffer[] = [];
+  const limits = [String(MAX_OUTLINE_BYTES), String(startBytes)];
+  await dump.run({
+    title: "Read the dump's statements, without its rows",
+    script: OUTLINE,
+    args: [dump.path, OUTLINE_DUMP, dump.server, HELD_MARK, ...limits, ...ACCOUNT_TABLES],
+    onOutput: (bytes) => void chunks.push(Buffer.from(bytes)),
+  });
+  const output = Buffer.concat(chunks);
+  const end = output.indexOf('\n');
+  const firstLine = output.toString('utf8', 0, end);
+  const pack = PACKERS.get(firstLine);
+  if (pack === undefined) throw new TargetUnable(firstLine.replace(/^Unable: /u, ''));
+  // The placeholders are not part of the target's limit.
+  return { pack, text: gunzipSync(output.subarray(end + 1), { maxOutputLength: 4 * MAX_OUTLINE_BYTES }) };
+}
+
+/** A larger selection is a folder of other files. */
+const MAX_CANDIDATES = 1000;
+const AS_DUMP = { named: 'dump', sniffed: 'dump', mayBeUnused: false } as const;
+
+interface DumpSelector {
+  only: string | null;
+  database: string | undefined;
+}
+
+const isNamedAsDump = ({ name }: RestoredFile): boolean => kindOfEnding(name) === 'dump' || UNNAMED_DUMP.test(name);
+
+/**
+ * Finds the one dump that a step names in a repository's listing.
+ * @throws TargetUnable unless the names alone tell which file the step restores
+ */
+export function selectDump(entries: Iterable<ListedEntry>, { only, database }: DumpSelector): RestoredFile {
+  const list = listCandidates(entries, only);
+  const candidates = list.map((file) => ({ ...file, ...AS_DUMP, at: file.name }));
+  const latest = dateParts(candidates, { list }).filter(({ rank }) => rank === 0);
+  const [dump, other] = preferDatabase(withoutCopies(latest), database);
+  if (dump === undefined || other !== undefined || !list.every(isNamedAsDump) || NOT_LITERAL.test(dump.name))
+    throw new TargetUnable('the step does not name one dump of the repository');
+  const folder = parentOf(dump.name);
+  for (const { name } of entries)
+    if (name.startsWith(folder) && parentOf(name) === folder && isChecksumFile(name))
+      throw new TargetUnable('only this laptop verifies the checksum files next to a dump');
+  return { name: dump.name, size: dump.size, mtimeMs: dump.mtimeMs };
+}
+
+function listCandidates(entries: Iterable<ListedEntry>, only: string | null): RestoredFile[] {
+  const pattern = only === null ? null : pathPattern(only);
+  const list: RestoredFile[] = [];
+  for (const { name, type, size, mtimeMs = 0 } of entries) {
+    if (type !== 'file' || pattern?.test(name) === false) continue;
+    if (list.push({ name, size, mtimeMs }) > MAX_CANDIDATES) return [];
+  }
+  return list.sort((a, b) => (a.name < b.name ? -1 : 1));
 }

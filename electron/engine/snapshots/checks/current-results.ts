@@ -1,17 +1,21 @@
 /** Decides whether the recorded result of a `snapshot` check still describes its system. */
 import { hash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Prerequisite } from '../../../contract/prerequisites.ts';
 import type { ReviseResult } from '../../checks/readiness/build-readiness-report.ts';
 import type { SnapshotCatalog } from '../store/catalog.ts';
 import { driftOf } from './judge-freshness.ts';
 import { SnapshotStore } from '../store/store.ts';
 import { needsRefresh, summarize } from './statement.ts';
-import { findKnownCorruption } from './known-corruption.ts';
 import { ComparedEvidence, withComparison } from '../../../contract/backup-comparison.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { readAcceptances, withAcceptances } from '../../findings/acceptances.ts';
 import { readFullEvidence } from '../../checks/readiness/full-evidence.ts';
+import type { Snapshot } from '../../../contract/snapshot.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { MANIFEST_FILE, SEALED_FILES } from '../store/paths.ts';
 
 /** Recorded with each result. Increment it when a check becomes stricter, so that earlier passes expire. */
 export const CHECK_RULES = 2;
@@ -75,4 +79,41 @@ export function currentResultsIn(dataDir: string, journal: JournalReader): Revis
     if (corruption.length > 0) return summarize(corruption.map((text) => needsRefresh('fail', text)));
     return isCurrent && evidence['rules'] === CHECK_RULES ? result : null;
   };
+}
+
+interface Inspection {
+  stamp: string;
+  snapshot: Snapshot | null;
+  sealedProblems: string[];
+}
+
+/** Keyed by data folder and system. The start page asks on every refresh, so unchanged files are not read again. */
+const INSPECTIONS = new Map<string, Inspection>();
+
+function inspect(store: SnapshotStore, system: string, id: string): Inspection {
+  const folder = store.folderOf({ system, id });
+  const times = [MANIFEST_FILE, ...Object.values(SEALED_FILES)].map((name) =>
+    attempt(() => statSync(join(folder, name)).ctimeMs),
+  );
+  const stamp = [id, ...times].join();
+  const key = join(store.dataDir, system);
+  const known = INSPECTIONS.get(key);
+  if (known?.stamp === stamp) return known;
+  const snapshot = store.find(system, id);
+  const inspection = { stamp, snapshot, sealedProblems: snapshot === null ? [] : store.verifySealed(snapshot) };
+  INSPECTIONS.set(key, inspection);
+  return inspection;
+}
+
+/**
+ * Finds the corruption of a system's latest snapshot that can be told without hashing its images. Returns full
+ * sentences.
+ */
+function findKnownCorruption(store: SnapshotStore, system: string, id: string, prerequisite: Prerequisite): string[] {
+  if (prerequisite !== 'images' && prerequisite !== 'config') return [];
+  const { snapshot, sealedProblems } = inspect(store, system, id);
+  if (prerequisite === 'config') return snapshot === null ? [`Snapshot ${id} is corrupt.`] : sealedProblems;
+  return snapshot === null
+    ? []
+    : store.images.findKnownProblems(snapshot).flatMap(({ text, isEncrypted }) => (isEncrypted ? [] : text));
 }

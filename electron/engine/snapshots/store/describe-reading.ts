@@ -2,15 +2,15 @@
 import { randomBytes } from 'node:crypto';
 import { posix } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { SNAPSHOT_LIMITS, SnapshotManifest } from '../../../contract/snapshot.ts';
+import { SNAPSHOT_LIMITS, SnapshotManifest, type SnapshotGap } from '../../../contract/snapshot.ts';
 import { formatBytes } from '../../../contract/wording.ts';
 import { DatabaseId } from '../../../contract/databases.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import { digestReading, sortedByPath } from './digest-reading.ts';
-import { findFullLists } from './full-lists.ts';
 import { saltPath, snapshotsFolder } from './paths.ts';
 import type { ConfigFile, Reading } from './source.ts';
+import { LINK_LIMITS } from '../../../contract/links.ts';
 
 /** See `SnapshotManifest.rules`. */
 const RULES = 2;
@@ -84,4 +84,24 @@ function readSalt(dataDir: string): Buffer {
     writeFileDurably(path, salt.toString('hex'));
   });
   return salt;
+}
+
+type List = [name: string, entries: readonly unknown[] | undefined, limit: number];
+
+/** Reports the lists of a reading that have reached their limit. A source drops what does not fit. */
+export function findFullLists({ deployment: { runtime, links }, values }: Reading): SnapshotGap[] {
+  const server = runtime.kind === 'server' ? runtime : undefined;
+  const lists: List[] = [
+    ['secrets', Object.keys(values.secrets), SNAPSHOT_LIMITS.secrets],
+    ['dependencies', links?.needs, LINK_LIMITS.entries],
+    ['files with capabilities', server?.capabilities, SNAPSHOT_LIMITS.items],
+    ['modified programs', server?.modified_programs, SNAPSHOT_LIMITS.items],
+  ];
+  return lists
+    .filter(([, entries = [], limit]) => entries.length >= limit)
+    .map(([name, , limit]) => ({
+      prerequisite: 'config',
+      severity: 'unknown',
+      text: `Only the first ${limit} ${name} are recorded and checked. Exclude what does not belong to the system, then refresh the snapshot.`,
+    }));
 }

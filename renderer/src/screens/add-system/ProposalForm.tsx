@@ -1,5 +1,5 @@
 /** Shows what the scan found and proposes, and adds the selected systems once the user confirms. */
-import { useState } from 'react';
+import { useState, useRef } from 'react';
 import {
   describeServer,
   selectedDetails,
@@ -7,7 +7,11 @@ import {
   viewProposal,
 } from '../../../../electron/contract/add-server.ts';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
-import { describeSavedCredentials } from '../../../../electron/contract/add-system.ts';
+import {
+  describeSavedCredentials,
+  type AddSettings,
+  settingsProblem,
+} from '../../../../electron/contract/add-system.ts';
 import type { ErrorEnvelope } from '../../../../electron/contract/errors.ts';
 import { PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
@@ -17,14 +21,15 @@ import { useAction, useEngine } from '../../engine-context.ts';
 import { BackupsCard, type BackupSearchState, useBackupSearch } from './BackupsCard.tsx';
 import { DataDialog } from './DataDialogs.tsx';
 import { DecisionsCard } from './DecisionsCard.tsx';
-import type { DataQuestion } from './form-props.ts';
+import type { DataQuestion, FormProps } from './form-props.ts';
 import { NightlyCard, SharedSettings } from './NightlyCard.tsx';
 import { RowDetails } from './RowDetails.tsx';
 import { RowsCard } from './RowsCard.tsx';
-import { ADD_SYSTEM, DATA, DECISIONS, SETTINGS } from './texts.ts';
-import { useRowForms } from './use-row-forms.ts';
+import { ADD_SYSTEM, DATA, DECISIONS, SETTINGS, ROWS, TEMPLATE } from './texts.ts';
 import { Confirmation } from './Confirmation.tsx';
 import { RequirementsCard } from '../system/RequirementsCard.tsx';
+import { usePassphrase } from '../../components/Fields.tsx';
+import { listUnanswered } from '../../../../electron/contract/adopted-example.ts';
 
 interface Props {
   view: AddView;
@@ -185,4 +190,62 @@ function CopySummary({ proposal }: Pick<Props, 'proposal'>) {
       <p className="s13 t3">{[ADD_SYSTEM.kept, ...saved].join(' ')}</p>
     </>
   );
+}
+
+function templateProblem({ proposal: { template }, settings }: FormProps): string | null {
+  const [open] = listUnanswered(template?.values ?? [], settings.template_values);
+  return template?.problem ?? (open === undefined ? null : TEMPLATE.missing(open));
+}
+
+/** The settings of the selected rows while they are edited, and the row whose details are shown. */
+function useRowForms({ rows }: ServerProposal, onChanged: () => void) {
+  const { client } = useEngine();
+  const selected = rows.filter(({ details }) => details !== null);
+  const [shown, setShown] = useState(selected.length === 1 ? (selected[0]?.id ?? null) : null);
+  // The engine's copy is trimmed and arrives later, so a field that is being typed in cannot show it.
+  const [draft, setDraft] = useState<{ row: string; settings: AddSettings } | null>(null);
+  const token = usePassphrase();
+  const heading = useRef<HTMLHeadingElement>(null);
+
+  const formOf = (row: string | null): FormProps | null => {
+    const details = selected.find(({ id }) => id === row)?.details;
+    if (row === null || details == null) return null;
+    const edit = (settings: AddSettings): void => {
+      setDraft({ row, settings });
+      // `flush` sends the settings again, and reports any error.
+      client.call('add.edit', { row, settings }).then(onChanged, () => {});
+    };
+    return { proposal: details.proposal, settings: draft?.row === row ? draft.settings : details.settings, edit };
+  };
+  const flush = async (): Promise<void> => {
+    if (draft !== null) await client.call('add.edit', draft);
+    const typed = new TextEncoder().encode(token.take());
+    if (shown !== null && typed.length > 0) await client.call('add.token', { row: shown, token: typed });
+  };
+  const show = useAction(async (row: string | null) => {
+    await flush();
+    setShown(row);
+    requestAnimationFrame(() => {
+      heading.current?.focus();
+      heading.current?.scrollIntoView();
+    });
+  });
+  const problems = selected.flatMap(({ id, name }) => {
+    const form = formOf(id);
+    const problem = form && (settingsProblem(form.proposal, form.settings) ?? templateProblem(form));
+    return problem === null ? [] : selected.length === 1 ? problem : `${name}: ${problem}`;
+  });
+  // For a server that was added earlier, saving only records the scan and what is ignored.
+  const hasWork = selected.length > 0 || rows.some(({ state }) => state === 'added');
+  return {
+    shown,
+    show,
+    formOf,
+    flush,
+    heading,
+    token: token.field,
+    problem: hasWork ? problems[0] : ROWS.needsRow,
+    /** Call this when the engine may have changed the settings. */
+    dropDraft: () => setDraft(null),
+  };
 }

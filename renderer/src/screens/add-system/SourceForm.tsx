@@ -1,5 +1,5 @@
 /** Asks what to scan, and for the host key and the project where a scan needs them. */
-import { useState } from 'react';
+import { useState, useEffect } from 'react';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import { type ScanRequest, SOURCE_LABELS, type RootBackup } from '../../../../electron/contract/add-system.ts';
 import { type HostKey, hostKeyAdvice } from '../../../../electron/contract/host-key.ts';
@@ -27,7 +27,6 @@ import { HOST_KEY } from '../run/questions/texts.ts';
 import { Example } from '../../../../electron/contract/demo.ts';
 import { parseClusterAddress } from '../../../../electron/contract/cluster-address.ts';
 import { parseRecoveryTime } from '../../../../electron/contract/point-in-time.ts';
-import { ClusterFields } from './ClusterFields.tsx';
 import { SOURCE, TEMPLATE, DATA, ROOT_BACKUP } from './texts.ts';
 import { BackupLocation, useBackupLocation } from './BackupLocation.tsx';
 
@@ -260,5 +259,48 @@ function CandidatesDialog({ view: { by, candidates }, request, onStarted, onClos
         ))}
       </div>
     </FormDialog>
+  );
+}
+
+interface Field {
+  value: string;
+  onChange(value: string): void;
+}
+
+/** Selects the namespace to scan among the contexts of a kubeconfig. */
+function ClusterFields({
+  context,
+  namespace,
+  kubeconfig,
+  isOneSystem,
+}: Record<'context' | 'namespace' | 'kubeconfig', Field> & { isOneSystem: boolean }) {
+  const { result } = useQuery('cluster.contexts', { kubeconfig: kubeconfig.value });
+  const { contexts = [] } = result ?? {};
+  const shown = contexts.find(({ name }) => name === context.value) ?? contexts[0];
+  const name = shown?.name ?? '';
+  useEffect(() => {
+    if (result !== null && name !== context.value) context.onChange(name);
+  });
+  const none = kubeconfig.value.trim() === '' ? SOURCE.noContexts : SOURCE.noContextsIn;
+  return (
+    <>
+      <div className="pair">
+        <SelectField
+          label={SOURCE.context}
+          problem={result !== null && shown === undefined ? none : null}
+          options={contexts.map((one) => ({ value: one.name, label: one.name }))}
+          value={name}
+          onChange={context.onChange}
+        />
+        <TextField
+          {...SOURCE.namespace(isOneSystem)}
+          mono
+          autoFocus
+          suggestions={shown?.namespace ? [shown.namespace] : []}
+          {...namespace}
+        />
+      </div>
+      <PathField {...SOURCE.kubeconfig} {...kubeconfig} />
+    </>
   );
 }

@@ -1,7 +1,7 @@
 /** The demo of an example, up to the start of its run. The clock does not run yet. */
 import { Fragment, useState } from 'react';
-import { demoIdOf, type ExampleDemo } from '../../../../electron/contract/demo.ts';
-import type { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
+import { demoIdOf, type ExampleDemo, BREAKS } from '../../../../electron/contract/demo.ts';
+import { Prerequisite, PREREQUISITE_LABELS } from '../../../../electron/contract/prerequisites.ts';
 import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
 import { Page, PageHead } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
@@ -9,12 +9,13 @@ import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
-import { SamplePrerequisites } from './SamplePrerequisites.tsx';
 import { EXAMPLE_DEMO } from './texts.ts';
 import { useDemoStart } from './use-demo-start.ts';
 import { UseTemplateButton } from '../add-system/UseTemplateButton.tsx';
 import '../system/system.css';
 import './demo.css';
+import { StatusWord } from '../../components/StatusLabels.tsx';
+import { PREREQUISITE_LOOKS } from '../home/texts.ts';
 
 export function DemoScreen({ route: { example }, home }: ScreenProps<'demo'>) {
   const { client } = useEngine();
@@ -73,5 +74,39 @@ export function DemoScreen({ route: { example }, home }: ScreenProps<'demo'>) {
         </>
       )}
     </Page>
+  );
+}
+
+interface Props {
+  demo: Pick<ExampleDemo, 'prerequisites' | 'broken'>;
+  /** The prerequisite whose check is running. */
+  checking: Prerequisite | null;
+  onChange(prerequisite: Prerequisite, isBroken: boolean): void;
+}
+
+/** The prerequisites of a demo's sample data, each of which the user can break and repair. */
+export function SamplePrerequisites({ demo: { prerequisites, broken }, checking, onChange }: Props) {
+  return (
+    <ul className="card prerequisites" aria-label={EXAMPLE_DEMO.prerequisites.title} aria-live="polite">
+      {Prerequisite.options.map((prerequisite) => {
+        const isBroken = broken.includes(prerequisite);
+        const running = { state: 'not-checked', summary: EXAMPLE_DEMO.checking(prerequisite) } as const;
+        const result = prerequisite === checking ? running : prerequisites[prerequisite];
+        return (
+          <li key={prerequisite} className={`is-${result.state}`}>
+            <h2>{PREREQUISITE_LABELS[prerequisite]}</h2>
+            <StatusWord state={PREREQUISITE_LOOKS[result.state]} />
+            <p>{result.summary}</p>
+            <Button
+              disabled={checking !== null}
+              label={isBroken ? EXAMPLE_DEMO.repairNamed(prerequisite) : BREAKS[prerequisite]}
+              onPress={() => onChange(prerequisite, !isBroken)}
+            >
+              {isBroken ? EXAMPLE_DEMO.repair : BREAKS[prerequisite]}
+            </Button>
+          </li>
+        );
+      })}
+    </ul>
   );
 }

@@ -1,5 +1,6 @@
 /** The editor: the document on the left, and its checklist on the right. */
-import { useMemo, useState } from 'react';
+import { useMemo, useState, useEffect } from 'react';
+import { flushSync } from 'react-dom';
 import { isStep } from '../../../../electron/contract/editor/edits.ts';
 import {
   findDefaultRestoring,
@@ -13,14 +14,29 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { Checklist } from './Checklist.tsx';
 import { DocumentPane } from './DocumentPane.tsx';
-import { findItem, listSelected, startState } from './editor-state.ts';
+import {
+  findItem,
+  listSelected,
+  startState,
+  type Apply,
+  type EditorState,
+  FRONT_KEY,
+  redo,
+  undo,
+} from './editor-state.ts';
 import { EditorFoot } from './EditorFoot.tsx';
 import { EditorHead } from './EditorHead.tsx';
 import { Problems, Secrets } from './Review.tsx';
-import { StepForm } from './StepForm.tsx';
-import { useDebouncedQuery } from './use-debounced-query.ts';
-import { useEditorKeys } from './use-editor-keys.ts';
+import { StepForm, FORM_KINDS } from './StepForm.tsx';
 import './editor.css';
+import type { MethodName, MethodParams, MethodResult } from '../../../../electron/contract/methods.ts';
+import { useQuery } from '../../engine-context.ts';
+import type { StepItem } from '../../../../electron/contract/editor/draft.ts';
+import { listShortcuts, usePrimaryShortcut, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
+import { ITEM_ACTIONS, selectNeighbour, setKind } from './item-actions.ts';
+import { FIELD_SELECTOR, focusPane, type PaneName } from './Pane.tsx';
+import { editText, finishText } from './text-editing.ts';
+import { EDITOR, KINDS, STEP_FORM } from './texts.ts';
 
 const NO_PROBLEMS: readonly DraftProblem[] = [];
 
@@ -115,4 +131,74 @@ export function Editor({ opened, from }: { opened: OpenedDraft; from: Route }) {
       />
     </Page>
   );
+}
+
+const PAUSE_MS = 250;
+
+/**
+ * A debounced query. The previous result stays visible until the new one arrives.
+ * @param params Must keep its identity while its contents are unchanged.
+ */
+function useDebouncedQuery<M extends MethodName>(method: M, params: MethodParams<M>) {
+  const [settled, setSettled] = useState(params);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(params), PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [params]);
+  const { result, error } = useQuery(method, settled);
+  const [last, setLast] = useState<MethodResult<M> | null>(null);
+  if (result !== null && result !== last) setLast(result);
+  return { result: result ?? last, error, isCurrent: settled === params && result !== null };
+}
+
+const activePane = (): PaneName => (document.activeElement?.closest('.editor-checklist') ? 'checklist' : 'document');
+
+function focusTitle(): void {
+  const title = document.querySelector<HTMLInputElement>('.step-form input');
+  title?.focus();
+  title?.select();
+}
+
+/** Binds the editor's keys. Enter never saves, because it also ends the typing in a field. */
+function useEditorKeys(state: EditorState, steps: readonly StepItem[], apply: Apply) {
+  // This runs after the page has taken the focus, and whenever the focused control has gone.
+  useEffect(() => {
+    if (document.activeElement?.matches('body, main') === true) focusPane('document');
+  }, [state]);
+  const onMove = (by: 1 | -1, isExtending = false): void => {
+    const all = [FRONT_KEY, ...state.draft.items.map(({ key }) => key)];
+    apply(selectNeighbour(activePane() === 'checklist' ? steps.map(({ key }) => key) : all, by, isExtending));
+  };
+  const onAddStep = (): void => {
+    flushSync(() => apply((old) => ITEM_ACTIONS.addStep.change(finishText(old))));
+    focusTitle();
+  };
+  const leaveField = (): void => {
+    focusPane(activePane());
+    apply(finishText);
+  };
+  usePrimaryShortcut('editor', EDITOR.open, false, () => {
+    if (document.activeElement?.matches(FIELD_SELECTOR) === true) leaveField();
+    else if (findItem(state, state.selected)?.type === 'step') focusTitle();
+    else apply(editText);
+  });
+  useShortcuts([
+    ...listShortcuts(EDITOR.item, onMove),
+    { key: 'ArrowLeft', label: EDITOR.toDocument, run: () => focusPane('document') },
+    { key: 'ArrowRight', label: EDITOR.toChecklist, run: () => focusPane('checklist') },
+    { key: 'Escape', label: EDITOR.leaveField, run: leaveField },
+    ...Object.values(ITEM_ACTIONS).map((action) => ({
+      key: action.key,
+      label: action.help,
+      run: action === ITEM_ACTIONS.addStep ? onAddStep : () => apply((old) => action.change(finishText(old))),
+    })),
+    ...FORM_KINDS.map((kind, index) => ({
+      key: String(index + 1),
+      label: STEP_FORM.setKind(KINDS[kind]),
+      run: () => apply((old) => setKind(kind)(finishText(old))),
+    })),
+    { key: 'z', ctrl: true, shift: true, label: EDITOR.redo, run: () => apply(redo) },
+    { key: 'z', ctrl: true, label: EDITOR.undo, run: () => apply((old) => undo(finishText(old))) },
+  ]);
+  return { onMove, onAddStep };
 }

@@ -1,19 +1,24 @@
 /** Asks for everything that importing and opening a kit takes. */
-import type { ReactNode } from 'react';
+import { type ReactNode, useRef, useState } from 'react';
 import type { KitLabel } from '../../../../electron/contract/kit-import.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { PassphraseField } from '../../components/Fields.tsx';
-import { NameField } from '../../components/NameField.tsx';
-import { NewPassphraseFields } from '../../components/NewPassphrase.tsx';
+import { PassphraseField, usePassphrase } from '../../components/Fields.tsx';
+import { NameField, useYourName } from '../../components/NameField.tsx';
+import { NewPassphraseFields, useNewPassphrase } from '../../components/NewPassphrase.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { SheetQuorum } from '../keys/sheet/SheetQuorum.tsx';
+import { SheetQuorum, useHeldSheets } from '../keys/sheet/SheetQuorum.tsx';
 import { TaskCard, useTask } from '../../components/LongTask.tsx';
 import type { StartPreset } from '../start/start-preset.ts';
 import { ImportPreview, ImportResult, OpenResult } from './KitFacts.tsx';
-import { Signer } from './Signer.tsx';
-import { FROM_KIT } from './texts.ts';
-import { type KitLock, useKitForm } from './use-kit-form.ts';
+import { Signer, useSigner } from './Signer.tsx';
+import { FROM_KIT, NEEDS } from './texts.ts';
+import type { OpenedKit } from '../../../../electron/contract/kit.ts';
+import type { MethodResult } from '../../../../electron/contract/methods.ts';
+import { firstMissing } from '../../components/FormDialog.tsx';
+import { FORM } from '../../components/texts.ts';
+import { useCredentialFile } from '../../components/use-credential-file.tsx';
+import { wipeSheets } from '../keys/sheet/entered-sheets.ts';
 
 interface KitFormProps {
   label: KitLabel | null;
@@ -111,4 +116,93 @@ function Actions({ form, lock, onReady }: Omit<KitFormProps, 'label'> & { form: 
       />
     </footer>
   );
+}
+
+type KitLock = Pick<KitLabel, 'is_locked' | 'opened_by'>;
+
+/**
+ * Imports the kit, sets up the operator and opens the kit. After a failure, it resumes with the part that failed.
+ * @param label Null for the kit that is already imported.
+ */
+function useKitForm(label: KitLabel | null, { opened_by: key }: KitLock) {
+  const { client } = useEngine();
+  const sheets = useHeldSheets();
+  const wholeKey = usePassphrase();
+  const signer = useSigner(label, sheets);
+  const store = useCredentialFile();
+  const [by, setBy] = useYourName();
+  const [older, setOlder] = useState('');
+  const passphrase = useNewPassphrase();
+  const [imported, setImported] = useState<MethodResult<'kit.import'> | null>(null);
+  const [isSignedIn, setSignedIn] = useState(false);
+  const login = useRef<ReturnType<StartPreset['takeLogin']>>(null);
+  const needsImport = label !== null && imported === null;
+  const plan = signer.preview.result;
+
+  const importKit = async (): Promise<MethodResult<'kit.import'> | null> => {
+    if (!needsImport || signer.source === null) return imported;
+    const result = await client.call('kit.import', { ...signer.source, by, older });
+    setImported(result);
+    return result;
+  };
+  const signIn = async (): Promise<boolean> => {
+    const bytes = passphrase.take();
+    if (bytes === null) return false;
+    const text = new TextDecoder().decode(bytes);
+    bytes.fill(0);
+    const { id } = await client.call('people.set-up', { name: by, passphrase: text });
+    login.current = { person: id, passphrase: text };
+    setSignedIn(true);
+    return true;
+  };
+  /** Call it after the import, which may enroll this person. Returns null if a passphrase must be entered again. */
+  const openKit = async (): Promise<OpenedKit | null> => {
+    if (!(isSignedIn || (await signIn())) || !(await store.open())) return null;
+    // The sheets stay held, so that one bad sheet does not make the user type all of them again.
+    const shares = sheets.copy();
+    const whole = new TextEncoder().encode(wholeKey.take());
+    try {
+      return await client.call('kit.open', { by, brought: key === null ? { whole } : { shares } });
+    } finally {
+      wipeSheets(shares);
+      whole.fill(0);
+    }
+  };
+  const takeLogin: StartPreset['takeLogin'] = () => {
+    const taken = login.current;
+    login.current = null;
+    return taken;
+  };
+
+  const missingToImport = needsImport
+    ? firstMissing(
+        [signer.source !== null, NEEDS.signer],
+        [plan !== null, NEEDS.kit(signer.preview.error !== null)],
+        [plan === null || plan.room.free >= plan.room.needed, NEEDS.space],
+        [plan?.older == null || older, NEEDS.reason],
+        [by, FORM.needName],
+      )
+    : undefined;
+  const lacking = (key?.threshold ?? 0) - sheets.labels.length;
+  const missingToOpen =
+    firstMissing([lacking <= 0, NEEDS.sheets(lacking)], [key !== null || wholeKey.isTyped, NEEDS.key]) ??
+    missingToImport ??
+    firstMissing([by, FORM.needName], [isSignedIn || passphrase.isComplete, NEEDS.passphrase]);
+  return {
+    sheets,
+    wholeKey,
+    signer,
+    passphrase,
+    name: { value: by, onChange: setBy },
+    reason: { value: older, onChange: setOlder },
+    dialog: store.dialog,
+    imported,
+    needsImport,
+    isSignedIn,
+    missingToImport,
+    missingToOpen,
+    importKit,
+    openKit,
+    takeLogin,
+  };
 }

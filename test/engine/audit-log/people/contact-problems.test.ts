@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findEmailProblem, findPhoneProblem } from '../../../../electron/engine/audit-log/people/contact-problems.ts';
+import { findEmailProblem, findPhoneProblem } from '../../../../electron/engine/audit-log/people/read-contacts.ts';
 
 describe('a phone number', () => {
   it.each([

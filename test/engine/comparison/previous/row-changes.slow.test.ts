@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { withoutDigests } from '../../../../electron/engine/comparison/previous/counts.ts';
-import { toCanonical } from '../../../../electron/engine/comparison/previous/rows/canonical-value.ts';
+import { toCanonical } from '../../../../electron/engine/comparison/previous/rows/digest-rows.ts';
 import { SQLITE_HASH } from '../../../../electron/engine/databases/sqlite/file/sqlite-rows.ts';
 import { filesWith } from '../../../support/secret-traces.ts';
 import { isLongRun } from '../../../support/property-seed.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { makeNodePortable } from '../../../../electron/engine/data-folder/installation/portable-node.ts';
+import { makeNodePortable } from '../../../../electron/engine/data-folder/installation/pack-program.ts';
 import { findNode, hasPinnedNode } from '../../../../scripts/node.mjs';
 
 const source = { env: { PATH: '/usr/bin:/bin' }, dataDir: tmpdir(), signal: new AbortController().signal };

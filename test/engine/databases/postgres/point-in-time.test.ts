@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { type CoveredRange, parseRecoveryTime } from '../../../../electron/contract/point-in-time.ts';
 import { parseWalSegment } from '../../../../electron/engine/databases/postgres/replay/wal-records.ts';
-import { selectTimeline } from '../../../../electron/engine/databases/postgres/replay/select-timeline.ts';
+import { selectTimeline } from '../../../../electron/engine/databases/postgres/replay/recovery-path.ts';
 import { selectForTime } from '../../../../electron/engine/detection/recognise/select-for-time.ts';
 
 const at = (time: string): string => `2026-04-25T${time}:00.000Z`;

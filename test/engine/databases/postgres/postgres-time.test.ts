@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parsePostgresTime } from '../../../../electron/engine/databases/postgres/replay/postgres-time.ts';
+import { parsePostgresTime } from '../../../../electron/engine/databases/postgres/replay/recovery-target.ts';
 
 it.each([
   '2026-04-25 14:30:00 UTC',

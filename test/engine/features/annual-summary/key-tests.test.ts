@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
-import { type KeyVerification, listKeyTests } from '../../../../electron/engine/features/annual-summary/key-tests.ts';
+import {
+  type KeyVerification,
+  listKeyTests,
+} from '../../../../electron/engine/features/annual-summary/recorded-tests.ts';
 
 /** @param shares The numbers of the shares that were checked. A negative one did not match. */
 function verified(minute: number, shares: number[], key = 'shop'): KeyVerification {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { FileListing } from '../../../../electron/engine/backups/transfer/file-listing.ts';
 import { guessAccounts } from '../../../../electron/engine/features/lost-server/guess-accounts.ts';
 import { findRoot } from '../../../../electron/engine/features/lost-server/find-root.ts';
-import { parseOldNetwork } from '../../../../electron/engine/features/lost-server/old-network.ts';
+import { parseOldNetwork } from '../../../../electron/engine/features/lost-server/server-copy.ts';
 
 const ROOT = ['etc/passwd', 'etc/shadow', 'var/lib/dpkg/status', 'usr/lib/systemd/systemd'];
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { screenSteps } from '../../../../electron/engine/features/recovery-plan/screen-steps.ts';
+import { screenSteps } from '../../../../electron/engine/features/recovery-plan/plan-content.ts';
 import { type PrintedStep, printedStep } from '../../../../electron/engine/script-writer/printed-step.ts';
 
 function screen(fields: Partial<PrintedStep>) {

@@ -5,12 +5,14 @@ import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { createNeed, NO_LINKS } from '../../../../electron/contract/links.ts';
 import type { Snapshot } from '../../../../electron/contract/snapshot.ts';
-import { planHosts, type SitedGuest } from '../../../../electron/engine/features/start-incident/plan-hosts.ts';
-import { chooseRehearsalAddresses } from '../../../../electron/engine/features/start-incident/rehearsal-addresses.ts';
+import { planHosts, type SitedGuest } from '../../../../electron/engine/features/start-incident/rehearsal-hosts.ts';
 import { mapMovedHost } from '../../../../electron/engine/rebuild/addresses.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
-import { mapOtherHosts } from '../../../../electron/engine/features/start-incident/moved-hosts.ts';
+import {
+  mapOtherHosts,
+  chooseRehearsalAddresses,
+} from '../../../../electron/engine/features/start-incident/moved-hosts.ts';
 
 useCheapScryptStandIn();
 

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import {
   OUTPUT_FILES,
   readProvisioned,
-} from '../../../../electron/engine/features/start-incident/provision/read-output.ts';
+} from '../../../../electron/engine/features/start-incident/provision/provision.ts';
 
 const SYSTEMS = [
   { system: 'db', site: '10.0.0.5' },

@@ -16,7 +16,7 @@ import { REBUILT, RESTORED } from '../../../support/system-row.ts';
 import type { ComparisonRow, ComparisonSummary } from '../../../../electron/contract/production-comparison.ts';
 import { different, notCompared } from '../../../../electron/engine/comparison/rows.ts';
 import { withAcceptances } from '../../../../electron/engine/findings/acceptances.ts';
-import { needsRepeating } from '../../../../electron/engine/features/nightly/repeat-rehearsal.ts';
+import { needsRepeating } from '../../../../electron/engine/features/nightly/nightly-snapshots.ts';
 import { judgeUnloaded, withDatabaseLoss } from '../../../../electron/engine/features/status/judge-dependencies.ts';
 import { listOwnLosses } from '../../../../electron/engine/features/status/judge-backup-tests.ts';
 import type { VerdictFacts } from '../../../../electron/engine/features/status/verdict-facts.ts';

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RestoredTarget } from '../../../../electron/contract/check.ts';
-import { groupStorage } from '../../../../electron/engine/features/status/storage/group-storage.ts';
-import { describeLoss } from '../../../../electron/engine/features/status/storage/view-storage.ts';
+import { describeLoss, groupStorage } from '../../../../electron/engine/features/status/storage/view-storage.ts';
 import { sampleServer } from '../../../support/sample-server.ts';
 
 const { deployment } = sampleServer();

@@ -5,7 +5,7 @@ import {
   describePoint,
   describeSelection,
   offerCompletePoint,
-} from '../../../../electron/cli/recover/restore-point-text.ts';
+} from '../../../../electron/cli/recover/ask-restore-point.ts';
 import {
   listRestorePoints,
   proposeRestorePoint,

@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { combinations, compareShares, inferThreshold } from '../../../../electron/engine/keys/share/agreement.ts';
 import { type FiniteField, binaryField, BYTE_FIELD } from '../../../../electron/engine/keys/share/field.ts';
-import { pentanomial } from '../../../../electron/engine/keys/share/pentanomials.ts';
+import { pentanomial } from '../../../../electron/engine/keys/share/ssss.ts';
 import { evaluatePolynomial, weightedSum, lagrangeWeights } from '../../../../electron/engine/keys/share/polynomial.ts';
 
 interface Word {

@@ -6,10 +6,9 @@ import { describe, expect, it } from 'vitest';
 import { undiffuse } from '../../../../electron/engine/keys/share/diffusion.ts';
 import { horcrux } from '../../../../electron/engine/keys/share/horcrux.ts';
 import { carrylessProduct, degreeOf } from '../../../../electron/engine/keys/share/field.ts';
-import { pentanomial } from '../../../../electron/engine/keys/share/pentanomials.ts';
 import { type ShareSchemeReader, type Share, isShareFault } from '../../../../electron/engine/keys/share/share.ts';
 import { slip39 } from '../../../../electron/engine/keys/share/slip39.ts';
-import { ssss } from '../../../../electron/engine/keys/share/ssss.ts';
+import { ssss, pentanomial } from '../../../../electron/engine/keys/share/ssss.ts';
 import { hashicorpVault } from '../../../../electron/engine/keys/share/hashicorp-vault.ts';
 import {
   horcruxFixture,

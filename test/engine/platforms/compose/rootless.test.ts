@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { findUnshift } from '../../../../electron/engine/restore/step/unshift-owners.ts';
+import { findUnshift } from '../../../../electron/engine/restore/step/plan-content.ts';
 import { ENTER_ROOTLESS } from '../../../../electron/engine/base/shell/enter-rootless.ts';
 import {
   parseNamespaceIds,

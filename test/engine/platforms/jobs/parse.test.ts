@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { compareJob } from '../../../../electron/engine/comparison/services/compare-job.ts';
+import { compareJob } from '../../../../electron/engine/comparison/services/compare.ts';
 import { missingService } from '../../../../electron/engine/comparison/services/judge-state.ts';
 import type { MeasuredService } from '../../../../electron/engine/comparison/services/measured.ts';
 import { parseCrontab, withoutPauses, withPauses } from '../../../../electron/engine/platforms/jobs/crontab.ts';

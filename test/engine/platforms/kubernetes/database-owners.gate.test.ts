@@ -7,7 +7,7 @@ import { NOTHING_MEASURED } from '../../../../electron/engine/comparison/measure
 import { databaseItem } from '../../../../electron/engine/databases/core/database-reading.ts';
 import { proposeOwners } from '../../../../electron/engine/features/add-system/database-owners.ts';
 import { mapHostsOfNamespace } from '../../../../electron/engine/features/start-incident/moved-hosts.ts';
-import { listGaps } from '../../../../electron/engine/platforms/kubernetes/measure/gaps.ts';
+import { listGaps } from '../../../../electron/engine/platforms/kubernetes/measure/measuring.ts';
 import { lintDraft } from '../../../../electron/engine/runbooks/format/lint.ts';
 import { runbookForMode } from '../../../../electron/engine/recovery/prepare/for-mode.ts';
 import {

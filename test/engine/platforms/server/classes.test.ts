@@ -11,7 +11,7 @@ import { parseLayout } from '../../../../electron/engine/platforms/server/read/l
 import { PackageFiles } from '../../../../electron/engine/platforms/server/read/package-files.ts';
 import { planLayers } from '../../../../electron/engine/platforms/server/read/plan-layers.ts';
 import { checkSum } from '../../../../electron/engine/platforms/server/read/read-disks.ts';
-import { cacheAround, partOfTagged } from '../../../../electron/engine/platforms/server/read/used-caches.ts';
+import { cacheAround, partOfTagged } from '../../../../electron/engine/platforms/server/read/read-server.ts';
 import { selectMounts, selectSwapFiles } from '../../../../electron/engine/platforms/server/read/server-setup.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 

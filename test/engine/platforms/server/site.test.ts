@@ -6,7 +6,7 @@ import { fingerprintOf } from '../../../../electron/engine/base/tool/ssh/connect
 import type { MeasuredLinks, MeasuredServer } from '../../../../electron/engine/comparison/host/measured.ts';
 import { parseResolver } from '../../../../electron/engine/platforms/server/read/resolver.ts';
 import { compareLinks } from '../../../../electron/engine/platforms/server/site/compare-links.ts';
-import { findCompiledFiles } from '../../../../electron/engine/platforms/server/site/compiled-files.ts';
+import { findCompiledFiles } from '../../../../electron/engine/platforms/server/site/join-site.ts';
 import { moveKnownHosts } from '../../../../electron/engine/platforms/server/site/known-hosts.ts';
 import { moveZones } from '../../../../electron/engine/platforms/server/site/zones.ts';
 import { linkSystems } from '../../../../electron/engine/snapshots/links/link-systems.ts';

@@ -14,7 +14,7 @@ import { type DataFolder, openDataFolder } from '../../../../electron/engine/dat
 import { concludeIncident } from '../../../../electron/engine/features/after-incident/close-incident.ts';
 import { incidentReportText } from '../../../../electron/engine/features/after-incident/export-report.ts';
 import type { NewEvent } from '../../../../electron/engine/audit-log/journal/journal.ts';
-import { VERIFY_SCRIPT } from '../../../../electron/engine/audit-log/journal/verify-script.ts';
+import { VERIFY_SCRIPT } from '../../../../electron/engine/audit-log/journal/export-bundle.ts';
 import { verifyBundle } from '../../../../electron/engine/audit-log/verify/verify-bundle.ts';
 import { verifyAuditLogInChild } from '../../../../electron/engine/audit-log/verify/verify-in-child.ts';
 import { parseAnswers } from '../../../../electron/engine/recovery/run/manager/answers.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judgePasswords } from '../../../../electron/engine/snapshots/checks/data/judge-passwords.ts';
+import { judgePasswords } from '../../../../electron/engine/snapshots/checks/data/judge-data.ts';
 import { MYSQL_LOGINS } from '../../../../electron/engine/databases/mysql/logins.ts';
 import { POSTGRES_LOGINS } from '../../../../electron/engine/databases/postgres/logins.ts';
 import { CheckedSystem } from '../../../support/checked-system.ts';

@@ -3,7 +3,7 @@ import { renderToStaticMarkup } from 'react-dom/server';
 import { expect, it } from 'vitest';
 import { Example } from '../../../../electron/contract/demo.ts';
 import { forEachPrerequisite, type PrerequisiteResult } from '../../../../electron/contract/prerequisites.ts';
-import { SamplePrerequisites } from '../../../../renderer/src/screens/demo/SamplePrerequisites.tsx';
+import { SamplePrerequisites } from '../../../../renderer/src/screens/demo/DemoScreen.tsx';
 import { ExampleSection } from '../../../../renderer/src/screens/home/Examples.tsx';
 
 const textOf = (node: ReactNode): string =>

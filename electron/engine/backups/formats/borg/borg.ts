@@ -1,5 +1,5 @@
 /** The `borg` format: a Borg 1 repository, local or over SSH. Listing, checking and restoring are delegated to Borg. */
-import { writeFileSync } from 'node:fs';
+import { writeFileSync, readFileSync, statSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { z } from 'zod';
 import { isFile, isFolder, namesInFolder } from '../../../base/files/file-access.ts';
@@ -29,13 +29,12 @@ import { type CheckVerdict, InconclusiveError } from '../../core/outcome.ts';
 import { hostPattern, type HostStay, isSameHost } from '../../names/host-stays.ts';
 import { isRepositoryAddress, parseRepositoryAddress } from '../../../../contract/repository-address.ts';
 import { withBackend } from '../../sources/repository/with-backend.ts';
-import { type RotatedSnapshot, sizeOfFolder } from '../read-in-rotation.ts';
-import { checkSegments } from './check-segments.ts';
+import { type RotatedSnapshot, sizeOfFolder, ALL_PARTS, PARTS } from '../read-in-rotation.ts';
 import { type BorgListing, listArchive } from './list-archive.ts';
-import { readRecordedSize } from './recorded-size.ts';
 import { type BorgRunner, borgRunner, withoutPlaceholders, type BorgFolders } from './run-borg.ts';
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
 import { openSelectable } from './selected-pass.ts';
+import { parseJson } from '../../../base/platform/attempt.ts';
 
 const MARK = /\/(?:integrity|hints)\.\d+$/u;
 /** Borg writes the archive list last, just before the commit segments. */
@@ -248,4 +247,77 @@ async function openArchive(
       );
     },
   };
+}
+
+/** The number of objects in use, by segment. */
+const Hints = z.object({ segments: z.record(z.string(), z.number()) });
+/** With a time limit, Borg verifies the checksums of the segments that it finds, and does not compare the index. */
+const WITHOUT_INDEX = `--max-duration=${2 ** 31}`;
+
+/**
+ * Verifies parts of a local Borg repository. Borg cannot select segments, so it gets a shadow that has only those.
+ * @param source The shadow that the test reads, so that a concurrent backup changes nothing.
+ * @throws FaultError
+ */
+function checkSegments(
+  source: string,
+  parts: readonly number[],
+  folders: BorgFolders,
+  context: BackupContext,
+): Promise<void> {
+  return removeAfter(createTemporaryFolder(context.scratchDir), async (home) => {
+    const shadow = join(home, 'repository');
+    const commit = lastTransaction(source);
+    const found = new Set<number>();
+    await makeShadowRepository(source, shadow, (segment) => {
+      found.add(segment);
+      return segment >= commit || parts.includes(segment % PARTS);
+    });
+    const run = borgRunner(shadow, { ...folders, home }, context);
+    if (parts.length === PARTS) return void (await run(['check']));
+    const hints = Hints.safeParse(parseJson(await run(['debug', 'dump-hints', '::', '-']))).data;
+    const used = Object.entries(hints?.segments ?? {}).filter(([, objects]) => objects > 0);
+    // Borg's counts can be wrong, so only a full check decides that data is missing.
+    if (used.some(([segment]) => !found.has(Number(segment))))
+      return checkSegments(source, ALL_PARTS, folders, context);
+    if (parts.length === 0) return;
+    // The server's own partial check would otherwise decide where this one starts.
+    const config = join(shadow, 'config');
+    writeFileSync(config, readFileSync(config, 'utf8').replace(/^last_segment_checked\b.*\n/mu, ''));
+    await run(['check', '--repository-only', WITHOUT_INDEX]);
+  });
+}
+
+const ITEMS = ',\n    "_items": [';
+const Head = z.record(z.string(), z.unknown());
+const Metadata = z.object({ size: z.int(), nfiles: z.int() });
+/** A smaller archive is listed about as fast, and its listing has the exact size. */
+const MIN_FILES = 10_000;
+/** The index has at least this much for each chunk. */
+const INDEX_BYTES = 40;
+
+/**
+ * Reads the size that Borg 1.2 and later record in an archive's metadata, which precedes the items in its dump. Returns
+ * null if the archive should be listed instead. The size includes the archive's own metadata.
+ */
+export async function readRecordedSize(
+  print: BorgRunner['print'],
+  repository: string,
+  archive: string,
+): Promise<number | null> {
+  const index = statSync(join(repository, `index.${lastTransaction(repository)}`), { throwIfNoEntry: false });
+  if ((index?.size ?? 0) < MIN_FILES * INDEX_BYTES) return null;
+  // The listing reports whatever is wrong with the archive.
+  const head = await readHead(print(['debug', 'dump-archive', archive, '-'])).catch(() => '');
+  const metadata = Metadata.safeParse(Head.safeParse(parseJson(`${head}}`)).data?.['_meta']).data;
+  return metadata === undefined || metadata.nfiles < MIN_FILES ? null : metadata.size;
+}
+
+async function readHead(dump: AsyncIterable<Buffer>): Promise<string> {
+  let text = '';
+  for await (const chunk of dump) {
+    text += chunk.toString();
+    if (text.includes(ITEMS)) break;
+  }
+  return text.split(ITEMS, 1)[0] ?? '';
 }

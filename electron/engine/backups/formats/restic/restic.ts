@@ -1,6 +1,8 @@
 /** The `restic` format: a local, S3 or remote repository. Reading, checking and restoring are delegated to restic. */
-import { basename, isAbsolute } from 'node:path';
+import { basename, isAbsolute, dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { hash } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { levelVerified, type LevelResult } from '../../core/ladder.ts';
 import { RecentResult } from '../recent-result.ts';
@@ -16,7 +18,7 @@ import { withFreeSpace } from '../../core/with-free-space.ts';
 import { FaultError, faultEmpty } from '../../core/fault.ts';
 import type { RepositoryFormat, RepositoryListing, RepositoryRestorePoint } from '../format.ts';
 import { FILES } from '../../contents/content.ts';
-import { isFile, isFolder } from '../../../base/files/file-access.ts';
+import { isFile, isFolder, tryReadText } from '../../../base/files/file-access.ts';
 import type { FilePass } from '../../core/file-pass.ts';
 import { EVERY_PATH } from '../../core/restore-scope.ts';
 import type { RestoredFiles } from '../../core/restored-files.ts';
@@ -28,12 +30,14 @@ import { useTargetRestore } from '../use-target-restore.ts';
 import { sourceForTarget } from './target-source.ts';
 import { resticRestore } from './restic-commands.ts';
 import { type Repository, type RepositoryTask, withRestic } from './repository.ts';
-import { findRepairLoss } from './repair-loss.ts';
-import { askStats, factsOfSnapshot, fetchSnapshots, type Snapshot } from './snapshots.ts';
-import { findSnapshotSize } from './snapshot-size.ts';
+import { askStats, factsOfSnapshot, fetchSnapshots, type Snapshot, isTaggedAsRepaired } from './snapshots.ts';
 import { extractSnapshot } from './extract-snapshot.ts';
 import { listNodes } from './list-nodes.ts';
 import { openSelectable } from './selected-pass.ts';
+import type { ListedEntry } from '../plan-extraction.ts';
+import type { ReadonlyList } from '../../core/packed-list.ts';
+import { isRemoteLocation } from '../../../../contract/repository-address.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
 
 const listings = new RecentResult<Awaited<ReturnType<typeof listNodes>>>();
 
@@ -258,4 +262,46 @@ async function check(task: RepositoryTask): Promise<LevelResult> {
     context.reads?.intact.add(address);
   }
   return levelVerified('restic check --read-data', 'all packs were read and match their checksums');
+}
+
+/**
+ * Finds out whether `restic repair snapshots` has removed data from a snapshot. `copy`, `tag` and `rewrite` also record
+ * an original, but only a repair leaves the size of the backup standing while the files shrink. Versions before 0.17
+ * neither record that size nor print it.
+ */
+async function findRepairLoss(
+  snapshot: Snapshot,
+  listEntries: () => Promise<ReadonlyList<ListedEntry>>,
+): Promise<string | undefined> {
+  if (snapshot.original == null) return undefined;
+  const backedUp = snapshot.summary?.total_bytes_processed;
+  if (backedUp === undefined)
+    return isTaggedAsRepaired(snapshot) ? 'a repair removed lost data from its files' : undefined;
+  const left = (await listEntries()).reduce((sum, { size }) => sum + size, 0);
+  return left < backedUp ? `a repair removed ${formatBytes(backedUp - left)} of lost data from its files` : undefined;
+}
+
+const sizes = new Map<string, number>();
+
+/**
+ * Finds the size of a snapshot from before restic 0.17, which does not record it. Counting walks all its folders, so
+ * the result is cached. A snapshot's id is the digest of its content, so the cache cannot be stale. Returns 0 if restic
+ * cannot count it. The latest size of a remote series is stored for later commands.
+ */
+async function findSnapshotSize(repository: Repository, snapshot: Snapshot & RepositoryRestorePoint): Promise<number> {
+  const { context, spec } = repository;
+  const { id, series } = snapshot;
+  const path = join(context.dataDir, 'sizes', hash('sha256', JSON.stringify([spec.at, series])).slice(0, 32));
+  const [, storedId, stored] = /^(\w+) (\d+)\n$/u.exec(tryReadText(path) ?? '') ?? [];
+  const known = storedId === id ? Number(stored) : sizes.get(id);
+  if (known !== undefined) return known;
+  const stats = await askStats(repository, snapshot);
+  if ('ok' in stats) return 0;
+  sizes.set(id, stats.total_size);
+  if (isRemoteLocation(spec.at))
+    attempt(() => {
+      mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+      writeFileSync(path, `${id} ${stats.total_size}\n`, { mode: 0o600 });
+    });
+  return stats.total_size;
 }

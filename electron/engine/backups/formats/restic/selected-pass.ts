@@ -2,18 +2,25 @@
  * Streams selected files of a restic snapshot. A local one is read with `restic dump`, which needs no disk space, and
  * what that leaves out is added from the metadata.
  */
-import type { EntryVisitor, FilePass } from '../../core/file-pass.ts';
+import { createHash, type Hash } from 'node:crypto';
+import type { EntryVisitor, FilePass, PassedEntry } from '../../core/file-pass.ts';
 import type { PathFilter } from '../../core/restore-scope.ts';
 import { plainPath } from '../../streamed/entry-tree.ts';
 import type { SelectableSnapshot } from '../stream-selection.ts';
 import { batchedPass, passFile } from './batched-pass.ts';
 import { CachedTrees } from './cached-trees.ts';
-import { corruptFileFinder } from './find-corrupt-files.ts';
-import { findLinkCandidates, withHardLinks } from './hard-links.ts';
 import { notAsListed, type ResticNode, type ResticNodes } from './list-nodes.ts';
 import type { Repository } from './repository.ts';
 import { SnapshotTree } from './snapshot-tree.ts';
 import type { Snapshot } from './snapshots.ts';
+import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { FaultError } from '../../core/fault.ts';
+import type { FindCorruptFiles } from '../corrupt-files.ts';
+import { type Batch, hasContent, isStreamed, planBatches } from './plan-batches.ts';
+import { maxBatchBytes, restoreBatch } from './restore-batch.ts';
+import { parseJson } from '../../../base/platform/attempt.ts';
+import { splitOutput } from '../split-output.ts';
 
 interface OpenSnapshot {
   repository: Repository;
@@ -130,4 +137,127 @@ function passOf(open: OpenSnapshot, isWanted: PathFilter, needsAttributes: boole
     }
     if (filesLeft !== 0) throw notAsListed();
   };
+}
+
+/** `restic dump` stops at the first corrupt blob, whereas `restic restore` continues and names each affected file. */
+function corruptFileFinder(repository: Repository, snapshot: string, nodes: ResticNodes): FindCorruptFiles {
+  const read = async (batch: Batch<ResticNode>, context: BackupContext): Promise<string[] | null> => {
+    const names = batch.files.map(({ name }) => name);
+    if (isStreamed(batch))
+      return (await isIntact(repository.print(context, 'dump', snapshot, `/${names[0]}`))) ? [] : names;
+    const restore = (folder: string) => restoreBatch(repository, { snapshot, batch, folder }, context);
+    const fault = await removeAfter(createTemporaryFolder(repository.scratch), restore);
+    return fault === null ? [] : fault.files;
+  };
+  return async (isWanted, context) => {
+    const corrupt = new Set<string>();
+    let files = nodes.filter((node) => hasContent(node) && isWanted(node.name));
+    while (files.length > 0) {
+      for (const batch of planBatches(nodes, files, maxBatchBytes(repository))) {
+        const found = await read(batch, context);
+        if (found === null) return null;
+        for (const name of found) corrupt.add(name);
+      }
+      // restic only reports the first name of a file with hard links.
+      const identities = new Set(
+        Array.from(
+          files.filter(({ name }) => corrupt.has(name)),
+          ({ identity }) => identity,
+        ),
+      );
+      files = files.filter(({ name, identity }) => identities.has(identity) && !corrupt.has(name));
+    }
+    return [...corrupt];
+  };
+}
+
+async function isIntact(content: AsyncIterable<Buffer>): Promise<boolean> {
+  try {
+    for await (const _ of content);
+    return true;
+  } catch (thrown) {
+    if (thrown instanceof FaultError) return false;
+    throw thrown;
+  }
+}
+
+// `restic dump` outputs every name of a file as a copy. This turns the later ones back into hard links.
+
+/** Maps each name that may be a hard link to a key that all names of its file have. */
+type LinkCandidates = ReadonlyMap<string, string>;
+
+async function findLinkCandidates(
+  { print, context }: Repository,
+  snapshot: string,
+  nodes: ResticNodes,
+): Promise<LinkCandidates> {
+  const files = nodes.filter(({ name, type }) => type === 'file' && !name.includes('\uFFFD'));
+  const alike = [...Map.groupBy(files, ({ identity }) => identity).values()].filter(({ length }) => length > 1);
+  const identities = new Map(alike.flat().map(({ name, identity }) => [name, identity]));
+  const candidates = new Map<string, string>();
+  if (identities.size === 0) return candidates;
+  // Only `find` prints the number of links. Its output is a single line.
+  await splitOutput(print(context, 'find', '--json', '--snapshot', snapshot, '*'), '{"path":', (match) => {
+    const links = Number(/,"links":(\d+)/u.exec(match)?.[1] ?? 1);
+    if (links < 2) return;
+    const name = String(parseJson(/^"(?:[^"\\]|\\.)*"/u.exec(match)?.[0] ?? '')).slice(1);
+    const identity = identities.get(name);
+    if (identity !== undefined) candidates.set(name, `${links},${identity}`);
+  });
+  return candidates;
+}
+
+interface Candidate {
+  entry: PassedEntry;
+  hash: Hash;
+}
+
+/**
+ * Without inode numbers, different files can look alike. So a candidate only becomes a link once its content has matched.
+ * The others are read again, and the links come last.
+ */
+function withHardLinks(
+  passOf: (isWanted: PathFilter) => FilePass,
+  isWanted: PathFilter,
+  candidates: LinkCandidates,
+): FilePass {
+  return async (visit, context, isRepeated) => {
+    const groups = new Map<string, Candidate[]>();
+    const holdingBack: EntryVisitor = (entry) => {
+      const key = candidates.get(entry.name);
+      if (key === undefined) return visit(entry);
+      const group = groups.get(key) ?? [];
+      const sink = group.length === 0 ? visit(entry) : null;
+      const hash = createHash('sha256');
+      group.push({ entry, hash });
+      groups.set(key, group);
+      return (chunk, at) => {
+        hash.update(chunk);
+        sink?.(chunk, at);
+      };
+    };
+    holdingBack.ready = visit.ready;
+    await passOf(isWanted)(holdingBack, context, isRepeated);
+    const { unsent, links } = resolveLinks(groups.values());
+    if (unsent.size > 0) await passOf((name) => unsent.has(name))(visit, context, isRepeated);
+    for (const link of links) {
+      visit(link);
+      await visit.ready?.();
+    }
+  };
+}
+
+function resolveLinks(groups: Iterable<readonly Candidate[]>): { unsent: Set<string>; links: PassedEntry[] } {
+  const unsent = new Set<string>();
+  const links: PassedEntry[] = [];
+  for (const group of groups) {
+    const firstNames = new Map<string, string>();
+    for (const { entry, hash } of group) {
+      const digest = hash.digest('hex');
+      const target = firstNames.get(digest);
+      if (target !== undefined) links.push({ ...entry, type: 'link', target, size: 0, stored: 0 });
+      else if (firstNames.set(digest, entry.name).size > 1) unsent.add(entry.name);
+    }
+  }
+  return { unsent, links };
 }

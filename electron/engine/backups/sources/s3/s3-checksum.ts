@@ -1,8 +1,10 @@
 /** Verifies an object's bytes against the checksums stored with it. */
+import { createHash } from 'node:crypto';
+import { crc32 } from 'node:zlib';
 import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
-import { type Algorithm, type Digests, startS3Digests } from './s3-digest.ts';
-import type { ObjectHead, S3Store } from './s3-store.ts';
+import type { ObjectHead, S3Store, StoredChecksum } from './s3-store.ts';
 import { faultCorrupt } from '../../core/fault.ts';
+import { checksumToBase64, Crc32c, Crc64, CRC64_NVME_POLYNOMIAL } from '../../core/crc.ts';
 
 const MIB = 1024 * 1024;
 /** Default multipart sizes of common tools, in MiB. */
@@ -76,5 +78,92 @@ export async function partSizes(
       .filter((size) => Math.ceil(head.size / size) === count)
       .slice(0, 4),
     certain: false,
+  };
+}
+
+type Algorithm = StoredChecksum['algorithm'] | 'MD5';
+
+interface Digests {
+  /** MD5 is in hex. All others are in base64, as in S3. */
+  whole: Record<string, string>;
+  /** The multipart ETag (`MD5-COUNT`) for each part size. */
+  etags: string[];
+}
+
+interface Digest {
+  update(bytes: Uint8Array): void;
+  end(): string;
+}
+
+const DIGESTS: Readonly<Record<Algorithm, () => Digest>> = {
+  SHA256: () => ofNode('sha256', 'base64'),
+  SHA1: () => ofNode('sha1', 'base64'),
+  MD5: () => ofNode('md5', 'hex'),
+  CRC32: ofCrc32,
+  CRC32C: () => ofCrc(new Crc32c()),
+  CRC64NVME: () => ofCrc(new Crc64(CRC64_NVME_POLYNOMIAL)),
+};
+
+function ofCrc(crc: Crc32c | Crc64): Digest {
+  return { update: (bytes) => crc.update(bytes), end: () => crc.base64() };
+}
+
+function ofNode(name: string, encoding: 'hex' | 'base64'): Digest {
+  const hash = createHash(name);
+  return { update: (bytes) => hash.update(bytes), end: () => hash.digest(encoding) };
+}
+
+function ofCrc32(): Digest {
+  let value = 0;
+  return {
+    update: (bytes) => {
+      value = crc32(bytes, value);
+    },
+    end: () => checksumToBase64(value),
+  };
+}
+
+/** Computes a multipart ETag: the MD5 of the part MD5s, followed by the part count. */
+function ofParts(size: number): Digest {
+  const parts: Buffer[] = [];
+  let hash = createHash('md5');
+  let filled = 0;
+  const close = (): void => {
+    parts.push(hash.digest());
+    hash = createHash('md5');
+    filled = 0;
+  };
+  return {
+    update(bytes) {
+      for (let at = 0; at < bytes.length;) {
+        const taken = Math.min(bytes.length - at, size - filled);
+        hash.update(bytes.subarray(at, at + taken));
+        at = at + taken;
+        filled = filled + taken;
+        if (filled === size) close();
+      }
+    },
+    end() {
+      if (filled > 0) close();
+      return `${createHash('md5').update(Buffer.concat(parts)).digest('hex')}-${parts.length}`;
+    },
+  };
+}
+
+/** Computes all digests that a store may have recorded for a file in a single pass. */
+function startS3Digests(
+  algorithms: readonly Algorithm[],
+  partSizes: readonly number[],
+): { update: (bytes: Uint8Array) => void; end(): Digests } {
+  const whole = new Map(algorithms.map((algorithm) => [algorithm, DIGESTS[algorithm]()]));
+  const parts = partSizes.map(ofParts);
+  return {
+    update(bytes) {
+      for (const digest of [...whole.values(), ...parts]) digest.update(bytes);
+    },
+    end: () => ({
+      whole: Object.fromEntries([...whole].map(([algorithm, digest]) => [algorithm, digest.end()])),
+      etags: parts.map((digest) => digest.end()),
+    }),
   };
 }

@@ -10,10 +10,12 @@ import {
   readdirSync,
   readFileSync,
   statSync,
+  globSync,
 } from 'node:fs';
-import { dirname, isAbsolute, join, normalize } from 'node:path';
+import { dirname, isAbsolute, join, normalize, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { z } from 'zod';
+import { hash } from 'node:crypto';
 import { withFreeSpace } from '../../../backups/core/with-free-space.ts';
 import { digestFile } from '../../../base/files/hash-file.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
@@ -35,7 +37,6 @@ import {
   forEachTarEntry,
   selectPlatform,
 } from './image.ts';
-import { listSkopeoImages } from './skopeo-folder.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import type { ProbeContext } from '../probe.ts';
 
@@ -270,4 +271,30 @@ async function unpack(path: string, folder: string, context: ProbeContext): Prom
       await pipeline(entry, createWriteStream(join(folder, name), { mode: 0o600 }));
     }
   });
+}
+
+/** The manifests of a multi-platform image have a suffix. Layers and configs have none. */
+const BLOB_NAME = /^([0-9a-f]{64})(?:\.manifest\.json)?$/u;
+
+/**
+ * Lists images in skopeo's `dir` format. `skopeo copy` writes one folder, and `skopeo sync` writes one per image.
+ * Returns null if there is no such image. skopeo writes `version` first, so it also marks an interrupted copy.
+ */
+function listSkopeoImages(root: string): ImageFiles[] | null {
+  const names = globSync('**/version', { cwd: root }).map(dirname).toSorted();
+  return names.length === 0 ? null : names.map((name) => listImage(join(root, name), name.replaceAll(sep, '/')));
+}
+
+function listImage(folder: string, name: string): ImageFiles {
+  const manifest = join(folder, 'manifest.json');
+  if (!existsSync(manifest)) throw new ImageFault(`${name}/manifest.json is missing`);
+  const { size } = statSync(manifest);
+  if (size > LARGEST_JSON) throw new ImageFault(`${name}/manifest.json is too large`);
+  const digest = `sha256:${hash('sha256', readFileSync(manifest))}`;
+  const blobs = readdirSync(folder).flatMap((file) => {
+    const hex = BLOB_NAME.exec(file)?.[1];
+    return hex === undefined ? [] : [{ digest: `sha256:${hex}`, path: join(folder, file) }];
+  });
+  const annotations = name === '.' ? {} : { 'org.opencontainers.image.ref.name': name };
+  return { manifests: [{ digest, size, annotations }], files: [{ digest, path: manifest }, ...blobs] };
 }

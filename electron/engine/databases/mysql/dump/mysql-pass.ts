@@ -1,4 +1,5 @@
 /** Passes MySQL or MariaDB SQL from any dump tool to the target's client. */
+import { Readable } from 'node:stream';
 import { DumpText } from '../server/adapt-dump.ts';
 import { canRestoreDumpOf, type MysqlServer, parseServerVersion } from '../server/mysql-server.ts';
 import { createsTableTwice, type DumpSummary, UNNAMED } from '../../../backups/core/dump-summary.ts';
@@ -10,11 +11,12 @@ import {
   type OwnedDump,
   WITHOUT_OWNERS,
 } from '../../../backups/formats/dump-pass.ts';
-import { planMysqlSessions } from './plan-sessions.ts';
 import { dumpedFrom, MysqlNotes, type MysqlText } from './read-mysqldump.ts';
 import { describeSubstituteServer } from './restore-text.ts';
 import { MysqlSplitter } from './split-mysql.ts';
 import { StatementFilter } from './statement-filter.ts';
+import { countPlaceholders, type LoadPhases, PLACEHOLDER } from '../../../backups/core/held-rows.ts';
+import { findTableRanges, listSessionPieces, type SessionPiece } from './table-ranges.ts';
 
 /** A wrong number of values, or a missing value. */
 const OF_THE_DUMP = /^ERROR (?:1136|1048) /mu;
@@ -102,4 +104,30 @@ function describeServer({ createdDatabases: databases, definers }: MysqlText): O
 async function* translate(bytes: AsyncIterable<Buffer>, text: DumpText): AsyncGenerator<Buffer> {
   for await (const chunk of bytes) yield text.take(chunk);
   yield text.end();
+}
+
+const NAME = '`[^`\\n]+`';
+const HELD_INSERT = new RegExp(
+  String.raw`^INSERT INTO ${NAME}(?: \((?:${NAME},? ?)+\))? VALUES\s\(${PLACEHOLDER}\)$`,
+  'u',
+);
+
+/**
+ * Divides the outline of a dump among the sessions that load it on the target. Returns null unless the server will
+ * parse all rows as the target has, which is as literal values.
+ */
+async function planMysqlSessions(outline: Buffer, mayRunInParallel: boolean): Promise<LoadPhases | null> {
+  const splitter = new MysqlSplitter();
+  const statements = [...splitter.push(outline), ...splitter.end()];
+  const inserts = statements.filter(
+    ({ sql, delimiter }) => delimiter === ';' && HELD_INSERT.test(sql.toString('latin1')),
+  );
+  if (inserts.length !== countPlaceholders(outline) || outline.includes('NO_BACKSLASH_ESCAPES')) return null;
+  // A scheduled event could start before the rows are there.
+  const isInOrder = !mayRunInParallel || /\sEVENT\s/u.test(outline.toString('latin1'));
+  const ranges = isInOrder ? null : await findTableRanges(Readable.from([outline]));
+  if (ranges === null) return [[outline]];
+  const join = (pieces: readonly SessionPiece[]): Buffer =>
+    Buffer.concat(pieces.map((piece) => (Buffer.isBuffer(piece) ? piece : outline.subarray(piece.start, piece.end))));
+  return [[join(ranges.rest)], ranges.tables.map((table) => join(listSessionPieces(table)))];
 }

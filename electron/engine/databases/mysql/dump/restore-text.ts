@@ -3,6 +3,7 @@ import { createReadStream, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Transform } from 'node:stream';
+import { availableParallelism } from 'node:os';
 import { pluralize } from '../../../../contract/wording.ts';
 import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
 import { mariaDbLaptopFault, serverEnded } from '../../../backups/core/laptop-faults.ts';
@@ -15,8 +16,13 @@ import { canRestoreDumpOf, type MysqlServer, serverSeries, MYSQL_8_OR_NEWER } fr
 import { mariaDbErrorLine, type TempMariaDb, startTempMariaDb } from '../server/temp-mariadb.ts';
 import { withLoadProgress } from '../server/with-load-progress.ts';
 import type { RestoreOptions } from '../../../backups/formats/format.ts';
-import { loadByTable } from './load-by-table.ts';
-import { findTableRanges, MIN_TABLE_BYTES } from './table-ranges.ts';
+import {
+  findTableRanges,
+  MIN_TABLE_BYTES,
+  type DumpRanges,
+  listSessionPieces,
+  type SessionPiece,
+} from './table-ranges.ts';
 import type { MysqlText } from './read-mysqldump.ts';
 import { exportMariaDb } from '../server/export-mariadb.ts';
 import { findMySqlFor } from '../server/find-mariadb.ts';
@@ -230,4 +236,39 @@ async function largestFirst(scratch: TempMariaDb, names: readonly string[]): Pro
     'SELECT table_schema FROM information_schema.tables GROUP BY 1 ORDER BY sum(table_rows) DESC, sum(data_length) DESC, 1';
   const filled = (await scratch.query(sql, 'mysql')).split('\n').filter((name) => names.includes(name));
   return [...new Set([...filled, ...names])];
+}
+
+const MAX_SESSIONS = 4;
+
+async function* readPieces(file: string, pieces: readonly SessionPiece[]): AsyncGenerator<Buffer> {
+  for (const piece of pieces) {
+    if (Buffer.isBuffer(piece)) yield piece;
+    else if (piece.end > piece.start) yield* createReadStream(file, { start: piece.start, end: piece.end - 1 });
+  }
+}
+
+/**
+ * Loads the large tables of a dump into a temporary server side by side, and builds their secondary indexes last.
+ * Returns what the clients have printed, or null if one has failed. The server then has only a part of the dump.
+ */
+async function loadByTable(
+  scratch: TempMariaDb,
+  database: string,
+  file: string,
+  { rest, tables }: DumpRanges,
+): Promise<string | null> {
+  const printed: string[] = [];
+  let hasFailed = false;
+  const feed = async (stream: AsyncIterable<Buffer>): Promise<void> => {
+    const { ok, stdout } = await scratch.feed({ stream }, database);
+    printed.push(stdout.text);
+    hasFailed ||= !ok;
+  };
+  await feed(readPieces(file, rest));
+  const queue = tables.values();
+  const work = async (): Promise<void> => {
+    for (const table of queue) if (!hasFailed) await feed(readPieces(file, listSessionPieces(table)));
+  };
+  await Promise.all(Array.from({ length: Math.min(MAX_SESSIONS, availableParallelism() + 1) }, work));
+  return hasFailed ? null : printed.join('');
 }

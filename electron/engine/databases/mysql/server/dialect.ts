@@ -2,9 +2,20 @@
 import { mysqlName, sqlText } from '../../../../contract/quoting.ts';
 import { isTimeName } from '../../../backups/contents/row-dates.ts';
 import { MARIADB_CLIENT } from './mariadb-client.ts';
-import { MYSQL_ROWS } from './mysql-rows.ts';
 import { type SqlDialect, asSeconds } from '../../../backups/contents/sql-dialects.ts';
 import { sqlContent } from '../../../backups/contents/content.ts';
+import { BINARY_BYTES, CRC_MIXER, HASH_BITS, type RowSql } from '../../../backups/contents/row-sql.ts';
+
+const BINARY = /binary|blob|^bit$|geom|point$|linestring|polygon|vector/u;
+
+/** Row sampling in MariaDB and MySQL. */
+const MYSQL_ROWS: RowSql = {
+  prelude: '',
+  text: (column, type) =>
+    `convert(${BINARY.test(type) ? `hex(left(cast(${column} AS binary), ${BINARY_BYTES}))` : column} USING utf8mb4)`,
+  hash: (text) => `((crc32(${text}) * ${CRC_MIXER}) & ${2 ** HASH_BITS - 1})`,
+  array: (texts) => `json_array(${texts.join(', ')})`,
+};
 
 export const MYSQL: SqlDialect = {
   client: MARIADB_CLIENT,

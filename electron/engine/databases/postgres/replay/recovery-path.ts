@@ -3,7 +3,6 @@ import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { iso } from '../../../../contract/wording.ts';
 import { type BaseBackup, type Branch, readBranches, segmentsOnPath } from './read-coverage.ts';
 import type { RecoveryTarget } from './recovery-target.ts';
-import { type ArchivedTimeline, selectTimeline } from './select-timeline.ts';
 import { formatLsn, historyFileOf, positionOf, timelineOf } from './wal-names.ts';
 import type { WalReader } from './wal-reader.ts';
 
@@ -119,4 +118,42 @@ export function factsOfPath(path: RecoveryPath, first: string | undefined, newes
     ...(target?.stop !== undefined && { target_lsn: formatLsn(target.stop.lsn) }),
     ...(target?.stop?.isBeforeDrop === true && { stopped_before_drop: true }),
   };
+}
+
+/** Times are Unix milliseconds. */
+interface ArchivedTimeline {
+  timeline: number;
+  /** Its first and last timestamp. It ends at Infinity if its last segment is unreadable, which recovery then reports. */
+  startMs: number;
+  endMs: number;
+  /** False if it branched off before the base backup. */
+  isReachable: boolean;
+}
+
+interface TimelineSelection {
+  timeline: number;
+  /** Set if production has moved to a timeline that this base backup cannot reach. */
+  movedTo: number | null;
+}
+
+/** Checkpoints are dated in whole seconds, so the higher timeline wins within one. */
+const secondOf = ({ endMs }: ArchivedTimeline): number => Math.floor(endMs / 1000);
+
+/**
+ * Decides which timeline of a WAL archive is production's. PostgreSQL follows the highest one, which may be that of a
+ * test restore that archived into the same repository. Production is on the timeline that was written last. A backup is
+ * taken from production, so it rules out the timelines that had already branched off.
+ * @param own The timeline of the base backup.
+ */
+export function selectTimeline(
+  own: ArchivedTimeline,
+  higher: readonly ArchivedTimeline[],
+  backupEndedMs: number,
+): TimelineSelection {
+  const latestFirst = [own, ...higher]
+    .filter(({ isReachable, startMs }) => isReachable || startMs > backupEndedMs)
+    .toSorted((a, b) => secondOf(b) - secondOf(a) || b.timeline - a.timeline);
+  const [latest = own] = latestFirst;
+  const { timeline } = latestFirst.find(({ isReachable }) => isReachable) ?? own;
+  return { timeline, movedTo: latest.isReachable ? null : latest.timeline };
 }

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import { demoIdOf, type Example, exampleOfDemo } from '../../../../contract/demo.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Param } from '../../../../contract/front-matter.ts';
-import { type Runbook, Step } from '../../../../contract/runbook.ts';
+import { type Runbook, Step, type Check } from '../../../../contract/runbook.ts';
 import { capturesOf } from '../../../../contract/step.ts';
 import { iso, systemName } from '../../../../contract/wording.ts';
 import { TEMPORARY_FOLDER } from '../../../base/shell/target-behaviour.ts';
@@ -20,8 +20,12 @@ import { type DemoFile, readDemoFile } from './demo-file.ts';
 import { type DemoLaptop, planDemoSteps } from './demo-steps.ts';
 import { readSample, SAMPLE, type Sample, sampleFolder } from './sample.ts';
 import { canRunPostgres, findPostgresClient } from './sample-backup.ts';
-import { describeSampleBackup, listSampleChecks } from './sample-checks.ts';
 import { PLATFORM_STEPS } from '../../../platforms/steps.ts';
+import { CheckBlock } from '../../../../contract/check.ts';
+import { Prerequisite } from '../../../../contract/prerequisites.ts';
+import type { Backup } from '../../../../contract/system.ts';
+import { probeOfBackup } from '../../../runbooks/system-file/backups.ts';
+import { latestRowQuery } from './sample-tables.ts';
 
 type Target = Pick<DataFolderOptions, 'dataDir' | 'env'>;
 
@@ -152,4 +156,62 @@ function withPlaceholders(runbook: Runbook): Runbook {
     return Step.parse(JSON.parse(text));
   });
   return { ...runbook, steps };
+}
+
+// The checks of the sample data, one for each prerequisite. A check's id is its prerequisite.
+
+/** Describes what `sealValue` writes. */
+const CIPHER = {
+  kind: 'aead',
+  alg: 'aes-256-gcm',
+  prefix: 'enc:v1:',
+  encoding: 'base64url',
+  key: { encoding: 'utf8', kdf: 'sha256' },
+  layout: 'nonce:12,ct,tag:16',
+};
+
+/** @param folder A template for the sample folder. */
+function describeSampleBackup(folder: string, demo: DemoFile, { backup, format }: Sample): Backup {
+  const { database } = demo.backup;
+  return {
+    at: `${folder}/${backup}`,
+    engine: format,
+    ...(format === 'pgbackrest' ? { stanza: database, database } : {}),
+    rows: Object.fromEntries(Object.entries(demo.tables).map(([table, { rows }]) => [table, rows])),
+    newest: latestRowQuery(demo),
+  };
+}
+
+function listSampleChecks(folder: string, demo: DemoFile, sample: Sample, rpo: string | undefined): Check[] {
+  const tls = `${folder}/${SAMPLE.tls}`;
+  const fields = {
+    backups: { ...probeOfBackup(describeSampleBackup(folder, demo, sample)), title: 'Restore test', rpo },
+    keys: {
+      kind: 'known-answer',
+      title: 'Decryption of a value from the backup',
+      secret: demo.master_key,
+      answer: { ...CIPHER, file: `${folder}/${SAMPLE.encryptedValue}` },
+    },
+    tls: {
+      kind: 'tls',
+      title: demo.hostname,
+      cert: `${tls}/server.crt`,
+      key: `${tls}/server.key`,
+      ca: `${tls}/ca.crt`,
+      names: [demo.hostname],
+      min_validity: '14d',
+    },
+    images: {
+      kind: 'image',
+      title: 'OCI layout',
+      at: `${folder}/${SAMPLE.image}`,
+      format: 'oci',
+      digest: sample.image_digest,
+    },
+    config: { kind: 'manifests', title: 'Kubernetes manifests', how: 'sums', path: `${folder}/${SAMPLE.manifests}` },
+  };
+  return Prerequisite.options.map((id) => {
+    const block = { ...fields[id], id, severity: 'blocker', expires: '1d' };
+    return { id, line: 1, block: CheckBlock.parse(JSON.parse(JSON.stringify(block))) };
+  });
 }

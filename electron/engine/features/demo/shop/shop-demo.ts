@@ -1,10 +1,11 @@
 /** The demo's story, stage by stage. The caller must hold the lock of the demo's folder during each call. */
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { DEMO_OPERATOR, SHOP_DEMO_ID } from '../../../../contract/demo.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import { effectOf } from '../../../../contract/production-comparison.ts';
 import { SHEETS_NEEDED, type ShopDemo, type ShopStage } from '../../../../contract/shop-demo.ts';
-import { iso } from '../../../../contract/wording.ts';
+import { iso, toSentence } from '../../../../contract/wording.ts';
 import { createSecretStore } from '../../../base/secrets/secret-store.ts';
 import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
 import { runReadinessChecks } from '../../../data-folder/open/run-readiness-checks.ts';
@@ -24,7 +25,10 @@ import {
   writeShopRunbook,
 } from './shop-files.ts';
 import { bringSheet, createShopKey, type Sheet } from './shop-key.ts';
-import { addressOf, placeOrder, readShopPage, type RunningShop, startShop } from './shop-server.ts';
+import { toolEnvironment } from '../../../base/tool/environment.ts';
+import { lastWords } from '../../../base/tool/last-words.ts';
+import { startSession } from '../../../base/tool/start-session.ts';
+import type { DataFolderOptions } from '../../../data-folder/open/folder-options.ts';
 
 const FORGOTTEN_FOLDER = 'receipts';
 const START_AGAIN = { hint: 'Start the demo again.' };
@@ -151,4 +155,46 @@ export class ShopStory {
       reader.close();
     }
   }
+}
+
+// Runs the demo's shop in a process of its own, which ends with this one.
+
+interface RunningShop {
+  port: number;
+  stop(): Promise<void>;
+}
+
+const addressOf = (port: number): string => `http://127.0.0.1:${port}/`;
+
+/** @param port Zero selects a free one. */
+async function startShop({ nodePath, env }: DataFolderOptions, folder: string, port: number): Promise<RunningShop> {
+  const session = startSession(nodePath, [join(folder, 'shop.mjs'), String(port)], toolEnvironment(env, []));
+  const printed = await session.output.next();
+  if (printed.done === true) {
+    const { stderr } = await session.ended;
+    throw new EngineError('bad', `The sample shop did not start. ${toSentence(lastWords(stderr))}`, {
+      hint: 'Start the demo again.',
+    });
+  }
+  return {
+    port: Number(Buffer.from(printed.value).toString()),
+    async stop() {
+      session.stop();
+      await session.ended;
+    },
+  };
+}
+
+/** Returns null if nothing answers. */
+async function readShopPage(port: number): Promise<ShopDemo['page']> {
+  const read = async (path: string): Promise<string> => (await fetch(addressOf(port) + path)).text();
+  try {
+    return { html: await read(''), text: await read('text') };
+  } catch {
+    return null;
+  }
+}
+
+async function placeOrder(port: number): Promise<void> {
+  await (await fetch(`${addressOf(port)}orders`, { method: 'POST' })).text();
 }

@@ -3,16 +3,17 @@ import { posix } from 'node:path';
 import type { HostJob } from '../../../../contract/host-jobs.ts';
 import type { SnapshotGap } from '../../../../contract/snapshot.ts';
 import { ALL_LEVELS, ConfigFiles } from '../../../snapshots/sources/config-files.ts';
-import { unreadableGap } from '../../../snapshots/sources/gaps.ts';
-import { type HostEntry, isInside } from '../../../snapshots/sources/host-files.ts';
+import { unreadableGap, gap } from '../../../snapshots/sources/gaps.ts';
+import { type HostEntry, isInside, parseEntries } from '../../../snapshots/sources/host-files.ts';
 import { applicationOf, DATABASE_FILE, isShared } from '../../systemd/read/classify-path.ts';
 import { CRON_FILE, HOST_FILE, VOLATILE } from '../../systemd/read/operating-system.ts';
 import { pathsIn } from '../../systemd/read/references.ts';
 import type { Trace } from '../../systemd/read/trace-paths.ts';
 import { pausedPathOf, STATE_FOLDER } from '../paused-state.ts';
 import { entryOf, type JobHost, LARGEST_TEXT } from './job-host.ts';
-import { addRelatedCode } from './related-files.ts';
 import { isContainerEngine, type PathUse, SEARCH_PATH, type ScriptWalk } from './script-walk.ts';
+import { INTERPRETER } from './shell-walk.ts';
+import { pythonImportsOf } from './global-modules.ts';
 
 type Needs = Pick<HostJob, 'files' | 'programs' | 'mounts'>;
 
@@ -162,4 +163,62 @@ interface Used {
   trace: Trace;
   walk: ScriptWalk;
   needs: Needs;
+}
+
+const CODE: Readonly<Record<string, readonly string[]>> = {
+  python: ['*.py'],
+  php: ['*.php'],
+  perl: ['*.pl', '*.pm'],
+  ruby: ['*.rb', 'Gemfile*'],
+  node: ['*.js', '*.[cm]js', '*.ts', 'package.json'],
+};
+const SETTINGS = ['.env', '*.env', 'config.*', 'settings.*', '*credentials*.json', '*.ini', '*.cfg', '*.toml'];
+const MAX_CODE_FILES = 1_500;
+
+/**
+ * Adds the files that a job uses without naming them in its shell code. A script's folder is not stored as a whole,
+ * because it often holds the job's data too.
+ * @returns The library folders, which are stored as programs.
+ */
+async function addRelatedCode(on: JobHost, walk: ScriptWalk): Promise<{ libraries: string[]; gaps: SnapshotGap[] }> {
+  const libraries = await findVirtualEnvironments(on, walk.pathsUsedAs('program'));
+  const gaps: SnapshotGap[] = [];
+  for (const [script, { language, folder }] of walk.foreignScripts) {
+    if (libraries.some((library) => isInside(script, library))) continue;
+    const family = INTERPRETER.exec(language)?.[0] ?? '';
+    if (family === 'python') for (const path of modulesOf((await on.text(script)) ?? '')) walk.add(path, 'program');
+    const root = applicationOf(script, folder);
+    if (root === script || root.startsWith('/etc/cron.')) continue;
+    const answer = await on.host.ask('job_code', [root, ...(CODE[family] ?? []), ...SETTINGS]);
+    const entries = parseEntries(answer.stdout).filter(({ path }) => isInside(path, root));
+    if (entries.length > MAX_CODE_FILES) {
+      const fix = `If another system restores it, exclude "file:${root}".`;
+      gaps.push(
+        gap(
+          'config',
+          'warn',
+          `A job runs the application in ${root}, which is too large to store. ${fix}`,
+          `file:${root}`,
+        ),
+      );
+      continue;
+    }
+    if (answer.stderr !== '')
+      gaps.push(unreadableGap(root, { fault: answer.isRefused ? 'refused' : 'denied', detail: '' }));
+    for (const { kind, path } of entries)
+      if (kind === 'folder') libraries.push(path);
+      else walk.add(path, 'argument');
+  }
+  return { libraries, gaps };
+}
+
+async function findVirtualEnvironments(on: JobHost, programs: readonly string[]): Promise<string[]> {
+  const markers = programs.map((path) => posix.resolve(path, '../../pyvenv.cfg'));
+  const traceOf = await on.tracer.trace(markers);
+  return markers.flatMap((marker) => entryOf(traceOf(marker)) ?? []).map(({ path }) => posix.dirname(path));
+}
+
+/** Returns where Debian's packages would have the modules that a Python script imports. */
+function modulesOf(script: string): string[] {
+  return pythonImportsOf(script).map((name) => `/usr/lib/python3/dist-packages/${name}/__init__.py`);
 }

@@ -1,5 +1,5 @@
 /** Measures a namespace: workloads from the API server, sites from this laptop, and data from inside the pods. */
-import type { KubernetesSettings } from '../../../../contract/system.ts';
+import type { KubernetesSettings, SnapshotSettings } from '../../../../contract/system.ts';
 import type { PlatformMeasuring } from '../../measuring.ts';
 import { ProductionCluster } from '../read/kubectl.ts';
 import { accessToCluster, mayExec } from '../read/kubernetes-source.ts';
@@ -11,7 +11,13 @@ import type { ContextOf } from '../../../rebuild/task.ts';
 import { classMapOf } from '../rebuild/planned-objects.ts';
 import { NO_CLASS } from '../../../../contract/rebuild.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
-import { listGaps } from './gaps.ts';
+import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
+import { treesOf } from '../../../comparison/files/measured.ts';
+import type { Measurement } from '../../../comparison/measurement.ts';
+import { isMeasuredService } from '../../../comparison/services/measured.ts';
+import { isServed } from '../../../comparison/sites/measured.ts';
+import { isExcluded } from '../../../snapshots/checks/judge-coverage.ts';
+import { withoutOwnedDatabases } from '../../../runbooks/system-file/cluster/database-owners.ts';
 
 const changed = (item: string, production: string, found: string, reason: string): ComparisonRow =>
   expected({ part: 'services', item, production, found }, reason);
@@ -52,3 +58,29 @@ export const KUBERNETES_MEASURING: PlatformMeasuring<KubernetesSettings> = {
   listChanges,
   listGaps,
 };
+
+/** The databases of a server stand for its claim. */
+function isMeasured({ id, kind, files_of: server }: DataItem, { files, databases }: Measurement): boolean {
+  if (kind !== 'database' && server === null)
+    return treesOf([files], id).some(({ incomplete }) => incomplete === undefined);
+  const item = server === null ? id : `server:${server}`;
+  return databases.some((entry) => entry.item === item && entry.kind !== 'unmeasured');
+}
+
+/** Decides whether the baseline of a namespace can replace a health check. That depends on the role. */
+export function listGaps(
+  production: Measurement,
+  deployment: Deployment,
+  settings: SnapshotSettings,
+): ComparisonRow['part'][] {
+  const { exclude = {} } = settings;
+  const { services, sites } = production;
+  const parts = new Set<ComparisonRow['part']>();
+  for (const item of withoutOwnedDatabases(deployment, settings).data) {
+    if (isExcluded(deployment, Object.keys(exclude), item) || isMeasured(item, production)) continue;
+    parts.add(item.kind === 'database' || item.files_of !== null ? 'databases' : 'files');
+  }
+  if (services.length === 0 || !services.every(isMeasuredService)) parts.add('services');
+  if (sites.length > 0 && !sites.some(isServed)) parts.add('sites');
+  return [...parts];
+}

@@ -25,7 +25,6 @@ import { readReleases } from './helm-releases.ts';
 import type { LiveObject } from './kubectl.ts';
 import type { NamespaceListing } from './list-namespace.ts';
 import { dataOf, idOf, isCustom, isKind, LiveObjects } from './live-objects.ts';
-import { findNamedImages } from './named-images.ts';
 import { listCertificates, listSecrets } from './namespace-secrets.ts';
 import { findOperatorClaims, findOperatorDatabases } from './operator-databases.ts';
 import { addressesOf, distinct, findGitOps, findHosts, findNeeds } from './references.ts';
@@ -35,12 +34,15 @@ import { isNeeded, selectClusterWide } from './select-objects.ts';
 import type { RegistryAccess } from './skopeo.ts';
 import { stripObject } from './strip-object.ts';
 import { describeClaims, findOutsideMounts } from './volumes.ts';
-import { findWorkloadIdentities } from './workload-identities.ts';
 import { describeWorkload, type LiveWorkload, readWorkload } from './workloads.ts';
 import { describeClusterWide, type ClusterWideReading } from './describe-cluster-wide.ts';
 import { readHistory } from './read-history.ts';
 import { type ReadInPod, readRunningValues } from './running-values.ts';
 import { runningExclusion, settleStaleValues } from './stale-values.ts';
+import { hasVersion } from '../../../snapshots/store/image-name.ts';
+import type { Container } from './pod-settings.ts';
+import type { WorkloadIdentity } from '../../../../contract/snapshot.ts';
+import { volumesOf } from '../pod-spec.ts';
 
 export type ResolveImages = (
   wanted: readonly WantedImage[],
@@ -278,4 +280,50 @@ function startOf({ containers }: LiveWorkload): PrivateValues['workloads'][strin
     command: containers.flatMap(({ command }) => command),
     environment: Object.fromEntries([...variables].sort(([a], [b]) => compareCodeUnits(a, b))),
   };
+}
+
+/** The RELATED_IMAGE_ variables of OLM list every version that an operator supports, so they are left out. */
+const IMAGE_VARIABLE = /^(?!RELATED_IMAGE_)(?:\w+_)?IMAGE(?:_NAME)?$/u;
+const IMAGE_FLAG = /^--[\w.-]*image=(.+)$/u;
+
+const namedBy = ({ environment, command }: Container): string[] => [
+  ...[...environment].flatMap(([name, value]) => (IMAGE_VARIABLE.test(name) ? value : [])),
+  ...command.flatMap((word) => IMAGE_FLAG.exec(word)?.[1] ?? []),
+];
+
+/**
+ * Finds the images that an operator starts later, and that no pod of its own namespace has to run.
+ * @param controllers The workloads that serve a CRD.
+ * @param custom The objects from which operators make pods.
+ */
+export function findNamedImages(controllers: readonly LiveWorkload[], custom: readonly LiveObject[]): string[] {
+  const ofControllers = controllers.flatMap(({ containers }) => containers).flatMap(namedBy);
+  const ofObjects = custom.flatMap((one) => textAt(one, 'spec', 'imageName') ?? textAt(one, 'spec', 'image') ?? []);
+  return distinct([...ofControllers, ...ofObjects]).filter(hasVersion);
+}
+
+const ANNOTATIONS = [
+  ['aws-role', 'eks.amazonaws.com/role-arn'],
+  ['azure', 'azure.workload.identity/client-id'],
+  ['google', 'iam.gke.io/gcp-service-account'],
+] as const;
+
+/** An association of EKS Pod Identity is no Kubernetes object. It only shows in the volume that EKS adds to a pod. */
+const POD_IDENTITY_VOLUME = 'eks-pod-identity-token';
+
+/**
+ * Finds the cloud roles of a namespace's service accounts. The cloud grants them to one cluster.
+ * @param stored The objects that a rebuild creates.
+ */
+function findWorkloadIdentities(stored: readonly LiveObject[], live: LiveObjects): WorkloadIdentity[] {
+  const annotated = stored
+    .filter((one) => isKind(one, 'ServiceAccount'))
+    .flatMap(({ metadata: { name: account, annotations = {} } }) =>
+      ANNOTATIONS.flatMap(([kind, key]) => (annotations[key] ? { account, kind, role: annotations[key] } : [])),
+    );
+  const associated = live
+    .podsAmong(live.all)
+    .filter((pod) => volumesOf(pod).some(({ name }) => name === POD_IDENTITY_VOLUME))
+    .map((pod) => textAt(pod, 'spec', 'serviceAccountName') ?? 'default');
+  return [...annotated, ...distinct(associated).map((account) => ({ account, kind: 'aws-pod-identity' as const }))];
 }

@@ -1,6 +1,7 @@
 /** The tasks that apply a snapshot's objects, in the order of a rebuild. */
+import { isIP } from 'node:net';
 import { pluralize } from '../../../../contract/wording.ts';
-import { textAt } from '../../../base/files/foreign-yaml.ts';
+import { textAt, listAt } from '../../../base/files/foreign-yaml.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { Runner, TaskResult } from '../../../rebuild/task.ts';
 import { readLimits } from './admission.ts';
@@ -12,22 +13,22 @@ import { holdDns, withoutDns } from './external-dns.ts';
 import { findLaterRevisions, releaseSecrets } from './helm-records.ts';
 import { isStoredImage, nameInCluster } from './images.ts';
 import { keepReplacedObjects } from './kept-objects.ts';
-import { type Fields, fieldsAt, idOf, nameOf, statusesOf } from './objects.ts';
+import { type Fields, fieldsAt, idOf, nameOf, statusesOf, recordsAt } from './objects.ts';
 import { captureProviderRestores } from './outside-servers.ts';
 import { prepareOperatorDatabases } from './operator-databases.ts';
 import { asStopped, heldSecrets, withoutAcme } from './paused.ts';
 import { inPhase, LOGIN_SECRET, planObjects, pullsWithLogin } from './planned-objects.ts';
 import { POD_SIZES, withResources } from './pod-resources.ts';
 import { podsOf, waitForPods, waitUntilGone } from './wait-for-pods.ts';
-import { podTemplateOf } from '../pod-spec.ts';
+import { podTemplateOf, podSpecOf } from '../pod-spec.ts';
 import { withoutDefaultClass } from './classes.ts';
 import { waitForDefinitions, withoutExisting } from './cluster-wide.ts';
 import { holdBackUnserved, withHeldBack } from './held-back.ts';
 import { asUnenforced, listToEnforce, waitForWebhooks } from './webhooks.ts';
-import { addHostAliases } from './host-aliases.ts';
 import { planSandboxRoutes } from './sandbox-routes.ts';
 import type { PlannedObject } from './phases.ts';
 import { listMissingHistory } from './history.ts';
+import { renamedNamespaces } from './neighbours.ts';
 
 const asResult = (problem: string | null): TaskResult => (problem === null ? {} : { problem });
 
@@ -261,3 +262,45 @@ export const expose: ClusterTask = async (context) => {
   await applyWhenAdmitted(context, [...objects.map(withoutAcme), ...(await planSandboxRoutes(context, all))]);
   return {};
 };
+
+/** A headless Service has the addresses of its pods, so it only has aliases if those already run. */
+function listAliases(objects: readonly Fields[], namespace: string): Fields[] {
+  const alias = (ip: unknown, ...names: string[]): Fields[] => {
+    const hostnames = names.flatMap((name) =>
+      ['.svc.cluster.local', '.svc', ''].map((end) => `${name}.${namespace}${end}`),
+    );
+    return isIP(String(ip)) === 0 ? [] : [{ ip, hostnames }];
+  };
+  return objects.flatMap((one) => {
+    if (one['kind'] === 'Service') return alias(textAt(one, 'spec', 'clusterIP'), nameOf(one));
+    if (textAt(one, 'metadata', 'labels', 'service.kubernetes.io/headless') === undefined) return [];
+    const service = textAt(one, 'metadata', 'labels', 'kubernetes.io/service-name') ?? '';
+    return recordsAt(one, 'endpoints').flatMap((endpoint) => {
+      const ofPod = listAt(endpoint, 'hostname').map((name) => `${String(name)}.${service}`);
+      return alias(listAt(endpoint, 'addresses')[0], service, ...ofPod);
+    });
+  });
+}
+
+/**
+ * Points production's Service names at the rehearsal's Services, for the names that are in restored files and rows.
+ * Changes the workloads in place. A database is left out, because it would restart with another address.
+ */
+async function addHostAliases(context: ClusterContext, workloads: readonly Fields[]): Promise<void> {
+  const servers = context.snapshot().database_servers.map(({ id }) => id);
+  // The template of a Job or a pod cannot change in a second attempt.
+  const clients = workloads.filter((one) => !servers.includes(idOf(one)) && !/^(?:job|pod)\//u.test(idOf(one)));
+  if (context.isLive || clients.length === 0) return;
+  const aliases: Fields[] = [];
+  for (const [old, now] of renamedNamespaces(context))
+    aliases.push(
+      ...listAliases(await new Cluster(context).get(['services,endpointslices'], [`--namespace=${now}`]), old),
+    );
+  for (const spec of clients.map(podSpecOf)) {
+    const byAddress = Map.groupBy([...aliases, ...recordsAt(spec, 'hostAliases')], ({ ip }) => ip);
+    spec['hostAliases'] = [...byAddress].map(([ip, same]) => ({
+      ip,
+      hostnames: same.flatMap((one) => listAt(one, 'hostnames')),
+    }));
+  }
+}

@@ -1,31 +1,20 @@
 /** The tasks that let Velero restore a claim. They need no snapshot key, so a restore in place uses them too. */
-import { randomBytes } from 'node:crypto';
+import { randomBytes, hash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { NO_CLASS } from '../../../../contract/rebuild.ts';
-import type { VeleroClaim } from '../../../../contract/velero.ts';
+import { type VeleroClaim, STAGED_VELERO_CLAIM, StagedVeleroClaim } from '../../../../contract/velero.ts';
 import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { type Runner, waitUntil } from '../../../rebuild/task.ts';
+import { type Runner, waitUntil, type ContextOf } from '../../../rebuild/task.ts';
 import { claimPodName } from '../../../runbooks/system-file/targets/claim.ts';
 import { apply } from '../rebuild/apply.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { admitClaimPod } from '../rebuild/claim-pod.ts';
-import { Cluster } from '../rebuild/cluster.ts';
+import { Cluster, namespaceOf } from '../rebuild/cluster.ts';
 import { type Fields, nameOf, removeFields, namespaceOfObject } from '../rebuild/objects.ts';
 import { classMapOf } from '../rebuild/planned-objects.ts';
 import { waitForPods } from '../rebuild/wait-for-pods.ts';
-import {
-  findSyncedBackup,
-  hasFinished,
-  listRestores,
-  listVeleroObjects,
-  readStagedClaim,
-  requireVeleroBackup,
-  restoreIdOf,
-  type VeleroContext,
-  veleroPhaseOf,
-} from './find-backup.ts';
 import {
   inNamespace,
   RESTORE_MARK,
@@ -34,6 +23,95 @@ import {
   type RestoreRequest,
   UNUSED_LABEL,
 } from './restore-objects.ts';
+import { findWritableLocation } from './locations.ts';
+
+// Finds the selected restore point among the backups that Velero has synced into the target cluster.
+
+/** By default, Velero syncs a location every minute. */
+const SYNC_SECONDS = 300;
+
+type VeleroContext = ContextOf<'velero-restore'>;
+
+const readStagedClaim = ({ args }: VeleroContext): StagedVeleroClaim =>
+  StagedVeleroClaim.parse(JSON.parse(readFileSync(join(args.staged, STAGED_VELERO_CLAIM), 'utf8')));
+
+const restoreIdOf = ({ args }: Pick<VeleroContext, 'args'>): string =>
+  `blackstart-${hash('sha256', `${args.namespace}/${args.claim}`).slice(0, 12)}`;
+
+const veleroPhaseOf = (object: unknown): string => textAt(object, 'status', 'phase') ?? 'New';
+
+const hasFinished = (restore: unknown): boolean =>
+  ['Completed', 'PartiallyFailed', 'Failed', 'FailedValidation'].includes(veleroPhaseOf(restore));
+
+const listVeleroObjects = (context: VeleroContext, kind: string, filter: string): Promise<Fields[]> =>
+  new Cluster(context).get([`${kind}.velero.io`], ['--all-namespaces', filter]);
+
+const listRestores = (context: VeleroContext): Promise<Fields[]> =>
+  listVeleroObjects(context, 'restores', `--selector=${RESTORE_MARK}=${restoreIdOf(context)}`);
+
+async function findSyncedBackup(context: VeleroContext): Promise<Fields | undefined> {
+  const { backup, started, completed } = readStagedClaim(context);
+  const named = await listVeleroObjects(context, 'backups', `--field-selector=metadata.name=${backup}`);
+  const timeOf = (object: Fields, field: string): string => textAt(object, 'status', field) ?? '';
+  return named.find(
+    (object) => timeOf(object, 'startTimestamp') === started && timeOf(object, 'completionTimestamp') === completed,
+  );
+}
+
+/** Velero shortens a long name in the same way for its labels. */
+const asLabel = (name: string): string =>
+  name.length <= 63 ? name : name.slice(0, 57) + hash('sha256', name).slice(0, 6);
+
+async function findReasonToWait(context: VeleroContext): Promise<string | null> {
+  const { backup, claim } = readStagedClaim(context);
+  const unsynced = `Velero in this cluster has not synced the backup ${backup}. Check its bucket with: velero backup-location get`;
+  if ((await findSyncedBackup(context)) === undefined) return unsynced;
+  if (claim.pod !== undefined) {
+    const volumes = await listVeleroObjects(
+      context,
+      'podvolumebackups',
+      `--selector=velero.io/backup-name=${asLabel(backup)}`,
+    );
+    const isOfClaim = (volume: Fields): boolean =>
+      textAt(volume, 'spec', 'pod', 'namespace') === claim.namespace &&
+      textAt(volume, 'metadata', 'annotations', 'velero.io/pvc-name') === claim.name;
+    if (!volumes.some(isOfClaim)) return unsynced;
+  }
+  const running = (await listRestores(context)).find((restore) => !hasFinished(restore));
+  if (running === undefined) return null;
+  return `The Velero restore ${nameOf(running)} of an earlier attempt has not finished. Wait for it, or restart Velero to cancel it.`;
+}
+
+/** Production's own cluster must keep writing its backups. */
+async function isProduction(context: VeleroContext): Promise<boolean> {
+  const snapshot = context.store.latest(context.system.system);
+  const id = await new Cluster(context).id();
+  return context.isLive && id !== null && snapshot !== null && id === namespaceOf(snapshot).cluster_id;
+}
+
+async function lacksNodeAgent(context: VeleroContext, backup: Fields): Promise<boolean> {
+  const { method } = readStagedClaim(context).claim;
+  if (method !== 'files' && method !== 'data-mover') return false;
+  const found = await new Cluster(context).tryGet(
+    ['daemonset/node-agent'],
+    [`--namespace=${namespaceOfObject(backup)}`],
+  );
+  return found?.length === 0;
+}
+
+const requireVeleroBackup: Runner<'velero-find'> = async (context) => {
+  const reason = await waitUntil(context, SYNC_SECONDS, () => findReasonToWait(context));
+  if (reason !== null) return { problem: reason };
+  const backup = (await findSyncedBackup(context)) ?? {};
+  if (await lacksNodeAgent(context, backup))
+    return {
+      problem:
+        'Velero in this cluster has no node agent, which this claim needs. Install it with --use-node-agent, then retry.',
+    };
+  if (await isProduction(context)) return {};
+  const problem = await findWritableLocation(new Cluster(context), backup);
+  return problem === null ? {} : { problem };
+};
 
 const DELETE_SECONDS = 300;
 /** Velero's own limit is four hours by default. */

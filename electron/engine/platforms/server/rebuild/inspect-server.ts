@@ -1,13 +1,12 @@
 /** Checks that a target has production's release, and whether it is in use. */
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
-import { shellWord } from '../../../../contract/quoting.ts';
+import { shellWord, shellCommand } from '../../../../contract/quoting.ts';
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
 import { describeRelease } from '../../../runbooks/system-file/platforms/server-model.ts';
 import { inspectUnits, judgeSystemd, judgeUnits } from '../../systemd/rebuild/inspect-services.ts';
 import { unitsOf } from '../../systemd/rebuild/units.ts';
-import { FIND_USE, listForeignUses } from './find-use.ts';
 import { SMTP } from './releases.ts';
 import { serverOf, STATE_FOLDER, swapFilesOf } from './server-snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
@@ -17,6 +16,8 @@ import { inspectionScript, HostFacts, dataFolders } from '../../../rebuild/host-
 import { SERVER_LIMITS } from '../../../../contract/server-storage.ts';
 import { isPackagedDirectory } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { copiedServersOf } from '../../../snapshots/checks/copied-servers.ts';
+import { grepPatternOf } from '../name-patterns.ts';
+import { AGENTS } from '../not-restored.ts';
 
 const INSPECT = scriptFile(new URL('./inspect-server.sh', import.meta.url));
 /** A provider's image may have a login of its own beside the operator's. */
@@ -145,3 +146,28 @@ export function judgeServer(inspected: Inspected): PlatformReport {
     diskNeeds: { ...units.diskNeeds, software: sizes.reduce((sum, size) => sum + size, 0) },
   };
 }
+
+// Finds what a target runs or stores beyond a provider's fresh image, whichever server is rebuilt on it.
+
+/** Units without their suffix, and programs. They may be enabled without a package, and may listen on any address. */
+const OF_FRESH_IMAGE = [
+  '{ssh,ssh@*,sshd*,dropbear,systemd-*,tailscaled}',
+  '{dhclient,dhcpcd*,ifup@*,networking,NetworkManager,avahi-daemon,rpcbind,rpc-statd}',
+  '{chrony*,ntp*,openntpd}',
+  '{containerd,docker,dockerd,podman,snap.lxd.*}',
+  '{aegis,aliyun*,AssistDaemon,nova-agent,scaleway-*,scw-*,tat_agent,vultr*,xe-*}',
+  ...AGENTS.flatMap((names) => [names, `snap.${names}`]),
+];
+
+/** These may also listen on the loopback address. A database server counts by its data. */
+const LOCAL_ONLY = [
+  '{exim4,postfix*,sendmail*,dma,cups*,dnsmasq,unbound}',
+  '{postgres,mysqld,mariadbd,mongod,redis-server,valkey-server}',
+];
+
+export const FIND_USE: readonly string[] = [
+  scriptFile(new URL('./find-use.sh', import.meta.url)),
+  shellCommand(['find_use', grepPatternOf(OF_FRESH_IMAGE), grepPatternOf(LOCAL_ONLY)]),
+];
+
+export const listForeignUses = (facts: HostFacts): string[] => facts.all('foreign').map((words) => words.join(' '));

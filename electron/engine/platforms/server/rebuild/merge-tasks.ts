@@ -19,13 +19,16 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { listDeviations } from '../merge/deviations.ts';
 import { findReversion, listDropped, withAcceptedFiles, withAcceptedPackages } from './accepted-version.ts';
 import { compareDiskBeforeStart, forgetDiskComparison } from './disk-comparison.ts';
-import { listHardLinks } from './hard-links.ts';
 import { isJobsOnly } from './jobs-only.ts';
 import { addressesOf } from '../site/join-site.ts';
 import { type MovedZones, moveZones } from '../site/zones.ts';
 import { listSettings } from './settings-files.ts';
 import { serverOf, setupOf, swapFilesOf } from './server-snapshot.ts';
 import { GROUP_MAP, USER_MAP } from '../../../runbooks/system-file/rebuild/rebuild-target.ts';
+import { findLinksAcrossFolders } from '../../../comparison/host/compare-disks.ts';
+import { unpackListing } from '../../../comparison/host/disk-listing.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import { selectBaseline } from '../../../rebuild/select-baseline.ts';
 
 /** The target undoes the policy well before this. */
 const LOGIN_SECONDS = 150;
@@ -220,4 +223,15 @@ function judgeFirewalls({ isLive, print }: TaskContext, answer: MergeAnswer): Ta
     };
   print(`The firewall ${failed} does not start in this sandbox.`);
   return {};
+}
+
+/**
+ * Each data folder is restored by itself, so a file with names in several of them comes back as copies. Returns the
+ * names that each such file had in production. The comparison reports a listing that is missing or corrupt.
+ */
+function listHardLinks({ comparing, store, snapshot }: TaskContext): string[][] {
+  const selected = comparing?.baseline() ?? selectBaseline(store.dataDir, snapshot(), Number.MAX_SAFE_INTEGER);
+  const listing = attempt(() => unpackListing(selected?.baseline.measurement.server?.disk?.entries ?? ''));
+  const folders = dataFolders(snapshot()).map(({ name }) => name);
+  return findLinksAcrossFolders(listing ?? [], folders);
 }

@@ -2,14 +2,21 @@
 import { posix } from 'node:path';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { BaselineStore } from '../../../comparison/store.ts';
-import { type AddressMap, parseAddressMap, reachedAddresses, replaceAddresses } from '../../../rebuild/addresses.ts';
+import {
+  type AddressMap,
+  parseAddressMap,
+  reachedAddresses,
+  replaceAddresses,
+  hasAddress,
+  textOf,
+} from '../../../rebuild/addresses.ts';
 import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { isLoopback } from '../../../base/platform/socket-address.ts';
 import { callMerge } from '../rebuild/call-merge.ts';
 import { isJobsOnly } from '../rebuild/jobs-only.ts';
-import { findCompiledFiles } from './compiled-files.ts';
 import { moveKnownHosts, type ReplacedServer, type SiteMoves } from './known-hosts.ts';
+import type { ConfigFile } from '../../../snapshots/store/source.ts';
 
 export const addressesOf = ({ values }: TaskContext): AddressMap =>
   parseAddressMap(readValue(values, 'address_map')) ?? {};
@@ -93,3 +100,32 @@ export const joinSite: RebuildTask = async (context) => {
   await adaptResolver(context);
   return {};
 };
+
+const POSTFIX_TABLE = /^(\/etc\/postfix[^/]*\/.+)\.(db|lmdb|cdb)$/u;
+
+interface CompiledFiles {
+  /** TYPE:SOURCE, as `postmap` takes them. */
+  tables: string[];
+  actionItems: string[];
+}
+
+/** Finds the compiled settings that have an old address, which no replacement in a text reaches. */
+export function findCompiledFiles(files: readonly ConfigFile[], map: AddressMap): CompiledFiles {
+  const texts = new Map(files.map((file) => [file.path, textOf(file)]));
+  const listOld = (text: string): string[] => Object.keys(map).filter((address) => hasAddress(text, address));
+  const found: CompiledFiles = { tables: [], actionItems: [] };
+  for (const { path, kind, content } of files) {
+    if (kind !== 'file' || !path.startsWith('/etc/') || texts.get(path) !== null) continue;
+    const [, source = '', suffix] = POSTFIX_TABLE.exec(path) ?? [];
+    if (listOld(texts.get(source) ?? '').length > 0) {
+      const isTree = [...texts.values()].some((text) => text?.includes(`btree:${source}`));
+      const berkeleyType = isTree ? 'btree' : 'hash';
+      found.tables.push(`${suffix === 'db' ? berkeleyType : suffix}:${source}`);
+      continue;
+    }
+    const old = listOld(Buffer.from(content).toString('latin1'));
+    if (old.length > 0)
+      found.actionItems.push(`Create ${path} again. It is no text file, and still has ${old.join(', ')}`);
+  }
+  return found;
+}

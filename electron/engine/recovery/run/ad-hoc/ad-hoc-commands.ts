@@ -2,6 +2,7 @@
  * Runs ad-hoc commands and terminals for the operator of a live run. Each is journaled before it starts. Only the
  * digest of its output is journaled.
  */
+import { createHash } from 'node:crypto';
 import { describeError, EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
 import type { RunEventOf } from '../../../../contract/run/events.ts';
@@ -9,7 +10,7 @@ import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
 import { plainText } from '../../../base/tool/terminal-text.ts';
-import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
+import type { ToolOutcome, ToolRequest, OutputSink } from '../../../base/tool/tool.ts';
 import { storeSecret } from '../../../audit-log/credentials/obtain-secret.ts';
 import { secretFilesIn } from '../../../base/shell/template.ts';
 import { THIS_LAPTOP } from '../../../runbooks/system-file/resolved-targets.ts';
@@ -20,8 +21,68 @@ import type { RunContext } from '../steps/run-context.ts';
 import { writeSecretFiles } from '../steps/secret-files.ts';
 import { exitCodes } from '../steps/step-result.ts';
 import { inputFor, listCommandTargets, type ReachableTarget } from './command-targets.ts';
-import { HeldOutputs } from './held-outputs.ts';
 import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
+
+/** The buffer limit for one output, and for all earlier outputs combined. Above it, only the tail is kept. */
+const HELD_BYTES = 1024 * 1024;
+const END_BYTES = 16 * 1024;
+
+class HeldOutput implements OutputSink {
+  #bytes = Buffer.alloc(0);
+  #size = 0;
+  readonly #hash = createHash('sha256');
+
+  get whole(): Buffer | null {
+    return this.#bytes.length === this.#size ? this.#bytes : null;
+  }
+
+  get end(): Buffer {
+    return this.#bytes.subarray(-END_BYTES);
+  }
+
+  /** Copies the tail, because a subarray would keep the whole buffer in memory. */
+  cutToEnd(): void {
+    if (this.#bytes.length > END_BYTES) this.#bytes = Buffer.from(this.end);
+  }
+
+  write(more: Uint8Array): void {
+    this.#hash.update(more);
+    this.#size += more.length;
+    this.#bytes = Buffer.concat([this.#bytes, more]);
+    if (this.#size > HELD_BYTES) this.cutToEnd();
+  }
+
+  ready(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  finish(): Promise<{ sha256: string; size: number }> {
+    return Promise.resolve({ sha256: this.#hash.copy().digest('hex'), size: this.#size });
+  }
+}
+
+/**
+ * Buffers the output of ad-hoc commands. It may contain secrets, so it stays in memory until the operator chooses to
+ * store it. Buffered outputs, keyed by command number.
+ */
+class HeldOutputs {
+  readonly #outputs = new Map<number, HeldOutput>();
+
+  get(number: number): HeldOutput | undefined {
+    return this.#outputs.get(number);
+  }
+
+  begin(number: number): HeldOutput {
+    let held = 0;
+    for (const earlier of [...this.#outputs.values()].toReversed()) {
+      held += earlier.whole?.length ?? 0;
+      if (held > HELD_BYTES) earlier.cutToEnd();
+    }
+    const output = new HeldOutput();
+    this.#outputs.set(number, output);
+    return output;
+  }
+}
 
 type CommandRequest = Extract<RunCommand, { do: 'command' }>;
 

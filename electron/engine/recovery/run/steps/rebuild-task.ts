@@ -22,13 +22,15 @@ import { requireStep } from '../state/state.ts';
 import { systemName, joinWithAnd } from '../../../../contract/wording.ts';
 import { type Attempt, judgeProgram, runPreparedProgram } from './program-step.ts';
 import { PackedSize } from '../../../base/tool/packed-size.ts';
-import { clientsOfRun } from './run-clients.ts';
 import { reachesHost } from './reaches-host.ts';
 import { findRestorePointOfRun } from './restore-step.ts';
-import type { RunContext, StepExecution } from './run-context.ts';
+import { type RunContext, type StepExecution, processMarker } from './run-context.ts';
 import { discardOutput } from './run-helper.ts';
 import { ConnectionLost, HostKeyNeeded, throwSshProblem } from './ssh-problems.ts';
 import { waitForRebuiltHost } from './rebuilt-host.ts';
+import type { RunClients } from '../../../rebuild/run-clients.ts';
+import { fetchFromSources } from './obtain-secrets.ts';
+import { recordHealth } from './record-health.ts';
 
 /** Captures and reasons are stored in events, whose size is limited. */
 const CAPTURE_BYTES = 8_000;
@@ -279,4 +281,28 @@ function withinLimit(result: TaskResult): TaskResult {
   return Buffer.byteLength(JSON.stringify(result.captures ?? {})) <= CAPTURE_BYTES
     ? result
     : { problem: 'The names in the snapshot are too long for the audit log. Do this step manually.' };
+}
+
+/** Connects the client checks to a run: its secrets, its sandbox, the other systems of its incident and its journal. */
+function clientsOfRun(context: RunContext, { step, signal }: StepExecution): RunClients {
+  const { path, scope } = step.plan;
+  return {
+    sandbox: context.sandboxClient(),
+    listCompany: () => context.company?.list() ?? [],
+    share: (key, work) => context.company?.share(key, work) ?? work(),
+    readSecret: async (name) => (await fetchFromSources(context, step, name))?.bytes() ?? null,
+    run: (request) =>
+      context.runTool({
+        ...request,
+        cwd: context.runDir,
+        env: context.toolEnvironment(scope),
+        // Stopping a tool kills every process with the same marker.
+        marker: `${processMarker(context.id, path, step.attempts + 1)}.${crypto.randomUUID()}`,
+        okExitCodes: [0],
+        redactor: context.redactor(),
+        output: discardOutput(),
+        signal,
+      }),
+    record: (report) => recordHealth(context, path, report),
+  };
 }

@@ -7,7 +7,6 @@ import { findSurvivors, killSurvivors } from '../../../base/tool/find-survivors.
 import { tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import { findRunningAttempt, prepareProgram, recordIntent } from './program-step.ts';
 import { selectPrograms, showStages } from './programs.ts';
-import { runHealthRows } from './health-rows.ts';
 import { restoreDuringSoftware } from './restore-during-software.ts';
 import { executeRestoreRows } from './restore-rows.ts';
 import { restoreEvents, withStagingFolder } from './restore-step.ts';
@@ -20,6 +19,10 @@ import { isTransferring } from '../rules/interrupted-transfer.ts';
 import { requireStep } from '../state/state.ts';
 import { isJointSecretMissing, RestoreHeld } from './swap-gate.ts';
 import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
+import type { HealthRow } from '../../../../contract/health-results.ts';
+import { pluralize, toSentence } from '../../../../contract/wording.ts';
+import type { ResultData } from '../rules/common-events.ts';
+import { recordHealth } from './record-health.ts';
 
 export async function executeTableStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { retrying, survivors, plan } = execution.step;
@@ -92,4 +95,27 @@ async function executeRows(context: RunContext, execution: StepExecution, folder
     { type: 'step.result', data: { ...data, output, duration_ms, ...storeAssertions(context, runner.results) } },
     ...(data.ok ? restoreEvents(context, step, runner.sent) : []),
   ]);
+}
+
+/** Runs the rows of a step with direct health checks. A check that fails does not keep the others from running. */
+async function runHealthRows(runner: RowRunner, rows: readonly RowStep[]): Promise<ResultData> {
+  const { context, execution } = runner;
+  const results: HealthRow[] = [];
+  const outcomes: ResultData[] = [];
+  for (const own of Map.groupBy(rows, ({ action }) => action?.health_check?.index).values()) {
+    const outcome = await runner.runAll(own);
+    if (execution.signal.aborted) return outcome;
+    outcomes.push(outcome);
+    const title = own[0]?.action?.health_check?.title;
+    if (title === undefined) continue;
+    const name = runner.describe(title);
+    const result = outcome.ok ? 'passed' : 'failed';
+    results.push({ check: name, name, origin: 'user', result, detail: outcome.reason ?? '' });
+  }
+  await recordHealth(context, execution.step.plan.path, { rows: results });
+  const [failure, ...others] = outcomes.filter(({ ok }) => !ok);
+  if (failure === undefined) return outcomes.reduce((_earlier, later) => later);
+  if (others.length === 0) return failure;
+  const more = pluralize(others.length, 'more check has', 'more checks have');
+  return { ...failure, reason: `${toSentence(failure.reason ?? '')} ${more} failed.` };
 }

@@ -3,14 +3,14 @@
  * zeroed.
  */
 import { ScanLine } from 'lucide-react';
-import { useRef } from 'react';
+import { useRef, useEffect, useState } from 'react';
 import { formatBytes, capitalize } from '../../../../../electron/contract/wording.ts';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { PassphraseField, takeBytes } from '../../../components/Fields.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
 import { firstMissing } from '../../../components/FormDialog.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
-import { useAction, useEngine } from '../../../engine-context.ts';
+import { useAction, useEngine, type Action } from '../../../engine-context.ts';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../../use-now.ts';
 import { formatShortDay } from '../../../wording.ts';
@@ -18,6 +18,7 @@ import {
   FILE_ONLY_FORMATS,
   FORMATS_WITH_PASSPHRASE,
   isWholeKeyFormat,
+  type ShareFormat,
 } from '../../../../../electron/contract/recovery-keys.ts';
 import { CeremonyFrame, Facts, type StageProps } from './CeremonyFrame.tsx';
 import { ShareBox } from './ShareBox.tsx';
@@ -25,7 +26,7 @@ import { SkipShare } from './SkipShare.tsx';
 import type { ShareBuffer } from './share-buffer.ts';
 import { ENTRY, entryLead, entryTitle } from './entry-texts.ts';
 import { CEREMONY, evidenceOf } from './texts.ts';
-import { useShareInput, type LoadedShare } from './use-share-input.ts';
+import { readChosenShareFile } from './read-file.ts';
 
 const ICON = { size: 16, strokeWidth: 1.75, 'aria-hidden': true } as const;
 
@@ -142,4 +143,59 @@ export function ShareEntry({
       />
     </CeremonyFrame>
   );
+}
+
+interface LoadedShare {
+  name: string;
+  bytes: Uint8Array<ArrayBuffer>;
+}
+
+interface ShareInput {
+  length: number;
+  loaded: LoadedShare | null;
+  /** Call this after each change to the buffer. */
+  changed(): void;
+  read: Action<[file: File]>;
+  unload(): void;
+  /** Returns bytes that the caller must zero. Typed input stays in the buffer for corrections. */
+  take(): Uint8Array<ArrayBuffer>;
+}
+
+/**
+ * Manages share input from the keyboard or a file. The bytes are always wiped afterwards, whatever the outcome.
+ * @param onTyped receives the length of the input, or null if it was loaded from a file
+ */
+function useShareInput(scheme: ShareFormat, buffer: ShareBuffer, onTyped: (length: number | null) => void): ShareInput {
+  const [length, setLength] = useState(buffer.length);
+  const [loaded, setLoaded] = useState<LoadedShare | null>(null);
+  const changed = (): void => {
+    setLength(buffer.length);
+    onTyped(buffer.length);
+  };
+  useEffect(() => {
+    onTyped(buffer.length);
+    return () => onTyped(0);
+  }, [buffer, onTyped]);
+  useEffect(
+    () => () => {
+      loaded?.bytes.fill(0);
+    },
+    [loaded],
+  );
+  useEffect(() => {
+    if (loaded !== null) onTyped(null);
+  }, [loaded, onTyped]);
+  const read = useAction(async (file: File) => {
+    buffer.wipe();
+    changed();
+    setLoaded({ name: file.name, bytes: await readChosenShareFile(file, scheme) });
+  });
+  return {
+    length,
+    loaded,
+    changed,
+    read,
+    unload: () => setLoaded(null),
+    take: () => (loaded === null ? buffer.copy() : loaded.bytes.slice()),
+  };
 }

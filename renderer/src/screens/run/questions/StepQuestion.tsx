@@ -15,9 +15,8 @@ import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { HostKeyQuestion } from './HostKeyQuestion.tsx';
 import { isAtCutover } from '../../../../../electron/contract/cutover.ts';
 import { type CutoverProps, CutoverQuestion } from './CutoverQuestion.tsx';
-import { ParameterQuestion } from './ParameterQuestion.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
-import { NOT_READ_ONLY } from '../../../../../electron/contract/run/command-prompts.ts';
+import { NOT_READ_ONLY, describeExample } from '../../../../../electron/contract/run/command-prompts.ts';
 
 export function StepQuestion({ run, view, step, onDialog }: CutoverProps & { step: StepView }) {
   const { asks } = step;
@@ -144,4 +143,25 @@ export function NumberedChoice({ options, ...field }: NumberedChoiceProps) {
     ),
   );
   return <RadioField {...field} options={numbered} />;
+}
+
+/** Asks for a blank of the step's command. The example is only a hint, so that Enter alone cannot accept it. */
+function ParameterQuestion({ run, step, asks: { name, label, example, choices } }: QuestionProps<'parameter'>) {
+  const [value, setValue] = useState('');
+  useStepForm(null, value.trim() === '' ? QUESTION.enterValue : null, () => {
+    void run.send({ do: 'enter', step, name, value });
+  });
+  return (
+    <section className="ask">
+      <TextField
+        label={label}
+        value={value}
+        onChange={setValue}
+        {...(example !== null && { hint: describeExample(example) })}
+        {...(choices.length > 0 && { suggestions: choices })}
+        required
+        mono
+      />
+    </section>
+  );
 }

@@ -1,13 +1,12 @@
 /** The settings of a system. Each is saved to its files and signed, without access to production. */
 import { useState } from 'react';
 import type { SystemRow } from '../../../../../electron/contract/home.ts';
-import { describeSaved, type SavedEdit } from '../../../../../electron/contract/system-settings.ts';
+import { describeSaved, type SavedEdit, describeRemoval } from '../../../../../electron/contract/system-settings.ts';
 import type { SystemView } from '../../../../../electron/contract/system-view.ts';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
-import { useQuery, useReloadOnHomeChange } from '../../../engine-context.ts';
+import { useQuery, useReloadOnHomeChange, useAction, useEngine } from '../../../engine-context.ts';
 import { ChecksRow } from './checks/ChecksRow.tsx';
-import { RemoveDialog } from './RemoveDialog.tsx';
 import { ScriptRows } from './ScriptRows.tsx';
 import { EditContext, type Form, SettingRow } from './SettingRow.tsx';
 import {
@@ -26,6 +25,14 @@ import {
 import './settings.css';
 import { REMOVE, ROWS } from './texts.ts';
 import type { Fix } from '../../../../../electron/contract/prerequisites.ts';
+import { useNavigation } from '../../../app/navigation.ts';
+import { CheckField } from '../../../components/Fields.tsx';
+import { firstMissing, FormDialog } from '../../../components/FormDialog.tsx';
+import { NameField } from '../../../components/NameField.tsx';
+import { FORM } from '../../../components/texts.ts';
+import { useCredentialFile } from '../../../components/use-credential-file.tsx';
+import { systemName } from '../../../wording.ts';
+import { useAuthor } from './SettingDialog.tsx';
 
 const ROW_OF_FIX: Partial<Record<Fix['action'], string>> = {
   'add-backup': ROWS.data,
@@ -88,5 +95,57 @@ export function SettingsTab({ view, systems, fix, onChanged }: Props) {
         )}
       </ul>
     </EditContext>
+  );
+}
+
+/** Says what removing a system deletes and keeps, and removes it. */
+function RemoveDialog({ system, onClose }: { system: string; onClose(): void }) {
+  const { client } = useEngine();
+  const { go } = useNavigation();
+  const { result: removal, error } = useQuery('system.removal', { system });
+  const author = useAuthor();
+  const store = useCredentialFile();
+  const [isConfirmed, setConfirmed] = useState(false);
+  const remove = useAction(async () => {
+    if (removal?.credentials.length !== 0 && !(await store.open())) return;
+    await client.call('system.remove', { system, by: author.value });
+    go({ screen: 'home' });
+  });
+  const described = removal && describeRemoval(removal);
+  return (
+    <>
+      <FormDialog
+        wide
+        id={`remove ${system}`}
+        title={REMOVE.title(systemName(system))}
+        label={ROWS.remove}
+        missing={firstMissing(
+          [error === null, REMOVE.refused],
+          [isConfirmed, REMOVE.needConsent],
+          [author.value, FORM.needName],
+        )}
+        error={error}
+        submit={remove}
+        onClose={onClose}
+      >
+        {described !== null && (
+          <>
+            {described.effects.map((effect) => (
+              <p key={effect} className="anywhere">
+                {effect}
+              </p>
+            ))}
+            {described.warnings.map((warning) => (
+              <Notice key={warning} tone="amber">
+                {warning}
+              </Notice>
+            ))}
+            <CheckField label={REMOVE.consent} value={isConfirmed} onChange={setConfirmed} />
+            <NameField {...author} />
+          </>
+        )}
+      </FormDialog>
+      {store.dialog}
+    </>
   );
 }

@@ -6,14 +6,15 @@ import { ClockDialog } from './ClockDialog.tsx';
 import { RescheduleDialog } from './RescheduleDialog.tsx';
 import { PeopleDialog } from './PeopleDialog.tsx';
 import { ExercisePlanDialog } from './PlanDialog.tsx';
-import { ExercisePaperDialog } from './PaperDialog.tsx';
 import type { ExercisePaper } from '../../../../../electron/contract/tabletop/handouts.ts';
 import { countPlayedInjects } from '../../../../../electron/contract/tabletop/result.ts';
 import { type TabletopDialogProps, submission } from '../use-exercise.ts';
 import { RadioField, TextField } from '../../../components/Fields.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
-import { APPROVE, END } from './texts.ts';
+import { APPROVE, END, PAPER_TITLES } from './texts.ts';
 import { Notice } from '../../../components/StatusLabels.tsx';
+import { useQuery } from '../../../engine-context.ts';
+import { PrintPreviewDialog } from '../../keys/dialogs/SheetDialog.tsx';
 
 export type TabletopDialog =
   | { kind: 'plan' | 'people' | 'clock' | 'add' | 'end' }
@@ -141,5 +142,19 @@ function EndDialog({ table, onClose }: TabletopDialogProps) {
       <TextField label={END.confirm} value={typed} onChange={setTyped} autoFocus mono />
       <TextField label={END.reasonOptional} value={reason} onChange={setReason} />
     </FormDialog>
+  );
+}
+
+function ExercisePaperDialog({ table, paper, onClose }: TabletopDialogProps & { paper: ExercisePaper }) {
+  const { id } = table.view;
+  const { result, error } = useQuery('tabletop.paper', { run: id, paper });
+  return (
+    <PrintPreviewDialog
+      title={PAPER_TITLES[paper]}
+      html={result?.html ?? null}
+      error={error}
+      name={`${paper}-${id}`}
+      onClose={onClose}
+    />
   );
 }

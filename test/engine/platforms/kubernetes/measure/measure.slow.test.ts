@@ -11,7 +11,7 @@ import { treesOf } from '../../../../../electron/engine/comparison/files/measure
 import { type Measurement, NOTHING_MEASURED } from '../../../../../electron/engine/comparison/measurement.ts';
 import type { Occasion } from '../../../../../electron/engine/comparison/occasion.ts';
 import { withMeasuredDatabases } from '../../../../../electron/engine/features/add-system/measured-databases.ts';
-import { listGaps } from '../../../../../electron/engine/platforms/kubernetes/measure/gaps.ts';
+import { listGaps } from '../../../../../electron/engine/platforms/kubernetes/measure/measuring.ts';
 import { judgeBypass } from '../../../../../electron/engine/platforms/kubernetes/measure/sites.ts';
 import { reportUndeclared } from '../../../../../electron/engine/snapshots/checks/unrestored/undeclared-databases.ts';
 import { sampleKubernetesReading, sampleObject } from '../../../../support/kubernetes-snapshots.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judgePasswords } from '../../../../../electron/engine/snapshots/checks/data/judge-passwords.ts';
+import { judgePasswords } from '../../../../../electron/engine/snapshots/checks/data/judge-data.ts';
 import { findUncovered } from '../../../../../electron/engine/snapshots/checks/judge-coverage.ts';
 import type { LiveObject } from '../../../../../electron/engine/platforms/kubernetes/read/kubectl.ts';
 import { POSTGRES_LOGINS } from '../../../../../electron/engine/databases/postgres/logins.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findNamedImages } from '../../../../../electron/engine/platforms/kubernetes/read/named-images.ts';
+import { findNamedImages } from '../../../../../electron/engine/platforms/kubernetes/read/describe-namespace.ts';
 import { LiveObjects } from '../../../../../electron/engine/platforms/kubernetes/read/live-objects.ts';
 import { readWorkload } from '../../../../../electron/engine/platforms/kubernetes/read/workloads.ts';
 import { applyConfig, applyStopped } from '../../../../../electron/engine/platforms/kubernetes/rebuild/apply-tasks.ts';

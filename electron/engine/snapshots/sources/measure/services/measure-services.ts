@@ -1,4 +1,5 @@
 /** Turns a platform's containers or units into one entry for each service. */
+import { posix } from 'node:path';
 import type { Deployment } from '../../../../../contract/snapshot.ts';
 import { missingService } from '../../../../comparison/services/judge-state.ts';
 import {
@@ -6,12 +7,16 @@ import {
   type MeasuredService,
   type MeasuredServices,
   SERVICE_LIMITS,
+  type MeasuredMount,
+  type WriteAccess,
 } from '../../../../comparison/services/measured.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import { FIRST_EPHEMERAL, isLoopback, type SocketAddress } from '../../../../base/platform/socket-address.ts';
 import type { MeasureRequest } from '../request.ts';
-import type { Instance, Instances } from './instance.ts';
-import { measureMounts } from './write-access.ts';
+import type { Instance, Instances, InstanceMount } from './instance.ts';
+import { isInside } from '../../host-files.ts';
+import { shortDigest } from '../../../../comparison/short-digest.ts';
+import type { ProcessUser } from './processes.ts';
 
 const PRIVATE_ADDRESS = /^(?:10\.|127\.|169\.254\.|192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.|f[cde]|::1$)/u;
 
@@ -92,6 +97,50 @@ export async function measureServices(
     describeServices(instances, request).map(async (service) => {
       const instance = selectInstance(instances, service.name, request.site);
       return instance === undefined ? service : { ...service, mounts: await measureMounts(host, request, instance) };
+    }),
+  );
+}
+
+/** These belong to the host, and no rebuild restores them. */
+const OF_HOST = /^\/(?:$|(?:dev|proc|sys|run|var\/run)(?:\/|$))/u;
+/** Each of the verb's paths can be 4 kB long. */
+const ANSWER = { maxBytes: 32 * 1024 ** 2 };
+
+const depthOf = (path: string): number => path.split('/').length;
+
+/** Tests where the users of a service can write in its mounts. */
+export function measureMounts(
+  host: ProductionHost,
+  request: MeasureRequest,
+  instance: Instance,
+): Promise<MeasuredMount[]> {
+  const isProduction = request.site === 'production';
+  const mounts = instance.mounts.slice(0, SERVICE_LIMITS.mounts);
+
+  async function testAccess(mount: InstanceMount, user: ProcessUser): Promise<WriteAccess[]> {
+    if (mount.is_read_only || OF_HOST.test(mount.path)) return [];
+    const kind = user.isPrivileged ? 'privileged' : 'plain';
+    const args = [mount.path, user.uid, user.groups, kind, isProduction ? 'writable' : 'denied'];
+    const { status, stdout } = await host.ask('write_access', args, ANSWER);
+    if (status !== 0) return [];
+    // The service never sees what another mount covers.
+    const nested = mounts.filter((other) => other !== mount && isInside(other.target, mount.target));
+    const isCovered = (path: string): boolean =>
+      nested.some(({ target }) => isInside(posix.join(mount.target, path), target));
+    const entries = [...new Set(stdout.toString().split('\n'))]
+      .filter((line) => line.startsWith('/') && line.length <= SERVICE_LIMITS.text && !isCovered(line))
+      .toSorted((a, b) => depthOf(a) - depthOf(b))
+      .slice(0, SERVICE_LIMITS.paths)
+      .map((line) => ({ path: line.slice(1), digest: shortDigest(request.key, line) }));
+    if (isProduction) return [{ user: user.name, writable: entries.map(({ digest }) => digest), denied: [] }];
+    return [{ user: user.name, writable: [], denied: entries }];
+  }
+
+  return Promise.all(
+    mounts.map(async (mount) => {
+      const access = await Promise.all(instance.users.map((user) => testAccess(mount, user)));
+      const { path: _, ...described } = mount;
+      return { ...described, access: access.flat() };
     }),
   );
 }
