@@ -6,7 +6,8 @@ import { toSlashes } from '../../electron/engine/base/platform/paths.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const ENGINE = join(ROOT, 'electron', 'engine');
-const JUDGING_LAYERS = '{backups,baselines,checks,databases,keys,platforms,rds,rebuild,snapshots}/**/*.ts';
+const JUDGING_LAYERS =
+  '{backups,checks,comparison,databases,detection,keys,platforms,rds,rebuild,restore,snapshots}/**/*.ts';
 const CUT = /(?:slice\((?:0, |-)|splice\(|LIMIT \$\{)([A-Z][A-Z_]+(?:\.\w+)?)/gu;
 const CUTS_TEXT =
   /SHOWN|NAMED|LISTED|LENGTH|CHARACTERS|TEXT|BYTES|DIGITS|WORDS|LINE|\.(?:text|path|name|length|logLines)$/u;

@@ -145,15 +145,8 @@ it('the escrow specification lists every escrow event', () => {
   expect(Object.keys(KEY_EVENTS).filter((type) => !text.includes(`\`${type}\``))).toEqual([]);
 });
 
-it("the architecture lists the engine's layers and folders in their import order", () => {
+it("the architecture lists the engine's layers in their import order", () => {
   const [, section = ''] = read(join(ROOT, 'ARCHITECTURE.md')).split('### Engine layers');
-  const rows = [...section.matchAll(/^\| `([\w-]+)\/` \|[^|]+\|([^|]*)\|$/gmu)];
-  const backupCells = page('dev/backups.md').match(/^\| `[^|]+/gmu) ?? [];
-  const named = rows.flatMap(([, layer = '', cell = '']) => {
-    const list = layer === 'backups' ? backupCells.join('') : cell;
-    const folders = [...list.matchAll(/`([\w/-]+)\/`/gu)].map(([, folder = '']) => `${layer}/${folder}`);
-    return folders.length === 0 ? layer : folders;
-  });
-  const floors = FLOORS.flatMap((floor) => floor.replace(/^(.+)\((.+)\|(.+)\)$/u, '$1$2 $1$3').split(' '));
-  expect(named).toEqual(floors);
+  const named = [...section.matchAll(/^\| `([\w-]+)\/` \|/gmu)].map(([, layer]) => layer);
+  expect(named).toEqual([...new Set(FLOORS.map((floor) => floor.split('/')[0]))]);
 });

@@ -78,7 +78,7 @@ const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
   zip: {
     'zip.ts': () => expect(detectEngine(Buffer.from('PK\x03\x04', 'latin1'))).toBe('zip'),
     'check.ts': () => expect(BackupEngine.options).toContain('zip'),
-    'formats.ts': () => {
+    'registry.ts': () => {
       expect(FORMATS.zip).toBe(zip);
       expect(KINDS_READ).toMatch(/\bzip\b/u);
     },

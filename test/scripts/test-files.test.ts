@@ -14,10 +14,10 @@ const pathsOf = (files: readonly { path: string }[]): string[] => files.map(({ p
 
 describe('areas', () => {
   it('select every unit, command line and window test whose path contains the word', () => {
-    const escrow = pathsOf(filesOfArea('escrow', FILES));
-    expect(escrow).toEqual(expect.arrayContaining(['test/cli/keys.slow.test.ts', 'test/e2e/keys.slow.test.ts']));
-    expect(escrow.some((path) => path.startsWith('test/engine/keys/'))).toBe(true);
-    expect(escrow.some((path) => path.startsWith('test/shipping/'))).toBe(false);
+    const keys = pathsOf(filesOfArea('keys', FILES));
+    expect(keys).toEqual(expect.arrayContaining(['test/cli/keys.slow.test.ts', 'test/e2e/keys.slow.test.ts']));
+    expect(keys.some((path) => path.startsWith('test/engine/keys/'))).toBe(true);
+    expect(keys.some((path) => path.startsWith('test/shipping/'))).toBe(false);
     expect(filesOfArea('no-such-thing', FILES)).toEqual([]);
   });
 
@@ -26,7 +26,7 @@ describe('areas', () => {
   });
 
   it('are only suggested if they have tests', () => {
-    expect(areaNames(FILES)).toEqual(expect.arrayContaining(['cli', 'escrow', 'e2e']));
+    expect(areaNames(FILES)).toEqual(expect.arrayContaining(['cli', 'keys', 'e2e']));
     expect(areaNames(FILES).filter((name) => filesOfArea(name, FILES).length === 0)).toEqual([]);
   });
 
@@ -35,7 +35,7 @@ describe('areas', () => {
       encoding: 'utf8',
     });
     expect(status).not.toBe(0);
-    expect(stderr).toMatch(/no-such-thing\. Stages: .*types, lint, .*An area is any part of a test's path, .*escrow/u);
+    expect(stderr).toMatch(/no-such-thing\. Stages: .*types, lint, .*An area is any part of a test's path, .*keys/u);
   });
 });
 
@@ -64,7 +64,7 @@ describe('declarations', () => {
 describe('npm test', () => {
   const basic = FILES.filter(({ tier }) => tier === 'fast');
 
-  it('includes backups, runs, escrow and the journal, even with no optional program installed', () => {
+  it('includes backups, runs, keys and the journal, even with no optional program installed', () => {
     const plain = pathsOf(basic.filter(({ needs }) => needs.length === 0));
     for (const area of ['engine/backups', 'engine/recovery/run', 'engine/keys', 'engine/audit-log/journal', 'cli'])
       expect(plain.filter((path) => path.startsWith(`test/${area}/`)).length, area).toBeGreaterThan(4);
