@@ -3,7 +3,7 @@ import { z } from 'zod';
 
 const PREFIX = 'velero:';
 
-/** The reason why the restore test of an intact Velero backup is inconclusive. */
+/** The reason why the restore test of an intact Velero backup ends as "Not verified". */
 export const NEEDS_VELERO = 'cluster-missing';
 export const VELERO_CRD = 'customresourcedefinition/restores.velero.io';
 export const VELERO_REQUIREMENT = 'Velero 1.13 or later, with its plugins, and the old backup location set to ReadOnly';

@@ -2,7 +2,7 @@
  * Verifies keys that only an external program can test, such as restic, borg, kopia or pgBackRest.
  *
  * The secret is passed on stdin or in a 0600 file, never as an argument. The command also runs with a random secret of
- * the same length. If it accepts that one too, the result is inconclusive.
+ * the same length. If it accepts that one too, the key is not verified.
  */
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

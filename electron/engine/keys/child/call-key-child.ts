@@ -1,5 +1,5 @@
 /**
- * Spawns an escrow child process with an empty environment and core dumps disabled. Keys are passed on stdin, and the
+ * Spawns an quorum child process with an empty environment and core dumps disabled. Keys are passed on stdin, and the
  * child exits after one response.
  */
 import { spawn } from 'node:child_process';

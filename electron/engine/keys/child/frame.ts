@@ -1,5 +1,5 @@
 /**
- * Wire format of escrow child requests and responses: a length-prefixed JSON header, followed by payloads whose lengths
+ * Wire format of quorum child requests and responses: a length-prefixed JSON header, followed by payloads whose lengths
  * are in the header.
  */
 import { readFileSync, writeSync } from 'node:fs';
@@ -39,7 +39,7 @@ export interface ChildResponse {
 }
 
 /**
- * Entry point of an escrow child: reads one request from stdin, writes one response to stdout, and zeroes the input.
+ * Entry point of an quorum child: reads one request from stdin, writes one response to stdout, and zeroes the input.
  */
 export async function serveOneRequest(work: (question: DecodedFrame) => Promise<ChildResponse>): Promise<void> {
   const input = readFileSync(0);

@@ -1,4 +1,4 @@
-/** Runs gpg synchronously in a temporary home directory that lasts for one request. Runs only in the escrow child. */
+/** Runs gpg synchronously in a temporary home directory that lasts for one request. Runs only in the quorum child. */
 import { isUtf8 } from 'node:buffer';
 import { mkdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** A parsed, unsplit key. Its bytes exist only in the escrow child. */
+/** A parsed, unsplit key. Its bytes exist only in the quorum child. */
 import type { KeyFacts } from '../../../contract/recovery-keys.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 

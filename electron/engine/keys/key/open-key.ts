@@ -1,4 +1,4 @@
-/** Parses an unsplit key according to its format. Runs only in the escrow child. */
+/** Parses an unsplit key according to its format. Runs only in the quorum child. */
 import type { KeyFormat } from '../../../contract/recovery-keys.ts';
 import { passphraseVariants, toPlainUtf8 } from '../../base/files/typed-secret.ts';
 import { type KeyInput, type OpenedKey, MAX_KEY_BYTES } from './key.ts';

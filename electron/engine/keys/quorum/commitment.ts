@@ -1,6 +1,6 @@
 /**
  * Computes the commitments (fingerprints) of shares and keys. See docs/dev/spec/keys.md for the format. Runs only in the
- * escrow child.
+ * quorum child.
  */
 import { createHash, hkdfSync, randomBytes, scryptSync, timingSafeEqual } from 'node:crypto';
 import type { CommitmentMethod, KeyCommitment, ShareCommitment, ShareScheme } from '../../../contract/recovery-keys.ts';

@@ -1,4 +1,4 @@
-/** Computes commitments at enrollment. Runs only in the escrow child and returns only public data. */
+/** Computes commitments at enrollment. Runs only in the quorum child and returns only public data. */
 import type { CommitmentMethod, KeyFormat, ShareTextLengths } from '../../../contract/recovery-keys.ts';
 import { passphraseVariants } from '../../base/files/typed-secret.ts';
 import type { KeyInput } from '../key/key.ts';

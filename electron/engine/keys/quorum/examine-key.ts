@@ -1,4 +1,4 @@
-/** Verifies an unsplit key (L3 and L4). Runs only in the escrow child. */
+/** Verifies an unsplit key (L3 and L4). Runs only in the quorum child. */
 import type { KeyFormat, KeyVerdict } from '../../../contract/recovery-keys.ts';
 import { enrolledVariants } from '../key/bare-key.ts';
 import { isBorgPaperKey } from '../key/borg-key.ts';

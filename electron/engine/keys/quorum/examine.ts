@@ -1,5 +1,5 @@
 /**
- * Verifies shares (L1 to L4). Runs only in the escrow child. Apart from the key itself, the results contain no key
+ * Verifies shares (L1 to L4). Runs only in the quorum child. Apart from the key itself, the results contain no key
  * material.
  */
 import type {

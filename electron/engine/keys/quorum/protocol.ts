@@ -1,5 +1,5 @@
 /**
- * Messages between the engine and the escrow child. Length fields describe the payloads, which follow in field order.
+ * Messages between the engine and the quorum child. Length fields describe the payloads, which follow in field order.
  */
 import { z } from 'zod';
 import {

@@ -1,4 +1,4 @@
-/** The escrow child process. It reads shares or a key from stdin, writes the results, zeroes the secrets and exits. */
+/** The quorum child process. It reads shares or a key from stdin, writes the results, zeroes the secrets and exits. */
 import { closeSync, constants, fsyncSync, openSync, rmSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type ChildResponse, serveOneRequest, type DecodedFrame } from '../child/frame.ts';

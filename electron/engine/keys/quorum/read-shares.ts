@@ -1,4 +1,4 @@
-/** Parses user input into shares and verifies each one (L1). Runs only in the escrow child. */
+/** Parses user input into shares and verifies each one (L1). Runs only in the quorum child. */
 import type { ShareCommitment, ShareFault, ShareScheme, ShareVerdict } from '../../../contract/recovery-keys.ts';
 import { gfsplit } from '../share/gfsplit.ts';
 import { horcrux } from '../share/horcrux.ts';

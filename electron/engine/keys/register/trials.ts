@@ -1,4 +1,4 @@
-/** Prepares the canaries that the escrow child tests a key against. */
+/** Prepares the canaries that the quorum child tests a key against. */
 import { basename } from 'node:path';
 import type { SampleTest } from '../../../contract/key-register.ts';
 import { EngineError } from '../../../contract/errors.ts';

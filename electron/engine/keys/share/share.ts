@@ -1,4 +1,4 @@
-/** Types and helpers shared by all schemes. Share bytes exist only in the escrow child. */
+/** Types and helpers shared by all schemes. Share bytes exist only in the quorum child. */
 import type { ShareFault, ShareFaultCode } from '../../../contract/recovery-keys.ts';
 
 export interface Share {

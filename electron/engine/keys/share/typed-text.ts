@@ -1,7 +1,7 @@
 /**
  * Normalises a share or key that was typed, pasted or scanned, and may be grouped, wrapped, numbered or titled. Only
  * characters that no scheme uses are removed, so an altered share is still detected. Error messages never include the
- * input. Runs only in the escrow child, because strings cannot be zeroed and are only freed when it exits.
+ * input. Runs only in the quorum child, because strings cannot be zeroed and are only freed when it exits.
  */
 import type { ShareFault } from '../../../contract/recovery-keys.ts';
 import { decodeText } from '../../base/files/decode-text.ts';

@@ -1,4 +1,4 @@
-/** Extends the ssss reader to accept Blackstart share sheets. Runs only in the escrow child. */
+/** Extends the ssss reader to accept Blackstart share sheets. Runs only in the quorum child. */
 import { isShareFault, shareFault, type ShareSchemeReader } from '../share/share.ts';
 import type { SsssShare } from '../share/ssss.ts';
 import { readSheet, trySheet } from './read-sheet.ts';

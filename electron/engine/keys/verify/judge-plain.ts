@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { VaultSeal } from '../../../contract/vault.ts';
 import type { KeyTestStrength, KeyTestResult } from '../../../contract/known-answer.ts';
 
-/** The result for one sample. `opens` is null if the test was inconclusive. */
+/** The result for one sample. `opens` is null if the test could not tell. */
 export interface SampleVerdict {
   opens: boolean | null;
   strength: KeyTestStrength;

@@ -13,7 +13,7 @@ export type KnownAnswerRequest = z.infer<typeof KnownAnswerRequest>;
 export const KnownAnswerReply = KeyTestResult.omit({ sample_sha256: true });
 export type KnownAnswerReply = z.infer<typeof KnownAnswerReply>;
 
-/** A string means that the key or the backup is at fault. `undecided` means that the result is inconclusive. */
+/** A string means that the key or the backup is at fault. `undecided` means that the test could not tell. */
 const DecryptionFault = z.union([z.string(), z.object({ undecided: z.string() })]);
 export type DecryptionFault = z.infer<typeof DecryptionFault>;
 

@@ -1,7 +1,7 @@
 /**
- * Tests a key by running an external command (restic, borg, kopia, pgBackRest) from the escrow child, which holds the
+ * Tests a key by running an external command (restic, borg, kopia, pgBackRest) from the quorum child, which holds the
  * key. The secret is passed on stdin or in an in-memory file with mode 0600. If the command also accepts a random
- * secret, the result is inconclusive.
+ * secret, the key is not verified.
  */
 import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';

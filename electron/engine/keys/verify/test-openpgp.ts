@@ -1,6 +1,6 @@
 /**
  * Tests a key against OpenPGP messages by running gpg in a temporary home directory. A wrong passphrase can still yield
- * a session key, so the integrity check at the end of the message must pass. Runs only in the escrow child.
+ * a session key, so the integrity check at the end of the message must pass. Runs only in the quorum child.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

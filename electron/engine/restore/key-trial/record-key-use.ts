@@ -17,7 +17,7 @@ export interface UsedKey {
   /** Name of the key in the context's secrets. */
   secret: string;
   place: StoredLocation;
-  /** An older backup may use an older key version, so a failure or another key on it is inconclusive. */
+  /** An older backup may use an older key version, so a failure or another key on it decides nothing. */
   isNewest: boolean;
 }
 

@@ -54,7 +54,7 @@ async function marked(): Promise<{ set: ShareSet; secrets: Uint8Array[] }> {
   };
 }
 
-describe.runIf(process.platform === 'linux')('the escrow child process', () => {
+describe.runIf(process.platform === 'linux')('the quorum child process', () => {
   useUnchangedKeyProcess();
 
   it('keeps key and shares out of its arguments and environment, leaves no core dump, and exits', async () => {

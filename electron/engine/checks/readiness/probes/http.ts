@@ -118,7 +118,7 @@ function material(
   }
 }
 
-/** A connection error is inconclusive, but an invalid certificate is a service failure. */
+/** A connection error decides nothing, but an invalid certificate is a service failure. */
 function unanswered(thrown: unknown, url: URL, probe: Http, evidence: Evidence): ProbeResult {
   if (thrown instanceof InconclusiveError) throw thrown;
   if (thrown instanceof TimedOut)

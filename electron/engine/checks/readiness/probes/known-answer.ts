@@ -10,7 +10,7 @@ import type { ProbeRunner } from '../probe.ts';
 import { sampleOf } from '../../../keys/quorum/known-answer-sample.ts';
 
 /**
- * Fails if the key is rejected. Returns `unknown` if the secret or sample is missing, or if the test is inconclusive.
+ * Fails if the key is rejected. Returns `unknown` if the secret or sample is missing, or if the test cannot tell.
  */
 export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, context) => {
   const secret = context.secrets.get(probe.secret);
