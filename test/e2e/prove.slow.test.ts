@@ -47,7 +47,8 @@ function writeCopy(age: number, orders = 1342): void {
   rmSync(file, { force: true });
   const database = new DatabaseSync(file);
   database.exec(`CREATE TABLE orders (id, created_at TIMESTAMP); CREATE TABLE sessions (id);
-    WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${orders}) INSERT INTO orders SELECT i, '${day(age)} 00:00:00' FROM n;
+    WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${orders}) INSERT INTO orders
+      SELECT i, iif(i = ${orders}, '${day(age)}', '${day(30)}') || ' 00:00:00' FROM n;
     INSERT INTO sessions SELECT 1 WHERE ${age} > 1;`);
   database.close();
   const copy = at('nas', `shop-${day(age)}.db.enc`);

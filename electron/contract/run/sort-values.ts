@@ -11,13 +11,14 @@ function rank({ steps }: Values, step: StepView | null, { used_by, value }: Valu
   return (hasWorked ? 2 : 0) + (value !== '' && said.includes(value) ? 0 : 1);
 }
 
-/** Sorts parameters by how likely they are to be wrong. */
+/** Sorts parameters by how likely they are to be wrong. Of two suspects, the one that fewer steps share comes first. */
 export function sortValues(view: Values, step: StepView | null): ValueView[] {
-  return view.values.toSorted((a, b) => rank(view, step, a) - rank(view, step, b));
+  const sharedBy = (value: ValueView): number => (rank(view, step, value) === 0 ? value.used_by.length : 0);
+  return view.values.toSorted((a, b) => rank(view, step, a) - rank(view, step, b) || sharedBy(a) - sharedBy(b));
 }
 
 /** Returns the parameters that may have made a step fail and can be changed. */
 export function suspectValues(view: Values, step: StepView): ValueView[] {
   if (step.missing.length > 0) return [];
-  return view.values.filter((value) => value.refusal === null && rank(view, step, value) === 0);
+  return sortValues(view, step).filter((value) => value.refusal === null && rank(view, step, value) === 0);
 }
