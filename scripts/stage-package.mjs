@@ -72,9 +72,9 @@ export function stagePackage(folder, shell) {
     'README.md',
     'SECURITY.md',
     'CHANGELOG.md',
+    'docs',
   ])
     copy(join(ROOT, part), join(unpacked, part));
-  copy(join(ROOT, 'docs'), join(unpacked, 'docs'), (path) => path !== join(ROOT, 'docs', 'dev'));
   stageModules(unpacked);
   const about = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const own = Object.fromEntries(ABOUT.map((key) => [key, about[key]]));

@@ -107,11 +107,10 @@ describe.runIf(isLinux)('the package', () => {
     expect(wire[FuseV1Options.OnlyLoadAppFromAsar]).toBe(FuseState.ENABLE);
   });
 
-  it("includes the manual, but not the developers' pages", () => {
+  it('includes the manual, and the specifications that it links to', () => {
     const unpacked = join(folder, 'resources', 'program');
-    for (const file of ['README.md', 'SECURITY.md', 'docs/troubleshooting.md', 'docs/examples/canary.yaml'])
+    for (const file of ['README.md', 'SECURITY.md', 'docs/troubleshooting.md', 'docs/dev/spec/system-files.md'])
       expect(existsSync(join(unpacked, file)), file).toBe(true);
-    expect(existsSync(join(unpacked, 'docs', 'dev'))).toBe(false);
   });
 
   it('is signed per file, so that changed, added and removed files are detected', async () => {
