@@ -1,5 +1,6 @@
 /** Raises alarms for shares that an outsider may know: lost shares, and those of custodians who have left. */
 import type { KeyAlarm } from '../../../contract/key-register.ts';
+import { SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
 import { capitalize, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { backupSetsOf, isFresh } from './coverage-matrix.ts';
 import {
@@ -119,6 +120,12 @@ function respondToQuorum(key: RegisteredKey, version: KeyVersion, now: number): 
       advice: `this exposed key decrypted the latest backup of “${last.title}” when it was last tested, on ${last.at.slice(0, 10)}. Retiring it does not revoke it. ${removeAndTest}`,
     };
   }
+  // The kit's key encrypts every stored snapshot, and no command replaces it.
+  if (key.key === SNAPSHOT_ESCROW)
+    return {
+      severity: 'bad',
+      advice: 'they open every copy of the recovery kit. If a copy is missing too, rotate all the secrets in it',
+    };
   return currentVersion(key) === version
     ? {
         severity: 'bad',

@@ -26,9 +26,9 @@ function say(wall: string, ...events: NewEvent[]): void {
 
 function enrol(
   wall: string,
-  change: { version?: number; generation?: number; why?: 'first' | 'rotation' | 'resharing' } = {},
+  change: { key?: string; version?: number; generation?: number; why?: 'first' | 'rotation' | 'resharing' } = {},
 ): void {
-  const at = { ...place, version: change.version ?? 1, generation: change.generation ?? 1 };
+  const at = { key: change.key ?? place.key, version: change.version ?? 1, generation: change.generation ?? 1 };
   say(
     wall,
     toKeyEvent('escrow.enrolled', {
@@ -455,6 +455,18 @@ describe('a lost sheet and a leaver', () => {
   it('call for a new key, and not for a re-split, at the threshold', () => {
     lose(3);
     expect(advice()).toMatchObject([{ severity: 'bad', remedy: 'rotate' }]);
+  });
+
+  it("offer no rotation of the kit's key, which cannot be replaced", () => {
+    registerState = emptyRegisterState();
+    enrol(BEGIN, { key: 'snapshots' });
+    for (const x of [1, 2, 3])
+      say(BEGIN, toKeyEvent('escrow.lost', { ...place, key: 'snapshots', x, reason: 'moved', by: 'x' }));
+    const { alarms } = viewAt(BEGIN);
+    expect(alarms).toContainEqual(
+      expect.objectContaining({ severity: 'bad', words: expect.stringContaining('every copy of the recovery kit') }),
+    );
+    expect(alarms.filter(({ remedy }) => remedy === 'rotate')).toEqual([]);
   });
 
   it('are not among the shares to destroy after a re-split, but are still counted', () => {
