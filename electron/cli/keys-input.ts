@@ -1,5 +1,5 @@
 /**
- * Reads shares and keys for the escrow commands. Secrets come from files or stdin, never from command-line arguments.
+ * Reads shares and keys for the `keys` commands. Secrets come from files or stdin, never from command-line arguments.
  */
 import { openSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -41,6 +41,11 @@ export async function readOrTypeShares(
   if (!named.includes('-')) return inputs;
   if (!session.terminal.interactive) return [...inputs, await readShareInput(session, '-', scheme)];
   const typed = await typeEntries(session.io, scheme, undefined);
+  // Without any share, a test would be recorded as failed.
+  if (inputs.length + typed.length === 0)
+    throw new EngineError('usage', 'No share was entered.', {
+      hint: 'Run the command again, and type the first share.',
+    });
   return [...inputs, ...typed.map(({ label, text }) => ({ label, bytes: Buffer.from(text) }))];
 }
 

@@ -269,6 +269,9 @@ describe('enrolment at a terminal', { timeout: LONG }, () => {
     ]);
     expect(shown).toMatch(/zzzz[^]*decrypts erp\.sql\.age/u);
     for (const share of [first, second]) expect(shown).not.toContain(share.slice(24, 32));
+
+    const empty = await typeAt('verify --key k --shares -', [['entry 1 (input hidden', '']]);
+    expect(empty).toContain('No share was entered.');
   });
 
   it('accepts a pasted printout, and prompts again for the line with the typo', async () => {
