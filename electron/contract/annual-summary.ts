@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { Day } from './scalars.ts';
 import { Grade } from './results.ts';
 
-/** `recovery` is a rehearsal or a live run. `key` is a verification of an escrowed key. */
+/** `recovery` is a rehearsal or a live run. `key` is a verification of a recovery key. */
 export const TestKind = z.enum(['restore', 'recovery', 'exercise', 'key']);
 export type TestKind = z.infer<typeof TestKind>;
 

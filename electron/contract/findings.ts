@@ -113,7 +113,7 @@ export const Finding = z.object({
   level: FindingLevel,
   /** What it is about, such as "Folder uploads" or a host name. */
   subject: z.string(),
-  /** Empty if it concerns a server or an escrowed key, but no system. */
+  /** Empty if it concerns a server or a recovery key, but no system. */
   systems: z.array(z.string()),
   server: z.string().optional(),
   /** The prerequisite whose state it decides. */

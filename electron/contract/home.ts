@@ -108,7 +108,7 @@ export const HomeView = z.object({
   /** Progress of the initial setup tasks. The remaining ones are derived from `systems`. */
   setup: z.object({
     is_key_locked: z.boolean().optional(), // the device key
-    /** The escrowed key that opens the kit, and why its shares may not. Absent if it is not on paper. */
+    /** The recovery key that opens the kit, and why its shares may not. Absent if it is not on paper. */
     kit_key: z.object({ key: z.string(), doubt: z.string().nullable() }).optional(),
   }),
   kit_status: KitStatus.optional(),

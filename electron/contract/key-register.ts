@@ -1,5 +1,5 @@
 /**
- * The register of escrowed keys, as shown in the window and on the command line: custodians, which keys were verified
+ * The register of recovery keys, as shown in the window and on the command line: custodians, which keys were verified
  * against which backups, due dates and verification records. None of this is secret.
  */
 import { z } from 'zod';
@@ -10,7 +10,7 @@ import { Day } from './scalars.ts';
 import { MAX_SHEETS, SheetLayout, SheetProgress } from './share-sheets.ts';
 import { pluralize, toSentence } from './wording.ts';
 
-/** The id of an escrowed key, as used in runbooks: `{ escrow: ID }`. */
+/** The id of a recovery key, as used in runbooks: `{ escrow: ID }`. */
 export const RecoveryKeyId = z
   .string()
   .regex(

@@ -1,4 +1,4 @@
-/** RPC methods for escrowed keys, custodians and key ceremonies. */
+/** RPC methods for recovery keys, custodians and key ceremonies. */
 import { z } from 'zod';
 import { ShareFormat } from './recovery-keys.ts';
 import {

@@ -27,7 +27,7 @@ export const KitView = z.object({
   status: KitStatus,
   /** Why nothing can be recovered from the drive, or null. */
   obstacle: z.enum(['corrupt', 'key-shares', 'incomplete']).nullable(),
-  /** The escrowed key whose shares open the packed kit. */
+  /** The recovery key whose shares open the packed kit. */
   key: z.string().nullable(),
   systems: z.array(KitSystem),
   gaps: z.array(KitGap),

@@ -120,7 +120,7 @@ export const KitImportProgress = z.object({
 });
 export type KitImportProgress = z.infer<typeof KitImportProgress>;
 
-/** The escrowed key whose shares open a kit. `scheme` is `age` if the key was printed without splitting it. */
+/** The recovery key whose shares open a kit. `scheme` is `age` if the key was printed without splitting it. */
 export const KitKey = z.object({
   key: z.string(),
   scheme: ShareFormat,

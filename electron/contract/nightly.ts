@@ -86,7 +86,7 @@ export const NightlyResult = z.object({
   servers: z.array(ServerStatus).optional(),
   /** Set on a nightly server that has published its kit. `uploaded_bytes` is before compression. */
   published: z.object({ number: z.int(), uploaded_bytes: z.number() }).optional(),
-  /** Escrowed keys that are not reliable, or may not decrypt the backups. Absent if there are none. */
+  /** Recovery keys that are not reliable, or may not decrypt the backups. Absent if there are none. */
   keys: z.array(z.object({ key: z.string(), text: z.string() })).optional(),
 });
 export type NightlyResult = z.infer<typeof NightlyResult>;

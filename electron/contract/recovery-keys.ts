@@ -1,5 +1,5 @@
 /**
- * Schemas for escrowed keys: sharing schemes, key formats, fingerprints and verification results. None of them can
+ * Schemas for recovery keys: sharing schemes, key formats, fingerprints and verification results. None of them can
  * contain a key or a share. The byte encoding of the fingerprints is specified in docs/dev/spec/keys.md.
  */
 import { z } from 'zod';

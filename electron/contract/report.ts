@@ -121,7 +121,7 @@ export type WalkedReportStep = z.infer<typeof WalkedReportStep>;
 
 const LeftOutStep = z.object({ id: StepPath, number: z.int(), title: z.string(), why: z.string() });
 
-/** An escrowed key that was verified or used, with the details that PCI DSS 3.7.6–3.7.8 requires. */
+/** A recovery key that was verified or used, with the details that PCI DSS 3.7.6–3.7.8 requires. */
 export const EscrowedKey = z.object({
   key: z.string(),
   version: Text,

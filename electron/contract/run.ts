@@ -443,7 +443,7 @@ export const RunCommand = z.discriminatedUnion('do', [
   z.object({ do: z.literal('approve'), step: StepPath, person: z.string(), passphrase: z.string() }),
   z.object({ do: z.literal('refuse'), step: StepPath, person: z.string(), passphrase: z.string(), reason: z.string() }),
   z.object({ do: z.literal('secret'), step: StepPath, value: z.union([z.string(), z.instanceof(Uint8Array)]) }),
-  /** Reconstructs an escrowed key from share files. The key is only stored in the run's memory handle. */
+  /** Reconstructs a recovery key from share files. The key is only stored in the run's memory handle. */
   z.object({
     do: z.literal('quorum'),
     step: StepPath,

@@ -33,5 +33,5 @@ export const describeVaultSecret = ({ path, field }: VaultSecretName): string =>
 export const describeOutsideSeal = (type: string): string =>
   `this Vault is unsealed by its ${type} seal, so its shares are recovery keys, which cannot decrypt a Vault snapshot. A recovery needs that seal's key`;
 
-/** The reason why an intact snapshot is not verified: no escrowed key has opened its seal. */
+/** The reason why an intact snapshot is not verified: no recovery key has opened its seal. */
 export const STILL_SEALED = 'sealed';

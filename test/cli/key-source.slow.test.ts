@@ -1,5 +1,5 @@
 // @needs conda, aws
-/** The nightly run compares an escrowed key with its value in AWS Secrets Manager, which moto emulates. */
+/** The nightly run compares a recovery key with its value in AWS Secrets Manager, which moto emulates. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -83,7 +83,7 @@ it('refuses a command that prints another secret', async () => {
   expect(stderr).toContain('does not print the enrolled key');
 });
 
-it('is quiet while the manager has the escrowed key', async () => {
+it('is quiet while the manager has the recovery key', async () => {
   expect((await setSource('master')).status).toBe(0);
   expect(await night()).toEqual({ status: 0, texts: [] });
   expect(await outcomeOfCheck()).toMatch(/pass|warn/u);

@@ -1,5 +1,5 @@
 // @needs 7z, age, borg, conda, cryptsetup, duplicity, gpg, postgres, restic, sqlite3, ssss, zip
-/** Tests whether an escrowed key decrypts the latest backup, using backups created by the real tools. */
+/** Tests whether a recovery key decrypts the latest backup, using backups created by the real tools. */
 import { DOWNLOAD_MS, installPrograms } from '../support/conda-programs.ts';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

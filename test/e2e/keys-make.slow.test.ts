@@ -152,7 +152,7 @@ describe('creating an escrow', { timeout: 600_000 }, () => {
     await heading(PROVE.doneTitle);
     await look('8-finished');
     await button(MAKE.done).click();
-    await heading('The escrowed key is verified, and no check is overdue');
+    await heading('The recovery key is verified, and no check is overdue');
     for (const secret of [PASSWORD, linesOf(1)[0]?.replaceAll(' ', '').slice(0, 20) ?? ''])
       expect(filesWith(at('data'), secret)).toEqual([]);
   });

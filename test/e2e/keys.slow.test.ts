@@ -202,16 +202,16 @@ async function enterNewBag(number: number): Promise<void> {
 }
 
 describe('escrow in the window', () => {
-  it('shows which backups the escrowed keys decrypt, and an unannounced rotation', async () => {
+  it('shows which backups the recovery keys decrypt, and an unannounced rotation', async () => {
     await tabTo(page, page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name: /^Keys/u }));
     await page.keyboard.press('Enter');
     const matrix = page.getByRole('region', { name: COVERAGE.title });
     await matrix
       .getByText('No enrolled key decrypts the latest backup of “Cross-region copy”', { exact: false })
       .waitFor();
-    await heading('1 escrowed key is not reliable: Harbour log key').waitFor();
+    await heading('1 recovery key is not reliable: Harbour log key').waitFor();
     expect(await matrix.getByRole('cell', { name: KEY_OPENS }).innerText()).toMatch(
-      /opens oldest and newest, \d+ \w+$/u,
+      /opens oldest and latest, \d+ \w+$/u,
     );
     await look('escrow-silent-rotation');
   });

@@ -185,7 +185,7 @@ describe.each(runbooks.map((runbook) => [runbook.front.id, runbook] as const))('
 type ExerciseKind = NonNullable<Runbook['front']['drills']>[number]['kind'];
 
 /**
- * A tabletop exercise needs an inject, an escrow exercise needs an escrowed key, and the others need a step that really
+ * A tabletop exercise needs an inject, an escrow exercise needs a recovery key, and the others need a step that really
  * runs.
  */
 function canHold(runbook: Runbook, kind: ExerciseKind): boolean {

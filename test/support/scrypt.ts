@@ -21,5 +21,5 @@ export const useUnchangedKeyProcess = (): void => useMode('unchanged-key-process
  */
 export const useCheapScryptStandIn = (): void => useMode('cheap-passphrases');
 
-/** The same for the commitments of escrowed keys, in the key processes. */
+/** The same for the commitments of recovery keys, in the key processes. */
 export const useCheapCommitmentsStandIn = (): void => useMode('cheap-commitments');

@@ -227,7 +227,7 @@ export function keysRetireCommand(): CliCommand {
 export function keysRecordFingerprintCommand(): CliCommand {
   return new CliCommand('record-fingerprint')
     .description('record which key encrypted the latest backup, to detect key rotation')
-    .requiredOption('--key <id>', 'ID of the escrowed key')
+    .requiredOption('--key <id>', 'ID of the recovery key')
     .requiredOption('--set <id>', 'ID of the backup, from "keys status"')
     .requiredOption('--fingerprint <text>', 'key ID, recipient or fingerprint found in the backup')
     .option(...BY_OPTION)

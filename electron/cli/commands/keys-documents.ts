@@ -1,4 +1,4 @@
-/** Commands that show the escrow register and export documents from it. */
+/** Commands that show the key register and export documents from it. */
 import { EngineError } from '../../contract/errors.ts';
 import type { RecoveryKeyView, KeysView } from '../../contract/key-register.ts';
 import { pluralize } from '../../contract/wording.ts';
@@ -56,11 +56,11 @@ function onlyKey(view: Shown, key: string): Shown {
   const keys = view.keys.filter((one) => one.key === key);
   const [found] = keys;
   if (found === undefined)
-    throw new EngineError('not-found', `Escrowed key "${key}" was not found on this laptop.`, {
+    throw new EngineError('not-found', `Recovery key "${key}" was not found on this laptop.`, {
       hint:
         view.keys.length === 0
           ? 'To enroll a key, run: blackstart keys enroll'
-          : `Escrowed keys: ${view.keys.map((one) => one.key).join(', ')}.`,
+          : `Recovery keys: ${view.keys.map((one) => one.key).join(', ')}.`,
     });
   return {
     ...view,
@@ -202,7 +202,7 @@ export function keysIcsCommand(): CliCommand {
     .description('export the calendar of key ceremonies and exercises, like "exercises schedule --ics"')
     .option('--key <id>', 'export only the ceremonies of this key')
     .requiredOption('-o, --output <file>', '.ics output file; - writes to standard output')
-    .example('blackstart keys ics -o escrow.ics')
+    .example('blackstart keys ics -o ceremonies.ics')
     .handle((session, { key, output }: ExportOptions) => {
       const folder = session.reader();
       const now = Date.now();

@@ -42,13 +42,13 @@ interface ReadBackDocument {
 export function keysReadBackCommand(): CliCommand {
   return new CliCommand('read-back')
     .description(
-      'finish escrow setup: read back the printed share sheets and decrypt a backup with the reconstructed key',
+      'finish share setup: read back the printed share sheets and decrypt a backup with the reconstructed key',
     )
     .requiredOption('--key <id>', 'ID of the key, from "keys status"')
     .option('--sheets <file...>', 'photos, scans or typed text files of the share sheets, or a folder of them')
     .option('--backups <place>', 'backup location, if not passed to "keys create"')
     .option(...BY_OPTION)
-    .note('Without --sheets, this command prompts for each sheet. Exit code 5 means that escrow setup is incomplete.')
+    .note('Without --sheets, this command prompts for each sheet. Exit code 5 means that share setup is not finished.')
     .example('blackstart keys read-back --key workshop --sheets 1.jpg 2.jpg 3.jpg 4.jpg 5.jpg')
     .handle(async (session, { key, sheets, backups, by }: ReadBackOptions) => {
       const { host } = (await session.signing()).escrow;
@@ -214,12 +214,12 @@ export function printNextStep({ terminal, command }: Session, readBack: SheetRea
   const { unread, is_proven: isVerified } = readBack.progress();
   if (unread.length === 0 && isVerified) {
     terminal.line(
-      `${terminal.paint('green', 'Escrow setup complete.')} Hand out the share sheets and delete all files and photos of them.`,
+      `${terminal.paint('green', 'Share setup complete.')} Hand out the share sheets and delete all files and photos of them.`,
     );
     return;
   }
   const { threshold } = readBack.generation.enrolled;
-  terminal.line(terminal.paint('amber', 'Escrow setup is incomplete.'));
+  terminal.line(terminal.paint('amber', 'Share setup is not finished.'));
   for (const x of unread) terminal.line(`  ${nameOf(readBack, x)}: not read back yet.`);
   if (!isVerified)
     terminal.line(

@@ -30,7 +30,7 @@ import { keysReadBackCommand } from './keys-read-back.ts';
 
 export function keysCommand(): CliCommand {
   const escrow = new CliCommand('keys').description(
-    'key escrow: print shares for custodians and verify that they still reconstruct your backup key',
+    'recovery keys: print shares for custodians and verify that they still reconstruct your backup key',
   );
   for (const make of [
     keysCreateCommand,

@@ -48,7 +48,7 @@ export const FACT_LABELS: Readonly<Record<FactName, string>> = {
   recovery_target: 'the recovery time objective (RTO)',
   loss_target: 'the recovery point objective (RPO)',
   backup_place: 'the backup location',
-  key: 'the escrowed key',
+  key: 'the recovery key',
   key_holders: 'the key custodians',
   key_holder: 'one key custodian',
   key_quorum: 'the number of key shares required',

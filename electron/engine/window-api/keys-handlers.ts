@@ -1,4 +1,4 @@
-/** IPC handlers for the escrow register. At most one key ceremony is active at a time. */
+/** IPC handlers for the key register. At most one key ceremony is active at a time. */
 import type { FoundSecret } from '../audit-log/credentials/recovery-key-access.ts';
 import type { CeremonyView, KeysView } from '../../contract/key-register.ts';
 import { EngineError } from '../../contract/errors.ts';
@@ -33,7 +33,7 @@ export type KeyTarget = { run: string; step: string } | { runbook: string; secre
 export interface KeyReceiver {
   /** Returns the name of the secret that a step is waiting for. */
   findSecretName(run: string, step: string): string;
-  /** @param key The id of the escrowed key. */
+  /** @param key The id of the recovery key. */
   receiveKey(to: KeyTarget, key: string, released: FoundSecret): Promise<void>;
 }
 

@@ -62,7 +62,7 @@ export function ActionItemsBadge({ home: { findings } }: BadgeProps) {
   return <Badge count={overdue(findings)} shape="failed" words={NAVIGATION.overdueItems(overdue(findings))} />;
 }
 
-/** Counts the escrowed keys that need attention, and shows the icon of the most severe state. */
+/** Counts the recovery keys that need attention, and shows the icon of the most severe state. */
 export function KeysBadge({ settled }: BadgeProps) {
   const open = (useKeyRegister(settled).view?.keys ?? []).filter(({ state }) => state !== 'good');
   const words = NAVIGATION.keys(open.length);

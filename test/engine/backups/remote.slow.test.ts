@@ -110,7 +110,7 @@ describe('a backup over SFTP', () => {
 });
 
 describe('on a remote', () => {
-  it('an escrowed key is tested', async () => {
+  it('a recovery key is tested', async () => {
     const passphrase = 'seven grey herons';
     mkdirSync(at('nas/sealed'));
     const files = ['-in', 'nas/shop/shop-2026-01-02.db', '-out', 'nas/sealed/shop-2026-01-02.db.enc'];

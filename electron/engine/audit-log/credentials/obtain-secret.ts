@@ -20,7 +20,7 @@ export interface ObtainContext extends SecretSourceContext {
   runbook?: { id: string; system: string };
   /** Services that are down. Sources that depend on one of them are skipped. */
   dead: readonly string[];
-  /** Access to escrowed keys. Without it, escrow sources report the secret as absent. */
+  /** Access to recovery keys. Without it, escrow sources report the secret as absent. */
   escrow?: { access: Pick<RecoveryKeyAccess, 'obtain'>; wish: Omit<RecoveryKeyRequest, 'secret'> };
 }
 
@@ -73,7 +73,7 @@ export function storeSecret(
   }
 }
 
-/** An escrowed key needs more protection than a password, regardless of which source provided it. */
+/** A recovery key needs more protection than a password, regardless of which source provided it. */
 function isEscrowed(spec: SecretSpec): boolean {
   return escrowSourcesOf(spec).some(({ vault }) => vault === undefined);
 }

@@ -1,4 +1,4 @@
-/** Interface through which secret sources obtain a key from escrow. The escrow register implements it. */
+/** Interface through which secret sources obtain a key from escrow. The key register implements it. */
 import type { VaultSecretName } from '../../../contract/vault.ts';
 import type { SecretSourceResult } from './read-source.ts';
 

@@ -103,13 +103,13 @@ function overwrite(path: string): void {
 
 /**
  * Returns the secret as the value of an environment variable.
- * @throws EngineError `refused` if the secret is an escrowed key or is not a valid variable value
+ * @throws EngineError `refused` if the secret is a recovery key or is not a valid variable value
  */
 export function secretForEnvironment(secret: SecretHandle): string {
   if (!secret.mayUseEnv) {
     throw new EngineError(
       'refused',
-      `The secret ${secret.name} is an escrowed key and cannot be passed in an environment variable, where any process of the same user could read it.`,
+      `The secret ${secret.name} is a recovery key and cannot be passed in an environment variable, where any process of the same user could read it.`,
       { hint: `Pass it as {{secret_file:${secret.name}}} or on stdin.` },
     );
   }

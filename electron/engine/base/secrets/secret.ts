@@ -8,7 +8,7 @@ export interface SecretHandle {
   readonly length: number; // In bytes.
   /** Origin for the audit log, such as "file /media/kit/key" or "prompt". It never contains the value. */
   readonly source: string;
-  /** Whether the secret may be passed in an environment variable. False for an escrowed key. */
+  /** Whether the secret may be passed in an environment variable. False for a recovery key. */
   readonly mayUseEnv: boolean;
   /** Returns the underlying buffer. Do not retain or copy it. */
   bytes(): Uint8Array;

@@ -25,7 +25,7 @@ export interface ProbeContext extends BackupContext {
   attestation?: Attestation;
   /** The latest reading in the journal, or null in a new data folder. */
   lastClock?: LastClockReading | null;
-  /** Looks up an escrowed key in the register. Returns null if it is not enrolled. */
+  /** Looks up a recovery key in the register. Returns null if it is not enrolled. */
   escrow?: (key: string) => RecoveryKeyView | null;
   /** Runs a `snapshot` check. The caller provides it, because snapshots belong to a higher layer. */
   snapshot?: ProbeRunner<'snapshot'>;

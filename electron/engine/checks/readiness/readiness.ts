@@ -69,7 +69,7 @@ export interface ReadinessDeps {
   processEnv?: Readonly<Record<string, string | undefined>>;
   /** The keyring and credential store, used for object store keys. */
   keychain?: Keychain;
-  /** Looks up an escrowed key in the register. */
+  /** Looks up a recovery key in the register. */
   escrow?: (key: string) => RecoveryKeyView | null;
   revise?: ReviseResult;
   /** Returns the runbooks of all systems, which may share a backup. */

@@ -1,4 +1,4 @@
-/** Builds the exercise schedule and past results from runbooks, runs and escrowed keys. No side effects. */
+/** Builds the exercise schedule and past results from runbooks, runs and recovery keys. No side effects. */
 import { capitalize, DAY_MS } from '../../../contract/wording.ts';
 import {
   type CalendarEntry,

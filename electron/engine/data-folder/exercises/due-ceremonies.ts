@@ -1,4 +1,4 @@
-/** Turns the due verifications of the escrowed keys into calendar entries. No side effects. */
+/** Turns the due verifications of the recovery keys into calendar entries. No side effects. */
 import type { ScheduledCeremony } from '../../../contract/exercises.ts';
 import { type RecoveryKeyView, type KeysView, judgeVerification } from '../../../contract/key-register.ts';
 

@@ -1,4 +1,4 @@
-/** Lets the escrow register find and decrypt backups with the same code as `prove`. */
+/** Lets the key register find and decrypt backups with the same code as `prove`. */
 import { keyOfBackup } from '../../checks/restore-test/test-context.ts';
 import { locationOf } from '../../../contract/restore-test.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';

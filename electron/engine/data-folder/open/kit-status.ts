@@ -142,7 +142,7 @@ export const readPackedSources = ({ journal }: Folder, { sources }: KitPacked): 
 
 /**
  * Returns a function that tells whether a kit has a secret, and can be opened without this laptop.
- * @param usableKeys The escrowed keys that have enough shares left.
+ * @param usableKeys The recovery keys that have enough shares left.
  */
 export function readSecretsInKits(
   folder: Folder,

@@ -279,7 +279,7 @@ function openKits(
 }
 
 /**
- * The escrow register of a writable data folder. Escrow commands use `host`, and runs and checks get keys through
+ * The key register of a writable data folder. Escrow commands use `host`, and runs and checks get keys through
  * `access`.
  */
 export interface KeyRegister {

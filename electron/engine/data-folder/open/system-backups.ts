@@ -1,4 +1,4 @@
-/** Exposes the backups of the user's systems and runbooks to the escrow register. */
+/** Exposes the backups of the user's systems and runbooks to the key register. */
 import { existsSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { nullIfRefused } from '../../../contract/errors.ts';

@@ -1,4 +1,4 @@
-/** Lists and fetches Vault snapshots for the escrow register: plain files, or those inside a system's backup. */
+/** Lists and fetches Vault snapshots for the key register: plain files, or those inside a system's backup. */
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';

@@ -20,7 +20,7 @@ export function readSummary(sources: SummarySources, period: ReportPeriod): Annu
   return withKeyGaps(buildAnnualSummary(readRecordedTests(sources), sources.own, period, overdue, addedOn), sources);
 }
 
-/** Lists the problems that escrowed keys had at the end of a reporting period, as `keys status` showed them then. */
+/** Lists the problems that recovery keys had at the end of a reporting period, as `keys status` showed them then. */
 function withKeyGaps(year: AnnualSummary, { folder, clock }: SummarySources): AnnualSummary {
   const end = Date.parse(year.to) + DAY_MS - 1;
   const { view } = folder.escrow(end < clock.now() ? end : undefined);

@@ -49,7 +49,7 @@ export function requireSplitPlan(
   };
   if (people.length === 0 || people.length > MAX_SHEETS)
     refuse(
-      `An escrow supports 1 to ${MAX_SHEETS} share sheets, but ${people.length} custodians were specified.`,
+      `A key can have 1 to ${MAX_SHEETS} share sheets, but ${people.length} custodians were specified.`,
       'Specify one custodian per share sheet.',
     );
   requireThreshold(threshold, people.length);

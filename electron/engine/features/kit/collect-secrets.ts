@@ -105,7 +105,7 @@ async function collectSecret(folder: DataFolder, wanted: WantedSecret, collected
     const context = { ...place, store, dead: [], keychain: folder.credentials, runbook: runbook.front };
     const obtained = await obtainSecret(name, spec, context);
     if (obtained.kind === 'found') return addSecret(collected, { system, name, ids }, obtained.secret.bytes());
-    // An escrowed key has its own share sheets.
+    // A recovery key has its own share sheets.
     if (sources.some((source) => 'escrow' in source)) return;
     const opensBackup = wanted.backups.some((backup) =>
       secretsOfProbe({ ...backup, key: undefined }, runbook.front).includes(name),

@@ -1,4 +1,4 @@
-/** Finds the escrowed key whose shares open a kit that is packed now. */
+/** Finds the recovery key whose shares open a kit that is packed now. */
 import { SHARE_SNAPSHOT_KEY } from '../../../contract/setup-commands.ts';
 import { isUnusableShare } from '../../../contract/key-register.ts';
 import type { KitGap, KitKey } from '../../../contract/kit.ts';

@@ -1,4 +1,4 @@
-/** Adds the problems of escrowed keys to the nightly result, because nobody opens the Keys screen every day. */
+/** Adds the problems of recovery keys to the nightly result, because nobody opens the Keys screen every day. */
 import type { NightlyResult } from '../../../contract/nightly.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { withSystemSets } from '../../keys/register/backup-sets.ts';
@@ -23,7 +23,7 @@ export function withEscrowedKeys(
   );
   const keys = [...problems.map(({ key, text }) => ({ key, text })), ...obstacles, ...findOutdatedSecrets(folder)];
   if (keys.length === 0) return result;
-  const count = pluralize(new Set(keys.map(({ key }) => key)).size, 'escrowed key needs', 'escrowed keys need');
+  const count = pluralize(new Set(keys.map(({ key }) => key)).size, 'recovery key needs', 'recovery keys need');
   const atLeastWarning = result.outcome === 'pass' ? 'warn' : result.outcome;
   const outcome = problems.some(isReplaced) ? 'fail' : atLeastWarning;
   return { ...result, outcome, summary: `${result.summary} ${count} attention.`, keys };

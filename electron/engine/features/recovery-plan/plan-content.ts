@@ -36,7 +36,7 @@ export type PlanSources = SuspicionSources & { readonly dataDir: string };
 export interface PlannedSecret {
   name: string;
   title: string;
-  /** The ids of the escrowed keys that give it. */
+  /** The ids of the recovery keys that give it. */
   escrowed: string[];
   kept: Keeper[];
   hasOutdatedShares: boolean;

@@ -1,4 +1,4 @@
-/** Who holds the shares of each escrowed key. The register contains no share, so neither does this. */
+/** Who holds the shares of each recovery key. The register contains no share, so neither does this. */
 import { isUnusableShare, type KeyVersionView, type ShareRow } from '../../../contract/key-register.ts';
 import { readRegister } from '../../keys/register/register.ts';
 import { keyView } from '../../keys/register/view-register.ts';

@@ -15,7 +15,7 @@ export interface PlanKit {
   signers?: readonly string[];
   /** Where the drive is stored. */
   place: string | null;
-  /** The id of the escrowed key whose shares open it. */
+  /** The id of the recovery key whose shares open it. */
   key: string | null;
   /** It has encrypted content, but no key shares open it. */
   lacksKeyShares: boolean;

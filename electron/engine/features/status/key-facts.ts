@@ -2,7 +2,7 @@
 import type { KeyOnBackup, LocatedBackup } from '../../keys/register/key-on-backup.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 
-/** An escrowed key with its remaining valid shares. An unsplit key has one share. */
+/** A recovery key with its remaining valid shares. An unsplit key has one share. */
 export interface PaperKey {
   key: string;
   threshold: number;

@@ -7,7 +7,7 @@ import { toSentence } from '../../../contract/wording.ts';
 import { actionFor, createFinding } from '../../findings/create-finding.ts';
 import type { EscrowedKey } from './key-facts.ts';
 
-const REVIEW_KEY: Finding['action'] = { title: 'Review the escrowed key', action: 'keys' };
+const REVIEW_KEY: Finding['action'] = { title: 'Review the recovery key', action: 'keys' };
 
 /** Lists the failed verifications of keys about which no system has a finding. */
 export function listFailedKeys(escrowed: readonly EscrowedKey[], ofSystems: readonly Finding[]): Finding[] {

@@ -1,4 +1,4 @@
-/** Reads the escrowed keys that are in use from the register. */
+/** Reads the recovery keys that are in use from the register. */
 import { isReplaced } from '../../keys/register/key-problems.ts';
 import {
   type KeyAlarm,

@@ -13,7 +13,7 @@ import type { EscrowedKey } from './key-facts.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
-/** For `paper`, `name` is the id of an escrowed key. `isOutdated` is set if it may no longer decrypt the backups. */
+/** For `paper`, `name` is the id of a recovery key. `isOutdated` is set if it may no longer decrypt the backups. */
 export type NeedSource = (Keeper | { kind: 'paper' | 'laptop'; name: string }) & { isOutdated?: boolean };
 
 export interface Need {

@@ -31,7 +31,7 @@ const WORDING: Readonly<Record<SinglePointCode, { where(place: string): string; 
 };
 
 const OUTDATED_SHARES =
-  'Its key shares may hold an old key. Verify them against the backups, and rotate the escrowed key if that fails';
+  'Its key shares may hold an old key. Verify them against the backups, and rotate the recovery key if that fails';
 
 type Backup = PlacedBackup & { isInKit: boolean };
 

@@ -22,15 +22,15 @@ export interface KeyToTry {
 
 export interface SystemBackup {
   set: RegisteredBackupSet;
-  /** Keyed by the escrowed keys that the system declares for this backup. */
+  /** Keyed by the recovery keys that the system declares for this backup. */
   routes: ReadonlyMap<string, KeyRoute>;
-  /** False if only an escrowed key opens it, so that a recovery kit has no password for it. */
+  /** False if only a recovery key opens it, so that a recovery kit has no password for it. */
   needsKit: boolean;
-  /** The escrowed keys that the system needs besides, such as a master key. */
+  /** The recovery keys that the system needs besides, such as a master key. */
   dataKeys: readonly string[];
 }
 
-/** How an escrowed key leads to a backup. */
+/** How a recovery key leads to a backup. */
 export type KeyRoute =
   | { by: 'decrypting' }
   /** The backup holds a snapshot of the Vault that the key unseals. */
@@ -54,7 +54,7 @@ export interface VaultSnapshot {
 
 export interface BackupAccess {
   listSystemBackups(): SystemBackup[];
-  /** Lists the canaries that runbooks keep for an escrowed key, if their files are on this laptop. */
+  /** Lists the canaries that runbooks keep for a recovery key, if their files are on this laptop. */
   listCanaries(key: string): SampleTrial[];
   /** Lists backups without decrypting them. Unreachable locations are reported in `lacks`. */
   findBackups(place: StoredLocation): Promise<BackupsInSet>;

@@ -102,7 +102,7 @@ export function listOtherKeyUses(key: RegisteredKey): { set: BackupSetView; used
 export function otherKeyAlarms(key: RegisteredKey): KeyAlarm[] {
   const { version } = currentVersion(key);
   return listOtherKeyUses(key).map(({ set: { id, title }, usedAt }) => {
-    const words = `On ${usedAt.slice(0, 10)}, a restore test decrypted the latest backup of “${title}” with a key that is not in escrow. The key may have been changed. Verify the escrowed key against the backups, and rotate it if that fails`;
+    const words = `On ${usedAt.slice(0, 10)}, a restore test decrypted the latest backup of “${title}” with a key that is not in escrow. The key may have been changed. Verify the recovery key against the backups, and rotate it if that fails`;
     return { kind: 'other-key', severity: 'warning', version, set: id, words };
   });
 }
@@ -183,7 +183,7 @@ function judge(
       words: `${names(true) === '' ? '' : `decrypts ${names(true)}, `}does not decrypt ${names(false)}`,
     };
   if (stale) return { state: 'bad', words: `overdue: decrypted ${names(true)}, but the result has expired` };
-  if (oldest?.opens === true && newest?.opens === true) return { state: 'good', words: 'opens oldest and newest' };
+  if (oldest?.opens === true && newest?.opens === true) return { state: 'good', words: 'opens oldest and latest' };
   return { state: 'warning', words: `decrypts ${names(true)} only` };
 }
 
@@ -235,7 +235,7 @@ function rotationOf(key: RegisteredKey, set: string, title: string): KeyAlarm[] 
       rotationAlarm(
         set,
         'bad',
-        `No enrolled key decrypts the latest backup of “${title}” (${unopened}).${opensOldest.length > 0 ? ` Version ${opensOldest.join(' and ')} decrypted the oldest when it was last tested, so the key or password may have been changed.` : ''} Find the current key, and rotate the escrowed key to it.`,
+        `No enrolled key decrypts the latest backup of “${title}” (${unopened}).${opensOldest.length > 0 ? ` Version ${opensOldest.join(' and ')} decrypted the oldest when it was last tested, so the key or password may have been changed.` : ''} Find the current key, and rotate the recovery key to it.`,
       ),
     ];
   }
@@ -321,7 +321,7 @@ function fingerprintAlarms(key: RegisteredKey): KeyAlarm[] {
       rotationAlarm(
         set,
         'bad',
-        `The latest backup of “${key.sets.get(set)?.title ?? set}” was encrypted with key ${fingerprint}, which is not enrolled. Rotate the escrowed key to it.`,
+        `The latest backup of “${key.sets.get(set)?.title ?? set}” was encrypted with key ${fingerprint}, which is not enrolled. Rotate the recovery key to it.`,
       ),
     ];
   });

@@ -1,4 +1,4 @@
-/** Records custody, absences, revocations, share destruction and other user-reported facts about escrowed keys. */
+/** Records custody, absences, revocations, share destruction and other user-reported facts about recovery keys. */
 import { EngineError } from '../../../contract/errors.ts';
 import { type Custody, Custody as CustodySchema, NO_CUSTODY } from '../../../contract/key-register.ts';
 import { Day } from '../../../contract/scalars.ts';

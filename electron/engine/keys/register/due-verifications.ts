@@ -1,4 +1,4 @@
-/** Pure functions that compute which verifications of an escrowed key are due, and when. */
+/** Pure functions that compute which verifications of a recovery key are due, and when. */
 import { DAY_MS, capitalize } from '../../../contract/wording.ts';
 import type { DueVerification } from '../../../contract/key-register.ts';
 import { addPeriod } from '../../../contract/scalars.ts';

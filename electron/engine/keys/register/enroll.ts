@@ -198,7 +198,7 @@ function resolveEnrollmentTarget({ registerState }: KeyRegisterHost, { key, as }
     if (as !== 'new')
       throw new EngineError(
         'not-found',
-        `Escrowed key "${key}" was not found on this laptop, so it cannot be ${{ rotate: 'rotated', reshare: 're-split', correct: 'corrected' }[as]}.`,
+        `Recovery key "${key}" was not found on this laptop, so it cannot be ${{ rotate: 'rotated', reshare: 're-split', correct: 'corrected' }[as]}.`,
         { hint: 'To enroll a new key, omit --rotate, --reshare and --correct.' },
       );
     return { version: 1, generation: 1, why: 'first', before };

@@ -1,5 +1,5 @@
 /**
- * Journal events of the escrow register. They contain only public data: commitments, people, locations and results.
+ * Journal events of the key register. They contain only public data: commitments, people, locations and results.
  * Long lists are split across several events in one transaction to keep each event within 16 KiB.
  */
 import { z } from 'zod';

@@ -1,4 +1,4 @@
-/** Decides from recorded tests whether an escrowed key decrypts the backup of a system. No side effects. */
+/** Decides from recorded tests whether a recovery key decrypts the backup of a system. No side effects. */
 import { isInSet } from './backup-locations.ts';
 import type { RegisteredBackupSet } from './events.ts';
 import type { KeyVersion, RegisteredKey } from './register-state.ts';

@@ -1,4 +1,4 @@
-/** The alarms of escrowed keys, for reports outside the Keys screen. */
+/** The alarms of recovery keys, for reports outside the Keys screen. */
 import type { KeyAlarm, RecoveryKeyView } from '../../../contract/key-register.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { formatRegisterForDisplay } from './view-register.ts';

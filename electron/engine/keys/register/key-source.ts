@@ -1,4 +1,4 @@
-/** Compares an escrowed key with its current value in a secret manager, which a command of the user prints. */
+/** Compares a recovery key with its current value in a secret manager, which a command of the user prints. */
 import { tmpdir } from 'node:os';
 import { randomUUID } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';

@@ -1,4 +1,4 @@
-/** Builds the section of a run report that lists the escrowed keys used in the run (report group 12). */
+/** Builds the section of a run report that lists the recovery keys used in the run (report group 12). */
 import { describeKeyVersion, type VerificationRecord, type VerifiedShare } from '../../../contract/key-register.ts';
 import type { EscrowedKey } from '../../../contract/report.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';

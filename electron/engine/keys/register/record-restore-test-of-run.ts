@@ -1,4 +1,4 @@
-/** Records the result of a run's check that used an escrowed key as an L4 verification linked to that run. */
+/** Records the result of a run's check that used a recovery key as an L4 verification linked to that run. */
 import { basename } from 'node:path';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import type { Probe } from '../../../contract/check.ts';

@@ -1,5 +1,5 @@
 /**
- * Provides escrowed keys to runs and checks from a quorum of share files. Each share is verified first, and every
+ * Provides recovery keys to runs and checks from a quorum of share files. Each share is verified first, and every
  * access is recorded.
  */
 import { readVaultSecret } from './vault-snapshots.ts';
@@ -130,7 +130,7 @@ function answerOf(name: string, { key, record }: VerificationOutcome & { key: Ui
   throw new EngineError(
     'bad',
     bad.length > 0
-      ? `A share of escrowed key ${name} failed verification. ${bad.join(' ')}`
+      ? `A share of recovery key ${name} failed verification. ${bad.join(' ')}`
       : capitalize(record.result),
     hint,
   );

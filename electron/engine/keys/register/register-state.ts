@@ -1,4 +1,4 @@
-/** The state of escrowed keys, shares and custodians, from which all views derive, and the questions that it answers. */
+/** The state of recovery keys, shares and custodians, from which all views derive, and the questions that it answers. */
 import {
   type KeyTestLevel,
   type ShareCommitment,

@@ -1,5 +1,5 @@
 /**
- * Read access to the escrow register, which processes each journal event once. Writes go through the other modules in
+ * Read access to the key register, which processes each journal event once. Writes go through the other modules in
  * this folder.
  */
 import { z } from 'zod';
@@ -135,7 +135,7 @@ export function viewRecoveryKey(
   return found === undefined ? null : keyView(registerState, found, now);
 }
 
-/** Whether an escrowed key has opened a Vault snapshot with this seal. It then opens every other one. */
+/** Whether a recovery key has opened a Vault snapshot with this seal. It then opens every other one. */
 export function isSealOpened(journal: Pick<JournalReader, 'events'>, seal: string): boolean {
   const versions = [...readRegister(journal).keys.values()].flatMap((key) => key.versions);
   return versions.some(({ openedSeals }) => openedSeals.has(seal));
@@ -146,8 +146,8 @@ export function requireKey(register: KeyRegisterState, key: string): RegisteredK
   const found = register.keys.get(key);
   if (found !== undefined) return found;
   const known = [...register.keys.keys()].sort().join(', ');
-  throw new EngineError('not-found', `Escrowed key "${key}" was not found on this laptop.`, {
-    hint: known === '' ? 'To enroll a key, run: blackstart keys enroll' : `Escrowed keys: ${known}.`,
+  throw new EngineError('not-found', `Recovery key "${key}" was not found on this laptop.`, {
+    hint: known === '' ? 'To enroll a key, run: blackstart keys enroll' : `Recovery keys: ${known}.`,
   });
 }
 

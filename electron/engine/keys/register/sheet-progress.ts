@@ -46,7 +46,7 @@ function unfinishedAlarm({ sheets, shares, version, quorum, total }: KeyVersionV
   const lead =
     sheets.is_from_kit === true
       ? `The key came from a recovery kit. To verify all its sheets on this laptop`
-      : `Escrow setup is incomplete${sheets.is_proven ? '' : ', and the key is not verified'}. Next`;
+      : `Share setup is not finished${sheets.is_proven ? '' : ', and the key is not verified'}. Next`;
   return {
     kind: 'unfinished',
     severity: quorum.state === 'bad' ? 'bad' : 'warning',

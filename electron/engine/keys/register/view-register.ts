@@ -105,7 +105,7 @@ function headline(keys: readonly RecoveryKeyView[]): Pick<KeysView, 'headline' |
   const [worst] = keys;
   if (worst === undefined)
     return {
-      headline: 'No escrowed keys yet',
+      headline: 'No recovery keys yet',
       detail: 'To enroll a key, see: blackstart keys enroll --help',
       state: 'none',
     };
@@ -113,19 +113,19 @@ function headline(keys: readonly RecoveryKeyView[]): Pick<KeysView, 'headline' |
   switch (worst.state) {
     case 'good':
       return {
-        headline: `${keys.length === 1 ? 'The escrowed key is' : `All ${keys.length} escrowed keys are`} verified, and no check is overdue`,
+        headline: `${keys.length === 1 ? 'The recovery key is' : `All ${keys.length} recovery keys are`} verified, and no check is overdue`,
         detail: worst.why,
         state: 'good',
       };
     case 'warning':
       return {
-        headline: `${pluralize(others, 'escrowed key needs', 'escrowed keys need')} attention`,
+        headline: `${pluralize(others, 'recovery key needs', 'recovery keys need')} attention`,
         detail: `${worst.title}: ${worst.why}`,
         state: 'warning',
       };
     case 'bad':
       return {
-        headline: `${pluralize(keys.filter(({ state }) => state === 'bad').length, 'escrowed key is', 'escrowed keys are')} not reliable`,
+        headline: `${pluralize(keys.filter(({ state }) => state === 'bad').length, 'recovery key is', 'recovery keys are')} not reliable`,
         detail: `${worst.title}: ${worst.why}`,
         state: 'bad',
       };

@@ -55,7 +55,7 @@ export interface ReportSources {
   plan?: PlannedTimes;
   /** Defaults to the blocks of `runbook`. */
   blocks?: StepBlocks;
-  /** Verifications and uses of escrowed keys that belong to this run. */
+  /** Verifications and uses of recovery keys that belong to this run. */
   escrow?: readonly EscrowedKey[];
   /** The independently tracked action items from this run, and the known gaps of its runbook. */
   live?: readonly ActionItem[];
@@ -371,7 +371,7 @@ function foundInRun(
   return items.filter(({ id }) => own.some((item) => item.id === id));
 }
 
-/** If the run used an escrowed key that has no matching verification, only the use is reported. */
+/** If the run used a recovery key that has no matching verification, only the use is reported. */
 function escrowGroup({ escrow = [], view }: ReportSources, { keys }: RunFacts): EscrowedKey[] {
   const used = keys.filter(
     ({ source, secret }) =>

@@ -71,7 +71,7 @@ export function reportParts(report: Report): ReportPart[] {
     part(9, 'Results', results(report)),
     part(10, 'Communications', communications(report)),
     part(11, 'Action items', findings(report)),
-    part(12, 'Escrowed keys', escrow(report)),
+    part(12, 'Recovery keys', escrow(report)),
     part(13, 'Approval', approvalPart(report)),
     part(14, 'Integrity', integrityPart(report)),
   ];
@@ -387,7 +387,7 @@ function escrow({ escrow: keys, data: d }: Report): ReportBlock[] {
       d.keys.length === 0
         ? ''
         : ` ${pluralize(d.keys.length, 'secret', 'secrets')} came from other sources; see part 8.`;
-    return [{ kind: 'text', text: `No escrowed keys were used.${others}` }];
+    return [{ kind: 'text', text: `No recovery keys were used.${others}` }];
   }
   return keys.flatMap((key): ReportBlock[] => [
     { kind: 'title', text: `${key.key}${key.version === null ? '' : `, version ${key.version}`}` },

@@ -163,7 +163,7 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     record: recordFacts(record, events),
     plan: planOf(view.id, created, reader),
     blocks: blocksOf([...takenEvents(reader, created), ...events], reader),
-    // A bundle has no escrow register.
+    // A bundle has no key register.
     escrow: record.checkpoint === undefined ? escrowedKeysOfRun(reader, view.id, openedKit) : [],
     version: VERSION,
     now: new Date(clock.now()),

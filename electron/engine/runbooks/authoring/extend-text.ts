@@ -171,26 +171,6 @@ function idOfItem(item: unknown): string | undefined {
   return data && expandListed(data).id;
 }
 
-/** Replaces the `needs` that a step states with one step. A step that states none is left unchanged. */
-export function withNeed(text: string, step: string, need: string): string {
-  const { lines, sections } = parseOutline(text);
-  for (const fence of sections.flatMap(({ fences }) => fences)) {
-    if (fence.info !== 'yaml step' && fence.info !== 'yaml rebuild') continue;
-    const document = parseDocument(fence.text);
-    const { contents } = document;
-    const block = isSeq(contents) ? contents.items.find((item) => idOfItem(item.toJSON()) === step) : contents;
-    if (!isMap(block) || (block === contents && document.get('id') !== step)) continue;
-    const pair = block.items.find(({ key }) => isScalar(key) && key.value === 'needs');
-    if (pair?.value == null) return text;
-    const end = fence.text.slice(0, pair.value.range[1]).trimEnd().length;
-    const changed = `${fence.text.slice(0, pair.key.range[0])}${formatYaml({ needs: [need] })}${fence.text.slice(end)}`;
-    return [...lines.slice(0, fence.line - 1), formatFence(fence.info, changed), ...lines.slice(fence.endLine)].join(
-      '\n',
-    );
-  }
-  return text;
-}
-
 function joinParagraphs(pieces: readonly string[]): string {
   const kept = pieces.map((piece) => piece.trimEnd()).filter((piece) => piece !== '');
   return `${kept.join('\n\n')}\n`;

@@ -50,7 +50,7 @@ const KitPacked = z.object({
   lacks_key_shares: z.boolean(),
   /** Earlier releases did not record it. */
   is_on_laptop: z.boolean().nullable().default(null),
-  /** The escrowed key that opens it, and the secrets that it carries. The recovery plan names both. */
+  /** The recovery key that opens it, and the secrets that it carries. The recovery plan names both. */
   key: z.string().nullable().default(null),
   secrets: z.array(z.object({ system: z.string(), name: z.string(), file: z.string() })).default([]),
   backups: z.array(CopiedBackup).default([]),

@@ -1,4 +1,4 @@
-/** The matrix of key versions and backups, which shows whether the escrowed keys decrypt the retained backups. */
+/** The matrix of key versions and backups, which shows whether the recovery keys decrypt the retained backups. */
 import {
   type BackupSetView,
   type KeyAlarm,
@@ -39,7 +39,7 @@ function VersionHead({ version, chosen, onChoose }: { version: KeyVersionView; c
   );
 }
 
-/** A backup that no escrowed key decrypts belongs to no version, so its row is shown above the versions. */
+/** A backup that no recovery key decrypts belongs to no version, so its row is shown above the versions. */
 function Rotation({
   alarm,
   columns,

@@ -1,4 +1,4 @@
-/** Renders the open escrow register dialog according to its kind. */
+/** Renders the open key register dialog according to its kind. */
 import type {
   BackupSetView,
   RecoveryKeyView,

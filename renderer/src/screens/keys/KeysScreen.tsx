@@ -1,4 +1,4 @@
-/** The Keys screen, which shows whether the escrowed keys decrypt the retained backups. */
+/** The Keys screen, which shows whether the recovery keys decrypt the retained backups. */
 import { useState } from 'react';
 import { LoadingPage, Page } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';

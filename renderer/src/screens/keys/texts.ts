@@ -28,9 +28,9 @@ export const KEYS_HEAD = {
   startCeremony: 'Start ceremony',
   enrolKey: 'Enroll a key…',
   enrolAnotherKey: 'Enroll another key…',
-  makeEscrow: 'Set up key escrow',
+  makeEscrow: 'Create key shares',
   readBack: 'Read back sheets',
-  finishEscrow: 'Finish escrow setup',
+  finishEscrow: 'Finish share setup',
   splitAgain: KEY_ACTIONS.reshare,
   replaceKey: KEY_ACTIONS.rotate,
   rotateKey: 'Enroll a rotated key…',
@@ -50,7 +50,7 @@ export function keysHeadline({ headline, state, keys }: KeysView): string {
 
 export const ESCROW = {
   title: 'Keys',
-  loading: 'Loading the escrow register…',
+  loading: 'Loading the key register…',
   introduction:
     'Blackstart never stores your keys, only fingerprints for verifying a key and its shares. A share is one part of a split key, held by a custodian. Enroll the shares once, and you can verify them offline at any time.',
   enrolKey: 'Enroll a key',
@@ -230,7 +230,7 @@ export function coverageLabel({
   }
 }
 
-/** Returns text such as `opens oldest and newest, 14 Aug`, plus a caveat if the result is weak. */
+/** Returns text such as `opens oldest and latest, 14 Aug`, plus a caveat if the result is weak. */
 export function describeCoverage(
   { words, at, strength }: Pick<CoverageCell, 'words' | 'at' | 'strength'>,
   now: number,

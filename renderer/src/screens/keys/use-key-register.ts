@@ -1,4 +1,4 @@
-/** Fetches the escrow register once, then keeps it up to date from engine events and ceremony responses. */
+/** Fetches the key register once, then keeps it up to date from engine events and ceremony responses. */
 import { useState } from 'react';
 import type { ErrorEnvelope } from '../../../../electron/contract/errors.ts';
 import type { CeremonyView, KeysView } from '../../../../electron/contract/key-register.ts';

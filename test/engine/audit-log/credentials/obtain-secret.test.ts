@@ -123,7 +123,7 @@ describe('a supplied secret', () => {
     expect(given.every((byte) => byte === 0)).toBe(true);
   });
 
-  it('cannot be passed in the environment if it is an escrowed key', () => {
+  it('cannot be passed in the environment if it is a recovery key', () => {
     expect(
       storeSecret('key', { sources: [{ escrow: 'master' }, 'prompt'] }, Buffer.from('typed-in'), 'prompt', store)
         .mayUseEnv,

@@ -75,11 +75,11 @@ describe('a file left by a crash', () => {
 });
 
 describe('a secret in an environment', () => {
-  it('is refused for an escrowed key, and for bytes that a variable cannot contain', () => {
+  it('is refused for a recovery key, and for bytes that a variable cannot contain', () => {
     const store = createSecretStore();
     expect(secretForEnvironment(secret)).toBe(VALUE);
     expect(() => secretForEnvironment(store.put('key', Buffer.from('escrowed'), 'test', { mayUseEnv: false }))).toThrow(
-      'escrowed key',
+      'recovery key',
     );
     expect(() => secretForEnvironment(store.put('nul', Buffer.from('a\0bcdef'), 'test'))).toThrow(
       'not valid in an environment variable',

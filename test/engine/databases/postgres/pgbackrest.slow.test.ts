@@ -156,7 +156,7 @@ describe('a pgBackRest repository', () => {
     });
   });
 
-  it('reports whether an escrowed key decrypts it', async () => {
+  it('reports whether a recovery key decrypts it', async () => {
     expect((await tryEscrowedKey(PASSPHRASE, [repository()])).at(-1)).toMatchObject({
       verdict: 'opens',
       name: expect.stringMatching(/F in repo, ampora$/u),

@@ -64,7 +64,7 @@ const BAD: readonly Row[] = [
   ],
   [
     'escrowed-in-env',
-    'an escrowed key in the environment',
+    'a recovery key in the environment',
     { front: secret, body: step('a', 'env: {KEY: {secret: key}}') },
   ],
   ['call-cycle', 'a runbook that calls itself', { body: step('a', 'kind: call\nrunbook: sample') }],

@@ -343,7 +343,7 @@ it('gives a green mark only to the expected bag with an intact seal', () => {
   expect(isBagInOrder({ custody, bag_found: 'B-1', seal: 'broken' })).toBe(false);
 });
 
-it('finds the escrowed key among the sources of a secret', () => {
+it('finds the recovery key among the sources of a secret', () => {
   expect(recoveryKeyIdOf(['env AMPORA_KEY', 'escrow ampora-master', 'prompt'])).toBe('ampora-master');
   expect(recoveryKeyIdOf(['prompt'])).toBeNull();
 });

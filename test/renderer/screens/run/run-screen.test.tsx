@@ -101,6 +101,20 @@ describe('Enter at a failed step', () => {
     expect(enter({})).toMatchObject({ kind: 'change', name: 'port' });
   });
 
+  it('prefers the parameter that fewer steps share', () => {
+    const step = stepView({
+      id: 'restore',
+      number: 1,
+      state: 'failed',
+      waiting_for: 'answer',
+      said: 'db9:5439 refused',
+    });
+    const host = { ...port, name: 'host', value: 'db9', used_by: ['restore', 'start'] };
+    const values = [host, { ...port, used_by: ['restore'] }];
+    const view = runView({ state: 'failed', finished_at: null, steps: [step], values });
+    expect(nextAction(view, step)).toMatchObject({ kind: 'change', name: 'port' });
+  });
+
   it('retries if the parameter has worked before, is locked or is not in the error', () => {
     for (const action of [
       enter({ used_by: ['restore', 'health'] }),

@@ -32,7 +32,7 @@ const Confirmation = z.strictObject({
   checklist: z.union([z.boolean(), z.array(z.boolean())]).optional(),
 });
 
-/** Supplies an escrowed key as a quorum of share files. `passphrase_env` is the name of an environment variable. */
+/** Supplies a recovery key as a quorum of share files. `passphrase_env` is the name of an environment variable. */
 const SharesGiven = z.strictObject({
   shares: z.array(z.string()).min(1).max(255),
   passphrase_env: z.string().optional(),

@@ -58,7 +58,7 @@ export interface RunManagerDeps {
   blackstart: string;
   /** Defaults to the system keychain. */
   keychain?: Keychain;
-  /** Access to escrowed keys. If omitted, escrow sources return nothing. */
+  /** Access to recovery keys. If omitted, escrow sources return nothing. */
   escrow?: RecoveryKeyAccess;
   /** Returns generic injects that work with any runbook. Defaults to none. */
   stock?: () => readonly Inject[];

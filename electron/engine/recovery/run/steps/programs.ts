@@ -113,7 +113,7 @@ export function secretFilePlaceholders(
   return Object.fromEntries(wanted.map((name) => [`secret_file:${name}`, secretPlaceholder(name, secrets)]));
 }
 
-/** @throws EngineError `refused` if an escrowed key would be placed in the environment. */
+/** @throws EngineError `refused` if a recovery key would be placed in the environment. */
 export function fillEnv(
   block: Programmed,
   names: TemplateVariables,

@@ -30,7 +30,7 @@ export interface RunContext {
   readonly secrets: SecretStore;
   readonly processEnv: Readonly<Record<string, string | undefined>>;
   readonly keychain: Keychain;
-  /** Access to escrowed keys, or null if there is no escrow register. */
+  /** Access to recovery keys, or null if there is no key register. */
   readonly escrow: RecoveryKeyAccess | null;
   /** Lists the restore points of a live run. */
   offerRestorePoints(others: Readonly<Record<string, string>>, signal: AbortSignal): Promise<RestorePointSlot[]>;

@@ -87,7 +87,7 @@ function findCommand(objects: readonly StoredObject[], spec: unknown, entry: str
 }
 
 /**
- * Returns a note for the proposal. Nothing is run: `keys source` only accepts a command that prints the escrowed key.
+ * Returns a note for the proposal. Nothing is run: `keys source` only accepts a command that prints the recovery key.
  * @param secret The name of the master key in the snapshot.
  */
 export function describeExternalSource(reading: Reading, secret: string): string[] {

@@ -41,8 +41,8 @@ export const CEREMONY = {
 /** Strings for a ceremony that is started from a run step. */
 export const IN_RUN = {
   title: (title: string, version: number, step: string) => `${title} v${version} for step “${step}”`,
-  loading: 'Loading the escrow register…',
-  escrow: 'Key escrow',
+  loading: 'Loading the key register…',
+  escrow: 'Key ceremony',
   otherCeremony: 'Another ceremony is in progress',
   finishOther: (title: string) => `${title} is being verified. Finish or cancel that ceremony under Keys first.`,
   unknownKey: (keyId: string) => `Key “${keyId}” is not enrolled on this laptop`,

@@ -3,8 +3,8 @@ import { KEY_ACTIONS, type NewKeyKind } from '../../../../../electron/contract/s
 import { pluralize } from '../../../../../electron/contract/wording.ts';
 
 export const MAKE = {
-  title: 'Set up key escrow',
-  loading: 'Loading the escrow register…',
+  title: 'Create key shares',
+  loading: 'Loading the key register…',
   keys: 'Keys',
   kit: 'Recovery kit',
   steps: 'Steps',
@@ -38,7 +38,7 @@ export const WIZARD_STEPS = {
 
 export const CHOOSE_KEY = {
   title: {
-    new: 'Select the key to escrow',
+    new: 'Select the key to split',
     rotate: 'Select the replacement key',
     reshare: 'Re-split the key',
   },
@@ -135,7 +135,7 @@ export const PROVE = {
   isKitKey: 'The sheets reconstruct the key. Once the kit is packed, a ceremony can follow it to the backups.',
   needBackups: 'Enter the backup location',
   unproven: 'The key is not verified yet. If it is new, finish this step after the backup job has used it.',
-  doneTitle: 'Escrow setup complete',
+  doneTitle: 'Share setup complete',
   doneLead: 'Hand out the share sheets and delete all files and photos of them.',
   by: 'unnamed user',
 };

@@ -12,13 +12,13 @@ import type { RunSession } from '../use-run.ts';
 import type { QuestionProps } from './question-of.ts';
 import { SECRET } from './texts.ts';
 
-/** Returns the ID of the escrowed key that the runbook lists as a source, or null if there is none. */
+/** Returns the ID of the recovery key that the runbook lists as a source, or null if there is none. */
 export function recoveryKeyIdOf(sources: readonly string[]): string | null {
   return sources.flatMap((source) => /^escrow (?<key>\S+)$/u.exec(source)?.groups?.['key'] ?? [])[0] ?? null;
 }
 
 /**
- * Prompts for a secret, sends it in a single frame and wipes the local copy. An escrowed key can be reconstructed by
+ * Prompts for a secret, sends it in a single frame and wipes the local copy. A recovery key can be reconstructed by
  * its custodians instead.
  */
 export function SecretQuestion({ run, step, asks }: QuestionProps<'secret'>) {
