@@ -104,12 +104,12 @@ function printRestore({ terminal }: Session, restore: BackupRestore): void {
   const { outcome, written, summary, copy, parts, notes, commands } = restore;
   terminal.document(restore);
   const verdict = {
-    pass: terminal.paint('green', '✓ Restored'),
-    warn: terminal.paint('amber', '! Restored with warning'),
-    fail: terminal.paint('red', '✕ Corrupt'),
-    unknown: terminal.paint('amber', written === 'nothing' ? '? Not restored' : '? Not fully restored'),
+    pass: terminal.paint('green', '✓'),
+    warn: terminal.paint('amber', '! Warning:'),
+    fail: terminal.paint('red', '✕ Failed:'),
+    unknown: terminal.paint('amber', written === 'nothing' ? '? Not restored:' : '? Not fully restored:'),
   }[outcome];
-  terminal.line(`${verdict}: ${summary}`);
+  terminal.line(`${verdict} ${summary}`);
   if (written !== 'nothing')
     terminal.line(`  Source: ${copy.name}${parts.length === 0 ? '' : ` (${parts.join(', ')})`}`);
   for (const note of notes) terminal.line(`  ${note}`);

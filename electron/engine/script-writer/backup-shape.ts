@@ -7,7 +7,7 @@ import type { RestoreTest } from '../../contract/restore-test.ts';
 import type { ManualStaging } from '../databases/core/manual-staging.ts';
 import { FILES } from '../backups/contents/content.ts';
 import { ENGINES, FORMATS } from '../detection/formats/registry.ts';
-import { hasBackupName } from '../backups/names/endings.ts';
+import { endsIn, hasBackupName } from '../backups/names/endings.ts';
 import type { Level } from '../restore/plan/opened-path.ts';
 import { RESTORE_TEST_ENDED, readRestoreTests } from '../checks/restore-test/read-restore-tests.ts';
 import type { JournalReader } from '../audit-log/journal/journal.ts';
@@ -116,7 +116,7 @@ function engineOfName(name: string, { formats }: ManualStaging): BackupEngine | 
   const endings = /(?:\.\w+)*$/u.exec(name.toLowerCase())?.[0].split('.') ?? [];
   const matches = endings.flatMap((ending) => ENGINES.filter((engine) => formats[engine]?.includes(ending)));
   // A dump inside an archive cannot be found without a restore test.
-  const isArchive = endings.some((ending) => ['tar', 'tgz', 'zip', '7z'].includes(ending));
+  const isArchive = endings.some((ending) => endsIn('archive').test(`.${ending}`));
   return matches.findLast((engine) => !isArchive || FORMATS[engine].content === FILES);
 }
 

@@ -1,4 +1,4 @@
-/** Registry of the supported backup formats. To add a format, create a file in `formats/` and register it here. */
+/** Registry of the supported backup formats. docs/dev/recipes.md says how to add one. */
 import { BackupEngine } from '../../../contract/check.ts';
 import type { Format, RepositoryFormat } from '../../backups/formats/format.ts';
 import { barman } from '../../databases/postgres/barman/barman.ts';

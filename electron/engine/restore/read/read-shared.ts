@@ -19,6 +19,7 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 
+/** The tests of several systems share one read of these. Any other format is read once for each. */
 const ARCHIVES: ReadonlySet<BackupEngine> = new Set(['tar', 'zip', '7z', 'folder']);
 const MIN_COPIED_BYTES = 1024 ** 2;
 /** A smaller dump loads about as fast as its server starts. */
@@ -27,7 +28,8 @@ const MIN_KEPT_LOADED_BYTES = 4 * 1024 ** 2;
 const MAX_KEPT_LOADED = 3;
 
 /** Other formats also read the files next to theirs. */
-const isDump = (engine: BackupEngine): boolean => 'isSequential' in FORMATS[engine] && !ARCHIVES.has(engine);
+const isDump = (engine: BackupEngine): boolean =>
+  'isSequential' in FORMATS[engine] && FORMATS[engine].content.isFiles !== true;
 
 /** Only the rows of an SQL dump can be compared with production without a server. */
 export const isLoadDeferred = ({ spec: { engine }, context }: ReadTask): boolean =>

@@ -27,6 +27,7 @@ import { ENGINES } from '../../../../electron/engine/detection/formats/registry.
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';
 import { openFilesIn } from '../../../support/open-files.ts';
 import { backUpWithRestic, ITEMS, PASSPHRASE, runIn, type Sample } from './sample.ts';
+import { endsIn, hasBackupName } from '../../../../electron/engine/backups/names/endings.ts';
 import { SAMPLES } from './samples.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 
@@ -127,6 +128,13 @@ function testSample(engine: string, sample: Sample): void {
 
   it('is verified if intact', async () => {
     expect((await expectSound(made)).map(({ backup }) => backup.engine)).toEqual([engine]);
+  });
+
+  // Otherwise, an empty or corrupt one inside another backup would pass as an ordinary file.
+  it('has a known extension, if it is a single file', () => {
+    const [file, ...others] = readdirSync(made, { withFileTypes: true });
+    const names = file?.isFile() === true && others.length === 0 ? [file.name] : [];
+    expect(names.filter((name) => !hasBackupName(name) && !endsIn('foreign').test(name))).toEqual([]);
   });
 
   it('is restored into a folder, and nothing is restored if it is corrupt', async () => {
