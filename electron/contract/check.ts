@@ -9,7 +9,7 @@ import { VerificationLevel } from './vocabulary.ts';
 import { StoredData } from './stored-data.ts';
 import { DatabaseId, RestoreKind } from './databases.ts';
 
-export const BackupEngine = z.enum([
+export const BackupFormatId = z.enum([
   'postgres-custom',
   'postgres-plain',
   'postgres-dumpall',
@@ -38,7 +38,7 @@ export const BackupEngine = z.enum([
   'zip',
   '7z',
 ]);
-export type BackupEngine = z.infer<typeof BackupEngine>;
+export type BackupFormatId = z.infer<typeof BackupFormatId>;
 
 const OneValue = z.string().regex(/^\{\{[a-z]\w*\}\}$/u, 'expected a literal value or {{name}}');
 export const RowCount = z.union([
@@ -129,7 +129,7 @@ export type PartRestore = z.infer<typeof PartRestore>;
 
 const backupKind = defineKind('backup', {
   /** If omitted, the format and the encryption are detected from the content. */
-  engine: BackupEngine.optional(),
+  engine: BackupFormatId.optional(),
   at: z.string(),
   or_at: OtherSource.optional(),
   /** Restricts the check to this path inside an archive or repository. */

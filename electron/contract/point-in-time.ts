@@ -1,6 +1,6 @@
 /** Point-in-time recovery: the time that a user asks for, and the times that a WAL archive covers. */
 import { z } from 'zod';
-import type { BackupEngine } from './check.ts';
+import type { BackupFormatId } from './check.ts';
 import { Timestamp } from './scalars.ts';
 import { hasTimeZone, parseTypedTime, type TypedTime } from './typed-time.ts';
 import { formatUtcDateTime, iso } from './wording.ts';
@@ -23,7 +23,7 @@ export function parseRecoveryTime(text: string, now: number | null): TypedTime {
 }
 
 /** Litestream is omitted because a replica is dated by its latest segment, which is already the recoverable time. */
-export function hasWalArchive(engine: BackupEngine | null | undefined, wal: string | undefined): boolean {
+export function hasWalArchive(engine: BackupFormatId | null | undefined, wal: string | undefined): boolean {
   return engine === 'pgbackrest' || engine === 'barman' || (engine === 'postgres-files' && wal !== undefined);
 }
 

@@ -1,6 +1,6 @@
 /** The result of a restore test is a tree: the backup, and the dumps, databases and archives nested inside it. */
 import { z } from 'zod';
-import { BackupEngine } from './check.ts';
+import { BackupFormatId } from './check.ts';
 import { KnownAnswer } from './known-answer.ts';
 import { RESULT_WORDS } from './results.ts';
 
@@ -15,7 +15,7 @@ export interface RestoreTestNode {
   /** For example "PostgreSQL 16 dump". */
   title: string;
   /** Set for a part that was opened. Absent in results from older versions. */
-  engine?: BackupEngine | undefined;
+  engine?: BackupFormatId | undefined;
   /** Set if the part is a file that the backup's key has decrypted. */
   cipher?: KnownAnswer | undefined;
   /** When a nested dump or archive was created. */
@@ -34,7 +34,7 @@ export interface RestoreTestNode {
 export const RestoreTestNode: z.ZodType<RestoreTestNode> = z.object({
   name: z.string(),
   title: z.string(),
-  engine: BackupEngine.optional(),
+  engine: BackupFormatId.optional(),
   cipher: KnownAnswer.optional(),
   made_at: z.string().optional(),
   is_superseded: z.boolean().optional(),

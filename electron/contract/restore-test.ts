@@ -3,7 +3,7 @@
  * contain counts and dates, never rows.
  */
 import { z } from 'zod';
-import { BackupEngine, OtherSource } from './check.ts';
+import { BackupFormatId, OtherSource } from './check.ts';
 import { KnownAnswer } from './known-answer.ts';
 import { Evidence } from './readiness.ts';
 import { CoveredRange } from './point-in-time.ts';
@@ -77,7 +77,7 @@ export const RecognisedBackup = z.object({
   /** For example "PostgreSQL 16 dump, 1.2 GB, created 9 h ago; 41 older backups". */
   summary: z.string(),
   /** Null if the backup is encrypted and no key is available. */
-  engine: BackupEngine.nullable(),
+  engine: BackupFormatId.nullable(),
   /** Version of the source server, such as "16.4". */
   version: z.string().nullable(),
   /** Encryption and compression layers, outermost first, such as `['age', 'gzip']`. */

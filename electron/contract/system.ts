@@ -4,7 +4,7 @@ import { StoredData } from './stored-data.ts';
 import { z } from 'zod';
 import { Application, HealthCheck, SAME_CHECKS } from './application.ts';
 import { HealthChecks, MAX_HEALTH_CHECKS } from './health-checks.ts';
-import { BackupAge, BackupEngine, BackupToTest, keeping, OtherSource, RowCount, BucketCopy } from './check.ts';
+import { BackupAge, BackupFormatId, BackupToTest, keeping, OtherSource, RowCount, BucketCopy } from './check.ts';
 import { WrittenFrontMatter, Param } from './front-matter.ts';
 import { KnownAnswer } from './known-answer.ts';
 import { Prerequisite } from './prerequisites.ts';
@@ -91,7 +91,7 @@ export const Backup = z.strictObject({
   needs_alive: z.array(Id).optional(),
   /** Name of the secret that decrypts the backup. */
   key: Name.optional(),
-  engine: BackupEngine.optional(),
+  engine: BackupFormatId.optional(),
   only: z.string().optional(),
   database: z.string().optional(),
   stanza: z.string().optional(),

@@ -13,7 +13,7 @@ import { OLD_SHEETS_STILL_WORK } from '../../electron/contract/share-sheets.ts';
 import { sheetContent } from '../../electron/engine/keys/sheet/sheet-content.ts';
 import { sheetsAsHtml } from '../../electron/engine/keys/sheet/sheet-html.ts';
 import { splitKey } from '../../electron/engine/keys/sheet/split-key.ts';
-import { describeStockRestore } from '../../electron/engine/restore/staging/stock-restore.ts';
+import { describeStockRestore } from '../../electron/engine/restore/staging/sheet-instructions.ts';
 import {
   CHOOSE_KEY,
   MAKE,

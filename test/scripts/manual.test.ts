@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { findSubcommand } from '../../electron/cli/cli-command.ts';
 import { loadProgram } from '../../electron/cli/command-line.ts';
-import { BackupEngine, CheckBlock } from '../../electron/contract/check.ts';
+import { BackupFormatId, CheckBlock } from '../../electron/contract/check.ts';
 import { StepBlock } from '../../electron/contract/step.ts';
 import { KEY_EVENTS } from '../../electron/engine/keys/register/events.ts';
 import { parseAnswers } from '../../electron/engine/recovery/run/manager/answers.ts';
@@ -112,7 +112,7 @@ it('the manual has exactly the screenshots that "npm run pictures" takes', () =>
 });
 
 it.each(['backups.md', 'dev/spec/verdicts.md'])('%s names every kind of backup', (name) => {
-  expect(BackupEngine.options.filter((engine) => !page(name).includes(`\`${engine}\``))).toEqual([]);
+  expect(BackupFormatId.options.filter((engine) => !page(name).includes(`\`${engine}\``))).toEqual([]);
 });
 
 it('the check on the page about writing runbooks is the one that runs', () => {

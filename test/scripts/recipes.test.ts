@@ -10,11 +10,11 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { COMMANDS } from '../../electron/cli/command-table.ts';
 import { abortCommand } from '../../electron/cli/commands/abort.ts';
 import { kitGroupOf } from '../../electron/contract/check-groups.ts';
-import { BackupEngine, CheckBlock } from '../../electron/contract/check.ts';
+import { BackupFormatId, CheckBlock } from '../../electron/contract/check.ts';
 import { StepBlock } from '../../electron/contract/step.ts';
 import { TARGET_KINDS } from '../../electron/contract/system.ts';
 import { WrittenStep } from '../../electron/contract/written-step.ts';
-import { detectEngine, FORMATS, KINDS_READ } from '../../electron/engine/detection/formats/registry.ts';
+import { detectFormat, FORMATS, KINDS_READ } from '../../electron/engine/detection/formats/registry.ts';
 import { zip } from '../../electron/engine/backups/formats/zip/zip.ts';
 import { directTarget } from '../../electron/engine/databases/load-commands.ts';
 import { PROBES } from '../../electron/engine/checks/readiness/probe-table.ts';
@@ -76,8 +76,8 @@ const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
     'missing-items.ts': hasCode(/case 'power':/u),
   },
   zip: {
-    'zip.ts': () => expect(detectEngine(Buffer.from('PK\x03\x04', 'latin1'))).toBe('zip'),
-    'check.ts': () => expect(BackupEngine.options).toContain('zip'),
+    'zip.ts': () => expect(detectFormat(Buffer.from('PK\x03\x04', 'latin1'))).toBe('zip'),
+    'check.ts': () => expect(BackupFormatId.options).toContain('zip'),
     'registry.ts': () => {
       expect(FORMATS.zip).toBe(zip);
       expect(KINDS_READ).toMatch(/\bzip\b/u);

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { basename, dirname } from 'node:path';
-import type { BackupEngine } from '../../electron/contract/check.ts';
+import type { BackupFormatId } from '../../electron/contract/check.ts';
 import type { DatabaseId } from '../../electron/contract/databases.ts';
 import type { ComparisonRow } from '../../electron/contract/production-comparison.ts';
 import type { Deployment } from '../../electron/contract/snapshot.ts';
@@ -116,7 +116,7 @@ export function measureLocalDatabase(database: LocalDatabase, key: Buffer = KEY)
 
 export async function measureDump(
   database: LocalDatabase,
-  dump: { engine: BackupEngine; at: string },
+  dump: { engine: BackupFormatId; at: string },
   period: BackupPeriod,
 ): Promise<MeasuredDatabases> {
   const bench = makeBench();

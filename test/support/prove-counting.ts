@@ -1,5 +1,5 @@
 /** Runs an in-process restore test that counts the restored data. */
-import type { BackupEngine } from '../../electron/contract/check.ts';
+import type { BackupFormatId } from '../../electron/contract/check.ts';
 import type { Bench } from './probe.ts';
 import {
   type VerifyRequest,
@@ -10,7 +10,7 @@ import {
 /** @returns the result plus `rows`, keyed by "table" or "database/table" */
 export async function proveCounting(
   bench: Bench,
-  engine: BackupEngine,
+  engine: BackupFormatId,
   at: string,
   { database, ...questions }: VerifyRequest & { database?: string } = {},
 ): Promise<BackupResult & { rows: Record<string, number> }> {

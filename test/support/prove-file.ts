@@ -1,6 +1,6 @@
 /** Detects the format of a single backup and tests it in-process. */
 import { join } from 'node:path';
-import type { BackupEngine } from '../../electron/contract/check.ts';
+import type { BackupFormatId } from '../../electron/contract/check.ts';
 import { detectContent } from '../../electron/engine/detection/restore-points/detect-content.ts';
 import type { Bench } from './probe.ts';
 import type { ProbeContext } from '../../electron/engine/checks/readiness/probe.ts';
@@ -10,7 +10,7 @@ export type FileProof = BackupResult & { rows: Record<string, number> };
 
 export async function proveAs(
   bench: Bench,
-  engine: BackupEngine,
+  engine: BackupFormatId,
   name: string,
   more: Partial<ProbeContext> = {},
 ): Promise<FileProof> {
@@ -19,6 +19,6 @@ export async function proveAs(
   return { ...result, rows: Object.fromEntries(result.tables.map((table) => [table.name, table.rows])) };
 }
 
-export async function engineOf(bench: Bench, name: string): Promise<BackupEngine | null> {
+export async function engineOf(bench: Bench, name: string): Promise<BackupFormatId | null> {
   return (await detectContent(join(bench.folder, name), bench.context())).engine;
 }

@@ -3,7 +3,7 @@
  * facts that those rules cannot find.
  */
 import { z } from 'zod';
-import { BackupEngine } from '../../contract/check.ts';
+import { BackupFormatId } from '../../contract/check.ts';
 import { BACKUP_FIELDS } from './backup-layout.ts';
 import { ContainerPath, Pattern, Text, Texts } from './scalars.ts';
 import { EncryptedData, StoredData } from '../../contract/stored-data.ts';
@@ -49,7 +49,7 @@ const Template = z.strictObject({
   /** False if the template's `backup` parameter only accepts a dump. */
   takes_archive: z.boolean().default(true),
   /** Each pattern in `tables` must match a table of the dump, or a folder of the archive. */
-  signs: z.array(z.strictObject({ engines: z.array(BackupEngine), tables: z.array(Pattern) })),
+  signs: z.array(z.strictObject({ engines: z.array(BackupFormatId), tables: z.array(Pattern) })),
 });
 
 export const Application = z.strictObject({

@@ -6,7 +6,7 @@
  * paper. Commands and the fields of a target are templates. No command may have a password in an argument. Unless a method
  * says otherwise, it never throws, whatever production or a snapshot contains.
  */
-import type { BackupEngine } from '../../contract/check.ts';
+import type { BackupFormatId } from '../../contract/check.ts';
 import type { Target } from '../../contract/system.ts';
 import type { DatabaseId, DatabaseTarget } from '../../contract/databases.ts';
 import type { StepAction } from '../../contract/step.ts';
@@ -21,7 +21,7 @@ export interface DatabaseEngine<T = DatabaseTarget> {
   /** The name that people see, and by which an inventory refers to the engine. */
   family: string;
   /** The backup formats that `load` accepts once they are staged. They all have the same content type. */
-  formats: readonly [BackupEngine, ...BackupEngine[]];
+  formats: readonly [BackupFormatId, ...BackupFormatId[]];
   /** Matches the start of its URL schemes, its dump programs and the prefixes of its clients' variables, in lower case. */
   words: RegExp;
 

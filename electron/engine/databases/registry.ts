@@ -1,5 +1,5 @@
 /** The registry of database engines. An id in the contract without an entry here does not compile. */
-import type { BackupEngine } from '../../contract/check.ts';
+import type { BackupFormatId } from '../../contract/check.ts';
 import type { Target } from '../../contract/system.ts';
 import {
   type DatabaseId,
@@ -45,7 +45,7 @@ export function engineOfUnit(unit: string): EngineWithServer | undefined {
   return SERVER_ENGINES.find(({ server }) => server.detect.units.test(stem));
 }
 
-export const engineOfFormat = (format: BackupEngine): DatabaseEngine | undefined =>
+export const engineOfFormat = (format: BackupFormatId): DatabaseEngine | undefined =>
   ENGINES.find(({ formats }) => formats.includes(format));
 
 /** A database target together with its engine. */

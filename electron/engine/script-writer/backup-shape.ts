@@ -1,13 +1,13 @@
 /** Tells how a backup is packed. The system file does not say, so this comes from its restore tests. */
 import { factsOf } from '../../contract/backup-facts.ts';
-import type { BackupEngine } from '../../contract/check.ts';
+import type { BackupFormatId } from '../../contract/check.ts';
 import { isVerified } from '../../contract/nightly.ts';
 import type { RestoreTestNode } from '../../contract/restore-test-tree.ts';
 import type { RestoreTest } from '../../contract/restore-test.ts';
 import type { ManualStaging } from '../databases/core/manual-staging.ts';
 import { FILES } from '../backups/contents/content.ts';
-import { ENGINES, FORMATS } from '../detection/formats/registry.ts';
-import { endsIn, hasBackupName } from '../backups/names/endings.ts';
+import { FORMAT_IDS, FORMATS } from '../detection/formats/registry.ts';
+import { endsIn, hasBackupName } from '../backups/names/extensions.ts';
 import type { Level } from '../restore/plan/opened-path.ts';
 import { RESTORE_TEST_ENDED, readRestoreTests } from '../checks/restore-test/read-restore-tests.ts';
 import type { JournalReader } from '../audit-log/journal/journal.ts';
@@ -30,7 +30,7 @@ export interface TestedShape extends BackupShape {
   stanza: string | undefined;
 }
 
-const FOLDER_FORMATS: readonly BackupEngine[] = ['folder', 'git-bare', 'mydumper', 'litestream'];
+const FOLDER_FORMATS: readonly BackupFormatId[] = ['folder', 'git-bare', 'mydumper', 'litestream'];
 
 const LAYER_OF_ENDING = new Map(
   Object.entries({
@@ -58,7 +58,7 @@ function layersOfName(name: string): string[] {
 }
 
 /** A restore test does not record the layers of a nested part. */
-export function levelOfName(engine: BackupEngine, name: string): Level {
+export function levelOfName(engine: BackupFormatId, name: string): Level {
   const format = FORMATS[engine];
   const isFolder =
     'repository' in format ||
@@ -112,9 +112,9 @@ export function readShapes(journal: Pick<JournalReader, 'events' | 'blobs'>): Te
   return [...read.shapes.values()];
 }
 
-function engineOfName(name: string, { formats }: ManualStaging): BackupEngine | undefined {
+function engineOfName(name: string, { formats }: ManualStaging): BackupFormatId | undefined {
   const endings = /(?:\.\w+)*$/u.exec(name.toLowerCase())?.[0].split('.') ?? [];
-  const matches = endings.flatMap((ending) => ENGINES.filter((engine) => formats[engine]?.includes(ending)));
+  const matches = endings.flatMap((ending) => FORMAT_IDS.filter((engine) => formats[engine]?.includes(ending)));
   // A dump inside an archive cannot be found without a restore test.
   const isArchive = endings.some((ending) => endsIn('archive').test(`.${ending}`));
   return matches.findLast((engine) => !isArchive || FORMATS[engine].content === FILES);
@@ -134,7 +134,7 @@ export function findTestedShape(
 
 /** Returns undefined if the name does not tell, or if it does not tell how the backup is encrypted. */
 export function guessShape(
-  { at, engine: given, key }: { at: string; engine?: BackupEngine | undefined; key?: string | undefined },
+  { at, engine: given, key }: { at: string; engine?: BackupFormatId | undefined; key?: string | undefined },
   staging: ManualStaging,
 ): BackupShape | undefined {
   const engine = given ?? parseRepositoryAddress(at)?.program ?? engineOfName(at, staging);

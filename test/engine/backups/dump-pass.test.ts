@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
-import { levelVerified } from '../../../electron/engine/backups/core/ladder.ts';
+import { levelVerified } from '../../../electron/engine/backups/core/levels.ts';
 import { type DumpPass, ExportNeeded } from '../../../electron/engine/backups/formats/dump-pass.ts';
 import { mysqlPass } from '../../../electron/engine/databases/mysql/dump/mysql-pass.ts';
 import { readSqlDump } from '../../../electron/engine/databases/postgres/dump/read-sql.ts';

@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { detectEngine } from '../../../electron/engine/detection/formats/registry.ts';
+import { detectFormat } from '../../../electron/engine/detection/formats/registry.ts';
 import { makeBench } from '../../support/probe.ts';
 import { proveCounting } from '../../support/prove-counting.ts';
 
@@ -28,7 +28,7 @@ describe.each([
   );
 
   it('is recognised', () => {
-    expect([adminer, gitea].map((text) => detectEngine(Buffer.from(text)))).toEqual([engine, engine]);
+    expect([adminer, gitea].map((text) => detectFormat(Buffer.from(text)))).toEqual([engine, engine]);
   });
 
   it('by Adminer is restored into the database that it names and does not create', async () => {

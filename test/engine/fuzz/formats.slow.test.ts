@@ -5,7 +5,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import Database from 'better-sqlite3';
 import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { BackupEngine } from '../../../electron/contract/check.ts';
+import type { BackupFormatId } from '../../../electron/contract/check.ts';
 import { FaultError } from '../../../electron/engine/backups/core/fault.ts';
 import type { BackupInspection } from '../../../electron/engine/backups/formats/format.ts';
 import { FORMATS } from '../../../electron/engine/detection/formats/registry.ts';
@@ -48,7 +48,7 @@ function write(name: string, bytes: Buffer): string {
   return join(bench.folder, name);
 }
 
-async function inspect(engine: BackupEngine, path: string): Promise<BackupInspection> {
+async function inspect(engine: BackupFormatId, path: string): Promise<BackupInspection> {
   const format = FORMATS[engine];
   if ('repository' in format) throw new Error(`${engine} is not a format of files.`);
   const found = await format.inspect(path, bench.context());

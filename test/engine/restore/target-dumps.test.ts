@@ -8,7 +8,7 @@ import { buffer } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { HELD_MARK, type LoadPhases } from '../../../electron/engine/backups/core/held-rows.ts';
-import { levelVerified } from '../../../electron/engine/backups/core/ladder.ts';
+import { levelVerified } from '../../../electron/engine/backups/core/levels.ts';
 import type { DumpPass } from '../../../electron/engine/backups/formats/dump-pass.ts';
 import { mysqlPass } from '../../../electron/engine/databases/mysql/dump/mysql-pass.ts';
 import { readSqlDump } from '../../../electron/engine/databases/postgres/dump/read-sql.ts';

@@ -8,7 +8,7 @@ import { filesWithPrefix, findFile, listChildren } from '../core/file-list.ts';
 import type { RestoredFile } from '../core/restored-files.ts';
 import { mayBeSettings } from '../core/settings-files.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
-import { kindOfEnding } from '../names/endings.ts';
+import { kindOfExtension } from '../names/extensions.ts';
 
 type File = Pick<RestoredFile, 'name' | 'size'>;
 /** `files` is the whole archive, sorted by name. */
@@ -19,7 +19,7 @@ const MAX_ROOTS = 8;
 const entriesOf = (folder: string, files: ReadonlyList<File>): Entry[] =>
   Array.from(listChildren(files, folder), (path) => [path, files]);
 
-const isDump = (name: string): boolean => kindOfEnding(name) === 'dump' && !FOREIGN_FOLDERS.test(name);
+const isDump = (name: string): boolean => kindOfExtension(name) === 'dump' && !FOREIGN_FOLDERS.test(name);
 const isOnlyDumps = ([path, files]: Entry): boolean =>
   path.endsWith('/') ? filesWithPrefix(files, path).every(({ name }) => isDump(name)) : isDump(path);
 

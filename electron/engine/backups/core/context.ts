@@ -10,7 +10,7 @@ import type { RunTool } from '../../base/tool/tool.ts';
 import type { StoredCredentials } from './credential-lookup.ts';
 import { InconclusiveError } from './outcome.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { RestoredContent } from './restored.ts';
 import type { ProgressTracker } from './track-progress.ts';
@@ -34,7 +34,7 @@ export interface OpenedContent {
   name: string;
   isPart: boolean;
   origin: ContentOrigin;
-  engine: BackupEngine;
+  engine: BackupFormatId;
   /** The decrypted backup, or null for a repository. Reading more than the start of a stream fetches it again. */
   input: BackupInput | null;
   restored: RestoredContent | null;

@@ -3,7 +3,7 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { CountedTable } from '../../../contract/restore-test.ts';
 import type { StatedBackupTime } from '../names/made-at.ts';
 import type { DumpSummary } from './dump-summary.ts';
-import type { LevelResult } from './ladder.ts';
+import type { LevelResult } from './levels.ts';
 import { type RestoredBackup, type RestoredContent, RestoreFailed, type ServerVersion } from './restored.ts';
 
 export interface BackupInspection {

@@ -9,7 +9,7 @@ import type { BackupContext, OpenedContent } from './context.ts';
 import type { DeferredRead } from './deferred-read.ts';
 import type { FoundFault } from './fault.ts';
 import type { FileTap } from './file-pass.ts';
-import { firstFailed, isAtLeast, levelFailed, type LevelResult, type Levels, levelsBelow } from './ladder.ts';
+import { firstFailed, isAtLeast, levelFailed, type LevelResult, type Levels, levelsBelow } from './levels.ts';
 import type { BackupInspection, SentDump } from './inspection.ts';
 import type { RestoreOnTarget } from './repository-source.ts';
 import type { RestoredBackup, RestoredContent } from './restored.ts';

@@ -1,12 +1,12 @@
 /** Specifies a backup to open: its location, its decryption secret and the verification level. */
-import type { BackupEngine, ProbeOf } from '../../../contract/check.ts';
+import type { BackupFormatId, ProbeOf } from '../../../contract/check.ts';
 import { type BackupSource, locationOf } from '../../../contract/restore-test.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { StoredBytes } from './backup-input.ts';
 
 /** The fields of a `backup` check, with the format resolved. */
 export type BackupSpec = ProbeOf<'backup'> & {
-  engine: BackupEngine;
+  engine: BackupFormatId;
   /**
    * Set if `at` is a single backup selected from a listing. Its name in that listing is used to date it consistently.
    */
@@ -28,7 +28,7 @@ export const isListed = ({ listedAs, restore }: BackupSpec): boolean =>
 /** Secret name of the backup's passphrase or key. */
 export const BACKUP_SECRET = 'backup_key';
 
-export function specFor(source: BackupSource, engine: BackupEngine): BackupSpec {
+export function specFor(source: BackupSource, engine: BackupFormatId): BackupSpec {
   return { kind: 'backup', engine, level: 'listed', ...locationOf(source), database: source.database };
 }
 

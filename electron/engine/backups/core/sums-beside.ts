@@ -13,11 +13,11 @@ import {
   readChecksumFile,
 } from './sums.ts';
 import { isDated } from '../names/series.ts';
-import { withoutWrapping } from '../names/endings.ts';
+import { withoutWrapping } from '../names/extensions.ts';
 import { isLog } from '../names/transient-data.ts';
 import { asLoss, asWarning } from './caveats.ts';
 import { faultCorrupt } from './fault.ts';
-import { levelFailed, levelVerified, levelUnverified, type LevelResult } from './ladder.ts';
+import { levelFailed, levelVerified, levelUnverified, type LevelResult } from './levels.ts';
 
 const ENDING = /\.(?:sha(?:1|224|256|384|512)|md5|b2)(?:sums?)?(?:\.txt)?$/iu;
 const LIST = /^(?:(?:sha\d+|md5|b2)sums?|checksums?)(?:\.(?:txt|sha\d+|md5))?$/iu;

@@ -17,7 +17,7 @@ import { checkLdif } from './check-ldif.ts';
 import { findLfsPointers } from './lfs-pointer.ts';
 import { endsWith, HEAD_LENGTH, isShorterThan, type RangeReader, type Structure, truncatedIf } from './structure.ts';
 import { detectCompression, skippableFrameLength } from '../layers/compression.ts';
-import { COMPRESSION_ENDINGS } from '../names/endings.ts';
+import { COMPRESSION_ENDINGS } from '../names/extensions.ts';
 
 export interface ClaimedType {
   family: 'json' | 'document' | 'text' | 'disk-image' | 'compressed';

@@ -7,7 +7,7 @@ import type { FileScan } from '../core/file-scan.ts';
 import { type CompressionFacts, readCompressed, readOrDescribeFault } from '../layers/read-compressed.ts';
 import { scanFile } from './file-types.ts';
 import type { ByteRange, RangeReader } from './structure.ts';
-import { withoutWrapping } from '../names/endings.ts';
+import { withoutWrapping } from '../names/extensions.ts';
 import type { BackupInput } from '../core/backup-input.ts';
 
 export class StreamScan {

@@ -1,5 +1,5 @@
 /** A restore test reads a large dump only once, while it loads it. */
-import { levelUnverified } from '../core/ladder.ts';
+import { levelUnverified } from '../core/levels.ts';
 import type { ServerVersion } from '../core/restored.ts';
 import type { BackupInspection } from './format.ts';
 import type { BackupInput } from '../core/backup-input.ts';

@@ -14,7 +14,7 @@ import type { Caveats } from '../core/caveats.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { faultCorrupt } from '../core/fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from './format.ts';
-import { levelVerified, levelUnverified } from '../core/ladder.ts';
+import { levelVerified, levelUnverified } from '../core/levels.ts';
 import { copyFolder } from '../commands/stock-command.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { FilePass, PassedEntry } from '../core/file-pass.ts';

@@ -1,6 +1,6 @@
 /** The interface of a backup format: how a backup is detected, inspected, restored and counted. */
 import type { BackupContext } from '../core/context.ts';
-import { levelFailed } from '../core/ladder.ts';
+import { levelFailed } from '../core/levels.ts';
 import type { StatedBackupTime } from '../names/made-at.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/restore-test.ts';

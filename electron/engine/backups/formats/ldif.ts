@@ -5,7 +5,7 @@ import { countInGroup, keyContent, type KeyCounts, queryKeyCounts } from '../con
 import type { Caveats } from '../core/caveats.ts';
 import type { BackupContext } from '../core/context.ts';
 import { faultCorrupt, faultTruncated, type FoundFault } from '../core/fault.ts';
-import { levelVerified } from '../core/ladder.ts';
+import { levelVerified } from '../core/levels.ts';
 import { RestoreFailed } from '../core/restored.ts';
 import { LdifReader } from '../file-types/check-ldif.ts';
 import { FLAWS } from '../file-types/describe-flaw.ts';

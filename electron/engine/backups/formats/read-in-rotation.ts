@@ -10,7 +10,7 @@ import { queryFolder } from '../contents/folder-query.ts';
 import type { ReadonlyList } from '../core/packed-list.ts';
 import { FaultError } from '../core/fault.ts';
 import type { FilePass } from '../core/file-pass.ts';
-import { levelVerified } from '../core/ladder.ts';
+import { levelVerified } from '../core/levels.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { PathFilter } from '../core/restore-scope.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';

@@ -11,7 +11,7 @@ import type { RepositoryRestorePoint, RepositoryListing } from './format.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
 import { backupFailed, FaultError, faultEmpty, type FoundFault } from '../core/fault.ts';
 import { isS3Address } from '../sources/s3/s3-address.ts';
-import { levelVerified, VERIFICATION_LEVELS } from '../core/ladder.ts';
+import { levelVerified, VERIFICATION_LEVELS } from '../core/levels.ts';
 import {
   isStreamedRestore,
   isDataRestore,

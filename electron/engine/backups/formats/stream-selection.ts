@@ -2,7 +2,7 @@
 import type { ReadonlyList } from '../core/packed-list.ts';
 import { namesOfFiles, selectNames } from '../core/file-list.ts';
 import type { EntryVisitor, FilePass } from '../core/file-pass.ts';
-import { levelVerified } from '../core/ladder.ts';
+import { levelVerified } from '../core/levels.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { PathFilter } from '../core/restore-scope.ts';
 import type { FileOwners } from '../core/restored-files.ts';

@@ -1,7 +1,7 @@
 /** Lets a restore step's target read a repository itself, in place of this laptop. */
 import { queryFolder } from '../contents/folder-query.ts';
 import { namesOfFiles } from '../core/file-list.ts';
-import { levelVerified } from '../core/ladder.ts';
+import { levelVerified } from '../core/levels.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { RepositorySource } from '../core/repository-source.ts';
 

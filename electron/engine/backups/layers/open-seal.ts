@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { ProbeOf } from '../../../contract/check.ts';
 import { decryptInChild } from '../../keys/verify/decrypt-in-child.ts';
 import { type BackupContext, requireSecret, findMissingKeyPart } from '../core/context.ts';
-import { levelFailed, levelVerified, type LevelResult } from '../core/ladder.ts';
+import { levelFailed, levelVerified, type LevelResult } from '../core/levels.ts';
 import { BACKUP_SECRET } from '../core/spec.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import { tryReadText } from '../../base/files/file-access.ts';

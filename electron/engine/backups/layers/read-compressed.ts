@@ -7,7 +7,7 @@ import type { BackupContext } from '../core/context.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import { ContentFault } from './content-fault.ts';
 import { type UnpackedContent, openContent } from './open-content.ts';
-import { levelVerified, levelUnverified, type LevelResult } from '../core/ladder.ts';
+import { levelVerified, levelUnverified, type LevelResult } from '../core/levels.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { faultTruncated, faultCorrupt, faultEmpty, type FoundFault } from '../core/fault.ts';
 import { type BackupInput, pathOfInput, sizeOfInput } from '../core/backup-input.ts';

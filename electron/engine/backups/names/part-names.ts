@@ -1,12 +1,12 @@
 /** Infers a file's role in a backup from its name. */
 import { posix } from 'node:path';
-import { anyEnding, kindOfEnding } from './endings.ts';
+import { anyExtension, kindOfExtension } from './extensions.ts';
 import { FOREIGN_FOLDERS } from './folders.ts';
 
 export const BACKUP_WORD = /backup|dump|_databases\//iu;
 /** Fast prefilter that rejects most names. */
 export const MAY_BE_PART = new RegExp(
-  `${BACKUP_WORD.source}|stdin|${anyEnding('dump', 'database', 'ambiguous', 'archive')}`,
+  `${BACKUP_WORD.source}|stdin|${anyExtension('dump', 'database', 'ambiguous', 'archive')}`,
   'iu',
 );
 /** `restic --stdin` and borgmatic store dumps without an extension. */
@@ -30,7 +30,7 @@ export const marksProject = (base: string): boolean => MANIFEST_OF_PROJECT.test(
  */
 export function predictPart(name: string): 'content' | 'head' | null {
   if (!MAY_BE_PART.test(name)) return null;
-  const kind = kindOfEnding(name);
+  const kind = kindOfExtension(name);
   const isPlain =
     kind === 'archive'
       ? name.split('/').length <= 2 || BACKUP_WORD.test(name)

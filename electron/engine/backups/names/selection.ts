@@ -1,6 +1,6 @@
 /** Interprets `--only`: a path or pattern at any depth, a table, or a table prefixed with the path of its dump. */
 import { posix } from 'node:path';
-import { hasBackupName } from './endings.ts';
+import { hasBackupName } from './extensions.ts';
 
 /** `*` and `?` match within a path segment, and `**` matches across segments. A folder matches everything below it. */
 export const matchesPath = (only: string, path: string): boolean => pathPattern(only).test(path);

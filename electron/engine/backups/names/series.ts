@@ -1,6 +1,6 @@
 /** Backups in one location belong to the same series if their names differ only by date. */
 import { posix } from 'node:path';
-import { BACKUP_ENDINGS } from './endings.ts';
+import { BACKUP_ENDINGS } from './extensions.ts';
 
 const YEAR = String.raw`(?:19|20)\d\d`;
 const DATE = String.raw`${YEAR}[-_./]?[01]\d[-_./]?[0-3]\d|[0-3]\d[-_.]?[0-3]\d[-_.]?${YEAR}|(?:[23]\d[-_.]?(?:0[1-9]|1[0-2])[-_.]?[0-3]\d|[0-3]\d[-.][0-3]\d[-.][23]\d)(?![-_.]?${YEAR}[-_.]?[01]\d[-_.]?[0-3]\d)|${YEAR}-W?\d\d|20[23]\d(?:_?[WK]W?|_)?(?:[0-4]\d|5[0-3])`;

@@ -5,7 +5,7 @@ import { basename } from 'node:path';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { StoredBytes } from '../core/backup-input.ts';
 import type { BackupContext } from '../core/context.ts';
-import type { LevelResult } from '../core/ladder.ts';
+import type { LevelResult } from '../core/levels.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
 export const CHUNK_BYTES = 1024 * 1024;

@@ -1,6 +1,6 @@
 /** A folder of plain files in a bucket or on a remote. */
 import type { BackupContext } from '../core/context.ts';
-import type { LevelResult } from '../core/ladder.ts';
+import type { LevelResult } from '../core/levels.ts';
 import type { BackupLocation, ListedFile } from './location.ts';
 
 export interface FolderMember extends ListedFile {

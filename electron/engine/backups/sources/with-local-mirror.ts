@@ -16,7 +16,7 @@ import { listObjectsBelow, mirrorObjects } from './s3/s3-mirror.ts';
 import type { S3Store, StoredObject } from './s3/s3-store.ts';
 import { withS3 } from './s3/with-s3.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
-import { VERIFICATION_LEVELS } from '../core/ladder.ts';
+import { VERIFICATION_LEVELS } from '../core/levels.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { backupFailed } from '../core/fault.ts';
 import { type BackupSpec, emptyBackupFacts } from '../core/spec.ts';

@@ -6,7 +6,7 @@ import type { FileScan } from '../core/file-scan.ts';
 import type { ReadTask } from '../core/reading.ts';
 import { claimedType } from '../file-types/file-types.ts';
 import { scanCompressed } from '../file-types/run-scan.ts';
-import { withoutWrapping } from '../names/endings.ts';
+import { withoutWrapping } from '../names/extensions.ts';
 import { NOT_OWN_DATA } from '../names/folders.ts';
 import { ContentPipe } from './content-pipe.ts';
 import { readsOnce } from './keep-policy.ts';

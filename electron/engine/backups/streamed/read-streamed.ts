@@ -6,7 +6,7 @@ import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
 import { queryFolder } from '../contents/folder-query.ts';
 import { type FilePass, NeedsExtraction } from '../core/file-pass.ts';
-import { levelVerified } from '../core/ladder.ts';
+import { levelVerified } from '../core/levels.ts';
 import type { ReadTask } from '../core/reading.ts';
 import { hasRoom, withFreeSpace } from '../core/with-free-space.ts';
 import { StreamedFiles } from './streamed-files.ts';

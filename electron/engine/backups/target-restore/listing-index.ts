@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import type { ListedEntry, RepositorySource } from '../core/repository-source.ts';
 import type { RestoredFile } from '../core/restored-files.ts';
-import { kindOfEnding } from '../names/endings.ts';
+import { kindOfExtension } from '../names/extensions.ts';
 import { MAY_BE_PART } from '../names/part-names.ts';
 import { pathPattern } from '../names/selection.ts';
 import { parentOf } from '../streamed/entry-tree.ts';
@@ -121,7 +121,7 @@ function summarize(entries: Iterable<ListedEntry>, isSmall: boolean): RestoredFi
   const merged = new Map<string, RestoredFile>();
   for (const { name, type, size } of entries) {
     if (type !== 'file') continue;
-    if (isSmall || (named.length < MAX_NAMED && MAY_BE_PART.test(name) && kindOfEnding(name) !== null)) {
+    if (isSmall || (named.length < MAX_NAMED && MAY_BE_PART.test(name) && kindOfExtension(name) !== null)) {
       named.push({ name, size, mtimeMs: 0 });
       continue;
     }

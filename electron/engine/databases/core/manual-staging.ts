@@ -1,5 +1,5 @@
 /** Replaces Blackstart's own staging in the recovery plan, so that the load actions can run with standard tools. */
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { StageFact } from '../../../contract/stage-request.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 
@@ -22,7 +22,7 @@ export interface ManualStaging {
   /** The facts that the script sets. `staged`, `new` and `kept` always exist. An action that needs another is a gap. */
   facts: readonly StageFact[];
   /** The formats that the script reads, each with the name endings that identify an untested backup. */
-  formats: Partial<Record<BackupEngine, readonly string[]>>;
+  formats: Partial<Record<BackupFormatId, readonly string[]>>;
   /** The programs that the script runs on the target. */
   clients: readonly string[];
   /** The programs that it runs on the operator's computer, apart from standard utilities. */

@@ -16,7 +16,7 @@ import type { BackupContext } from '../../backups/core/context.ts';
 import { countByPrefix, keyContent, queryKeyCounts } from '../../backups/contents/keys.ts';
 import { faultCorrupt, type FoundFault } from '../../backups/core/fault.ts';
 import { type FileFormat, notListed } from '../../backups/formats/format.ts';
-import { levelVerified } from '../../backups/core/ladder.ts';
+import { levelVerified } from '../../backups/core/levels.ts';
 import { describeOutsideSeal, SHAMIR_SEAL, STILL_SEALED } from '../../../contract/vault.ts';
 import { EntrySplitter, LARGEST_ENTRY_BYTES } from '../../keys/vault/entries.ts';
 import { VAULT_SNAPSHOT, VAULT_SNAPSHOT_MARK } from '../../keys/vault/open-snapshot.ts';

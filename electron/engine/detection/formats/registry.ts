@@ -1,5 +1,5 @@
 /** Registry of the supported backup formats. docs/dev/recipes.md says how to add one. */
-import { BackupEngine } from '../../../contract/check.ts';
+import { BackupFormatId } from '../../../contract/check.ts';
 import type { Format, RepositoryFormat } from '../../backups/formats/format.ts';
 import { barman } from '../../databases/postgres/barman/barman.ts';
 import { mariabackup } from '../../databases/mysql/mariabackup/mariabackup.ts';
@@ -29,7 +29,7 @@ import { velero } from '../../backups/formats/velero/velero.ts';
  * The first matching format wins. Binary formats come first, because an archive or a database can contain the text of a
  * dump.
  */
-export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
+export const FORMATS: Readonly<Record<BackupFormatId, Format>> = {
   restic,
   pgbackrest,
   barman,
@@ -63,20 +63,20 @@ export const KINDS_READ =
   'Supported formats: PostgreSQL, MariaDB, MySQL and MongoDB dumps; PostgreSQL data files; SQLite; Redis, etcd and Vault snapshots; LDIF; tar, zip and 7z archives; git repositories; plain folders; and restic, Litestream, Borg, Duplicity, pgBackRest, Barman, mariabackup and Velero backups.';
 
 /** In the same order as `FORMATS`. */
-export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));
+export const FORMAT_IDS = Object.keys(FORMATS).map((name) => BackupFormatId.parse(name));
 
-export function repositoryOf(engine: BackupEngine | null | undefined): RepositoryFormat['repository'] | null {
+export function repositoryOf(engine: BackupFormatId | null | undefined): RepositoryFormat['repository'] | null {
   const format = engine == null ? null : FORMATS[engine];
   return format !== null && 'repository' in format ? format.repository : null;
 }
 
 /** Detects the backup format from the first bytes. */
-export function detectEngine(head: Buffer): BackupEngine | null {
+export function detectFormat(head: Buffer): BackupFormatId | null {
   const text = head.toString('latin1');
-  const find = (mark: 'bytes' | 'weakBytes'): BackupEngine | undefined =>
-    ENGINES.find((engine) => FORMATS[engine].marks[mark]?.test(text));
+  const find = (mark: 'bytes' | 'weakBytes'): BackupFormatId | undefined =>
+    FORMAT_IDS.find((engine) => FORMATS[engine].marks[mark]?.test(text));
   return find('bytes') ?? find('weakBytes') ?? null;
 }
 
-export const isFileRepository = (engine: BackupEngine | null): boolean =>
+export const isFileRepository = (engine: BackupFormatId | null): boolean =>
   engine !== null && repositoryOf(engine) !== null && FORMATS[engine].content.isFiles === true;

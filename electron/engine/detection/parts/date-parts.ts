@@ -5,7 +5,7 @@ import { dateBackup, nameWithDate } from '../../backups/names/made-at.ts';
 import { BACKUP_WORD } from '../../backups/names/part-names.ts';
 import { isDated } from '../../backups/names/series.ts';
 import { splitIntoSeries } from '../../backups/names/successors.ts';
-import { withoutWrapping } from '../../backups/names/endings.ts';
+import { withoutWrapping } from '../../backups/names/extensions.ts';
 import type { BackupTiming } from '../../backups/core/reading.ts';
 import type { JoinedItem } from '../restore-points/join-folders.ts';
 import type { PartSigns } from './role-of-part.ts';

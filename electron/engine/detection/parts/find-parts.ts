@@ -9,7 +9,7 @@ import { type FileList, filesWithPrefix, findFile, namesOfFiles } from '../../ba
 import { commonFolder, isAvailable, listWholeBackup, type RestoredFiles } from '../../backups/core/restored-files.ts';
 import { FORMATS, repositoryOf } from '../formats/registry.ts';
 import { isOfWorkingCopy } from '../../backups/formats/git/temp-repository.ts';
-import { endsIn, hasBackupName, kindOfEnding } from '../../backups/names/endings.ts';
+import { endsIn, hasBackupName, kindOfExtension } from '../../backups/names/extensions.ts';
 import { FOREIGN_FOLDERS } from '../../backups/names/folders.ts';
 import { BACKUP_WORD, marksProject, MAY_BE_PART, UNNAMED_DUMP } from '../../backups/names/part-names.ts';
 import { isChecksumList } from '../../backups/core/sums-beside.ts';
@@ -191,7 +191,7 @@ function nameSays({ name, folder, split, sniffed }: Omit<Item, 'named'>): FoundP
   // macOS stores the attributes of NAME in ._NAME.
   if (folder !== undefined || base.startsWith('._')) return null;
   if (UNNAMED_DUMP.test(name)) return 'dump';
-  const kind = kindOfEnding(base);
+  const kind = kindOfExtension(base);
   if (kind !== 'ambiguous') return kind;
   if (sniffed === 'dump' || sniffed === 'database') return sniffed;
   if (/(?<!thumbs)\.db\b/iu.test(base)) return sniffed === 'failed-job' || sniffed === 'hidden' ? 'database' : null;

@@ -13,7 +13,7 @@ import { findLfsPointers, listLfsObjects } from '../../backups/file-types/lfs-po
 import { isLog } from '../../backups/names/transient-data.ts';
 import { withoutDates } from '../../backups/names/series.ts';
 import { scanBelowCompression, scanFiles, type ScannedFile } from './scan-files.ts';
-import { anyEnding, withoutWrapping } from '../../backups/names/endings.ts';
+import { anyExtension, withoutWrapping } from '../../backups/names/extensions.ts';
 import { NOT_OWN_DATA } from '../../backups/names/folders.ts';
 import { EVERY_PATH } from '../../backups/core/restore-scope.ts';
 import { MAX_DECOMPRESSED } from '../../backups/streamed/pass-decompression.ts';
@@ -44,7 +44,7 @@ const LARGE_SHARE = 0.1;
 const SMALLEST_NOTED_BYTES = 1024 * 1024;
 const EXPORT = /realm|export|backup|dump|snapshot/iu;
 const TERRAFORM = /\.(?:tf|tfvars|hcl|tfstate(?:\.backup)?)$/u;
-const SOURCE_CODE = new RegExp(String.raw`(?:${anyEnding('source')}|\.html|\.css)$`, 'u');
+const SOURCE_CODE = new RegExp(String.raw`(?:${anyExtension('source')}|\.html|\.css)$`, 'u');
 
 interface Backup {
   list: FileList;

@@ -6,7 +6,7 @@ import { BACKUP_WORD, hasSourceName } from '../../backups/names/part-names.ts';
 import { inFolderOf } from '../../backups/names/folders.ts';
 import { isDated } from '../../backups/names/series.ts';
 import type { Sniffed } from './sniff-part.ts';
-import { endsIn } from '../../backups/names/endings.ts';
+import { endsIn } from '../../backups/names/extensions.ts';
 
 /**
  * - `main`: produced by the backup job, or the reason for the backup. A fault fails the backup.

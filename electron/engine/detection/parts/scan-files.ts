@@ -10,7 +10,7 @@ import { type ClaimedType, claimedType } from '../../backups/file-types/file-typ
 import { scanCompressed, scanOnDisk } from '../../backups/file-types/run-scan.ts';
 import { ScanSample } from '../../backups/file-types/scan-sample.ts';
 import { detectCompression } from '../../backups/layers/compression.ts';
-import { withoutWrapping } from '../../backups/names/endings.ts';
+import { withoutWrapping } from '../../backups/names/extensions.ts';
 
 export interface ScannedFile extends RestoredFile, FileScan {
   type: ClaimedType | undefined;

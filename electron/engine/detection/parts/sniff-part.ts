@@ -1,12 +1,12 @@
 /** Classifies a restored file by its first bytes, without writing to disk. */
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { JoinedItem } from '../restore-points/join-folders.ts';
 import { FILES } from '../../backups/contents/content.ts';
-import { detectEngine, FORMATS } from '../formats/registry.ts';
+import { detectFormat, FORMATS } from '../formats/registry.ts';
 import { detectUnopenedKind } from '../formats/unopened-kinds.ts';
 import { detectCompression, uncompressedHead } from '../../backups/layers/compression.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
-import { endsIn, kindOfEnding } from '../../backups/names/endings.ts';
+import { endsIn, kindOfExtension } from '../../backups/names/extensions.ts';
 import { BACKUP_WORD } from '../../backups/names/part-names.ts';
 
 /**
@@ -16,7 +16,7 @@ import { BACKUP_WORD } from '../../backups/names/part-names.ts';
  */
 export type Sniffed = 'dump' | 'database' | 'archive' | 'failed-job' | 'text' | 'hidden' | 'other';
 
-const DATABASE_FILES: ReadonlySet<BackupEngine> = new Set(['sqlite', 'redis', 'etcd']);
+const DATABASE_FILES: ReadonlySet<BackupFormatId> = new Set(['sqlite', 'redis', 'etcd']);
 const MESSAGE_OF_DUMP = /^(?:pg_|mysql|mariadb-|mongo)dump(?:all)?: /u;
 
 const WRAPPED = endsIn('compression', 'zip', 'encryption');
@@ -33,7 +33,7 @@ export function sniffPart({ size, folder, split }: JoinedItem, name: string, fil
   const whole = split?.name ?? name;
   // Office documents are zip files, and users encrypt their own files.
   if (ENCRYPTED.test(whole) || compression === 'zip' || compression === '7z' || compression === 'rar')
-    return kindOfEnding(whole) !== null || (ENCRYPTED.test(whole) && BACKUP_WORD.test(whole)) ? 'hidden' : 'other';
+    return kindOfExtension(whole) !== null || (ENCRYPTED.test(whole) && BACKUP_WORD.test(whole)) ? 'hidden' : 'other';
   const head = uncompressedHead(outer);
   return head === null ? 'hidden' : sniffHead(head, size <= outer.length);
 }
@@ -42,7 +42,7 @@ export function sniffPart({ size, folder, split }: JoinedItem, name: string, fil
 function sniffHead(head: Buffer, isAll: boolean): Sniffed {
   const text = head.toString('latin1');
   if (MESSAGE_OF_DUMP.test(text) || (text === '' && isAll)) return 'failed-job';
-  const engine = detectEngine(head);
+  const engine = detectFormat(head);
   // Servers have many LDIF files that are not backups, so they are only checked as files.
   if (engine !== null) return engine === 'ldif' ? 'text' : kindOf(engine);
   const unopened = detectUnopenedKind(head);
@@ -51,7 +51,7 @@ function sniffHead(head: Buffer, isAll: boolean): Sniffed {
   return /[\0-\x08\x0e-\x1a]/u.test(text) ? 'other' : 'text';
 }
 
-function kindOf(engine: BackupEngine): Sniffed {
+function kindOf(engine: BackupFormatId): Sniffed {
   if (FORMATS[engine].content === FILES) return 'archive';
   return DATABASE_FILES.has(engine) ? 'database' : 'dump';
 }

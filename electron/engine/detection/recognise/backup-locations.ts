@@ -7,7 +7,7 @@ import { findMoved, isRepositoryFolder } from '../../base/files/find-moved.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import { hasBackupName } from '../../backups/names/endings.ts';
+import { hasBackupName } from '../../backups/names/extensions.ts';
 import { isPattern } from '../../backups/names/series.ts';
 import { type NamedBackup, sourcesOf } from './recognise-named.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';

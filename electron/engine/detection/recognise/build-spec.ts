@@ -1,5 +1,5 @@
 /** Builds the spec for testing one restore point of a recognised backup series. */
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { checkUnopened } from '../restore-points/check-unopened.ts';
@@ -54,7 +54,7 @@ export async function buildSpec(
   const { backup, key, fullSize, check, time, isCutoff } = request;
   const isReplayed = time !== undefined && hasWalArchive(backup.engine, backup.source.wal);
   const restore = isReplayed ? { ...check?.restore, target: time } : check?.restore;
-  const probeOf = (engine: BackupEngine, at: string, answer: RecognisedBackup['cipher']): BackupSpec => ({
+  const probeOf = (engine: BackupFormatId, at: string, answer: RecognisedBackup['cipher']): BackupSpec => ({
     ...specFor({ ...backup.source, at }, engine),
     ...check,
     wal: backup.source.wal ?? backup.unused_wal,

@@ -1,7 +1,7 @@
 /** Formats a one-line backup summary, such as "PostgreSQL 16 dump, 1.2 GB, created 9 h ago; 41 older backups". */
 import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { formatAgo, formatBytes, countOf } from '../../../contract/wording.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import { FORMATS, repositoryOf } from '../formats/registry.ts';
 
 export function describeBackup(title: string, [newest, ...older]: readonly DatedRestorePoint[], now: number): string {
@@ -11,12 +11,12 @@ export function describeBackup(title: string, [newest, ...older]: readonly Dated
 }
 
 /** @param isEncrypted What the listing of the repository has shown. Without one, its format decides. */
-export const hasPassword = (engine: BackupEngine | undefined, isEncrypted?: boolean): boolean =>
+export const hasPassword = (engine: BackupFormatId | undefined, isEncrypted?: boolean): boolean =>
   repositoryOf(engine)?.isAlwaysEncrypted === true && isEncrypted !== false;
 
 /** Returns the format properties that the UI needs. */
 export function traitsOf(
-  engine: BackupEngine,
+  engine: BackupFormatId,
   cipher: RecognisedBackup['cipher'],
 ): Pick<RecognisedBackup, 'units' | 'is_encrypted' | 'may_hold_databases'> {
   const { content, mayHoldDatabases = false } = FORMATS[engine];

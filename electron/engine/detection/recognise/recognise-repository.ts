@@ -9,13 +9,13 @@ import { listRepository } from '../restore-points/list-repository.ts';
 import type { BackupLocation } from '../../backups/sources/location.ts';
 import { BACKUP_SECRET } from '../../backups/core/spec.ts';
 import { backupName } from '../../backups/names/series.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { RepositoryFormat } from '../../backups/formats/format.ts';
 
 export async function recogniseRepository(
   given: BackupSource,
   repository: FoundRestorePoint,
-  { engine, format }: { engine: BackupEngine; format: RepositoryFormat },
+  { engine, format }: { engine: BackupFormatId; format: RepositoryFormat },
   place: BackupLocation,
   context: BackupContext,
 ): Promise<RecognisedBackup> {

@@ -1,5 +1,5 @@
 /** Identifies the backups at an address. Only the start of the latest one is read, even if there are thousands. */
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import { EngineError, ErrorReason } from '../../../contract/errors.ts';
 import {
   type BackupSource,
@@ -40,7 +40,7 @@ import { FORMATS, KINDS_READ } from '../formats/registry.ts';
 import { warnOfMissingBackups, warnOfStoppedJob } from '../restore-points/missing-backups.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 import { joinPlainFolders } from '../restore-points/plain-folders.ts';
-import { hasBackupName } from '../../backups/names/endings.ts';
+import { hasBackupName } from '../../backups/names/extensions.ts';
 import { joinRotations } from '../restore-points/join-rotations.ts';
 import { followHosts } from './follow-hosts.ts';
 import { otherMeaningOf } from '../../backups/sources/repository/file-location.ts';
@@ -54,7 +54,7 @@ const MAX_OTHER_COPIES = 20;
 export function recogniseBackup(
   source: BackupSource,
   context: BackupContext,
-  engine?: BackupEngine,
+  engine?: BackupFormatId,
 ): Promise<RecognisedBackup> {
   return followHosts(source.at, context.hosts?.() ?? [], (at) => recogniseEither({ ...source, at }, context, engine));
 }
@@ -63,7 +63,7 @@ export function recogniseBackup(
 async function recogniseEither(
   source: BackupSource,
   context: BackupContext,
-  engine?: BackupEngine,
+  engine?: BackupFormatId,
 ): Promise<RecognisedBackup> {
   try {
     return await recogniseAddress(source, context, engine);
@@ -84,7 +84,7 @@ async function recogniseEither(
 async function recogniseAddress(
   given: BackupSource,
   context: BackupContext,
-  engine?: BackupEngine,
+  engine?: BackupFormatId,
 ): Promise<RecognisedBackup> {
   try {
     const source = { ...given, at: normalizeAddress(given.at) };
@@ -133,7 +133,7 @@ async function recogniseAt(
   source: BackupSource,
   place: BackupLocation,
   context: BackupContext,
-  engine: BackupEngine | undefined,
+  engine: BackupFormatId | undefined,
 ): Promise<RecognisedBackup> {
   if (place.isLocal && engine === undefined) refuseCertificate(source.at);
   const listed = await findRestorePoints(source.at, place, engine && { engine });

@@ -17,7 +17,7 @@ import type { BackupLocation } from '../../backups/sources/location.ts';
 import type { FoundRestorePoint } from './find-restore-points.ts';
 import type { IdentifiedBackup } from './identify-restore-point.ts';
 import { writeJoined } from './split-file.ts';
-import { withoutWrapping } from '../../backups/names/endings.ts';
+import { withoutWrapping } from '../../backups/names/extensions.ts';
 
 const MAX_BACKING_FILES = 64;
 

@@ -7,9 +7,9 @@ import { basename, dirname, join } from 'node:path';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { unpackBesideInZip } from '../../backups/layers/unpack-zip.ts';
 import { readCompressed, type CompressionFacts } from '../../backups/layers/read-compressed.ts';
-import { anyEnding } from '../../backups/names/endings.ts';
+import { anyExtension } from '../../backups/names/extensions.ts';
 
-const COMPRESSED = new RegExp(`^(.+)(${anyEnding('compression', 'zip')})$`, 'iu');
+const COMPRESSED = new RegExp(`^(.+)(${anyExtension('compression', 'zip')})$`, 'iu');
 
 /**
  * Returns candidate names, most likely first. `wiki.db.gz` and `-wal` give `wiki.db-wal.gz`, `wiki.db-wal` and

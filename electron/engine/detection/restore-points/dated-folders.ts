@@ -8,7 +8,7 @@ import { type FoundFile, isFolder, listFiles } from '../../base/files/file-acces
 import { attempt } from '../../base/platform/attempt.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { readHead } from '../../backups/core/restored-files.ts';
-import { detectEngine } from '../formats/registry.ts';
+import { detectFormat } from '../formats/registry.ts';
 import { detectCompression, uncompressedHead } from '../../backups/layers/compression.ts';
 import { detectEncryption } from '../../backups/layers/detect-encryption.ts';
 import type { ListedFile } from '../../backups/sources/location.ts';
@@ -17,13 +17,13 @@ import { ROTATED, timeOfFolder, measureFolder } from './folder-time.ts';
 import { isDated, isPattern, seriesPattern, untaggedPattern } from '../../backups/names/series.ts';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { joinFolders } from './join-folders.ts';
-import { anyEnding, hasBackupName } from '../../backups/names/endings.ts';
+import { anyExtension, hasBackupName } from '../../backups/names/extensions.ts';
 
 /** A dated folder with fewer files is more likely left over from a failed job. */
 export const MIN_FILES = 6;
 /** Number of large files near the top level that are sniffed to see whether they are backups. */
 const MAX_SNIFFED = 20;
-export const JOB_FILES = new RegExp(`${anyEnding('job')}$|SUMS$`, 'iu');
+export const JOB_FILES = new RegExp(`${anyExtension('job')}$|SUMS$`, 'iu');
 
 type Item = ListedFile & { folder?: unknown };
 
@@ -128,7 +128,7 @@ export function beginsAsBackup({ at }: Item): boolean {
   const outer = readHead(at);
   if (outer === null || detectCompression(outer) === 'zip') return false;
   const head = uncompressedHead(outer);
-  return head === null || (detectEngine(head) ?? detectUnopenedKind(head) ?? detectEncryption(at)) != null;
+  return head === null || (detectFormat(head) ?? detectUnopenedKind(head) ?? detectEncryption(at)) != null;
 }
 
 function holdsFiles(folder: string): boolean {

@@ -1,8 +1,8 @@
 /** Detects the backup format of a file from its first decompressed bytes. */
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import { ByteSource } from '../../backups/layers/byte-source.ts';
 import { openContent } from '../../backups/layers/open-content.ts';
-import { detectEngine, FORMATS } from '../formats/registry.ts';
+import { detectFormat, FORMATS } from '../formats/registry.ts';
 import { isBaseTar } from '../../databases/postgres/base-backup/backup-label.ts';
 import { detectOtherContent } from './detect-other-content.ts';
 import { readOrDescribeFault } from '../../backups/layers/read-compressed.ts';
@@ -13,7 +13,7 @@ import { wrapsOneFile } from '../../backups/layers/unpack-zip.ts';
 import { BACKUP_SECRET } from '../../backups/core/spec.ts';
 import type { FoundFault } from '../../backups/core/fault.ts';
 import { claimedType } from '../../backups/file-types/file-types.ts';
-import { withoutWrapping } from '../../backups/names/endings.ts';
+import { withoutWrapping } from '../../backups/names/extensions.ts';
 import { detectUnopenedKind } from '../formats/unopened-kinds.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 import type { UnopenedKind } from '../../backups/formats/unopened-kind.ts';
@@ -21,7 +21,7 @@ import type { UnopenedKind } from '../../backups/formats/unopened-kind.ts';
 const HEAD_BYTES = 64 * 1024;
 
 export interface DetectedContent {
-  engine: BackupEngine | null;
+  engine: BackupFormatId | null;
   /** For example "PostgreSQL 16 dump". */
   title: string;
   version: string | null;
@@ -92,7 +92,7 @@ async function detectByHead(path: string, context: BackupContext, keepsArchive: 
   );
   if ('fault' in read) return faultyContent(read);
   const { head, layers } = read;
-  const engine = detectEngine(head);
+  const engine = detectFormat(head);
   if (engine === null) {
     const unopened = detectUnopenedKind(head);
     if (unopened !== undefined) return { ...unopenedContent(unopened), layers };
@@ -122,7 +122,7 @@ export function unopenedContent({ title, advice, isDatabase }: UnopenedKind): De
 }
 
 /** @param text server version as stated in the backup, or an empty string */
-export function backupTitle(engine: BackupEngine, text = ''): string {
+export function backupTitle(engine: BackupFormatId, text = ''): string {
   const [major = '', series = ''] = [/^(?:\d\.\d+|\d+)/u, /^\d+\.\d+/u].map((part) => part.exec(text)?.[0]);
   return FORMATS[engine].title({ text, major, series }).replace('  ', ' ').trim();
 }

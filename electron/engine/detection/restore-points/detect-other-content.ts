@@ -1,5 +1,5 @@
 /** Identifies what a file contains when it is not the expected backup, based on its first bytes. */
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { ContentFault } from '../../backups/layers/content-fault.ts';
@@ -15,7 +15,7 @@ const MESSAGE = 200;
 interface Kind {
   mark: RegExp; // Matched against the first bytes, decoded as latin1.
   name: string;
-  engines: readonly BackupEngine[];
+  engines: readonly BackupFormatId[];
 }
 
 /** Each of these engines reads every pg_dump format. */
@@ -49,7 +49,7 @@ const SEALS: readonly [RegExp, string][] = [
 /** Returns null if the file has the expected format or cannot be identified. */
 export async function detectOtherContent(
   input: BackupInput,
-  engine: BackupEngine,
+  engine: BackupFormatId,
   context: BackupContext,
 ): Promise<FoundFault | null> {
   const head = await headOf(input, context);

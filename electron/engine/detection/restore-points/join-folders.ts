@@ -1,19 +1,19 @@
 /** Merges the files of a folder-based backup, or the pieces of a split file, into a single item. */
 import { posix } from 'node:path';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { Marks } from '../../backups/formats/format.ts';
-import { ENGINES, FORMATS, repositoryOf } from '../formats/registry.ts';
+import { FORMAT_IDS, FORMATS, repositoryOf } from '../formats/registry.ts';
 import type { ListedFile } from '../../backups/sources/location.ts';
 import { incompleteKindOf, UNOPENED_KINDS } from '../formats/unopened-kinds.ts';
 import { backupTitle } from './detect-content.ts';
 import { type JoinedFile, joinSplitFiles, mayBeJoined } from './split-file.ts';
 import { parentOf } from '../../backups/streamed/entry-tree.ts';
-import { hasBackupName } from '../../backups/names/endings.ts';
+import { hasBackupName } from '../../backups/names/extensions.ts';
 import type { UnopenedKind } from '../../backups/formats/unopened-kind.ts';
 
 export interface JoinedItem extends JoinedFile {
   /** Set if the whole folder is one backup: its format, and the marker files that identified it. */
-  folder?: { engine: BackupEngine | null; unopened?: UnopenedKind; marks: string[] };
+  folder?: { engine: BackupFormatId | null; unopened?: UnopenedKind; marks: string[] };
 }
 
 type JoinedFolder = JoinedItem & Required<Pick<JoinedItem, 'folder'>>;
@@ -21,7 +21,7 @@ type JoinedFolder = JoinedItem & Required<Pick<JoinedItem, 'folder'>>;
 interface JoinOptions {
   isInsideBackup?: boolean;
   /** The format specified by a check. Folders in other formats are not merged. */
-  engine?: BackupEngine | undefined;
+  engine?: BackupFormatId | undefined;
   /** Returns true if the address, which may be a pattern, matches exactly this path. */
   isNamed?: (path: string) => boolean;
   /** Passed through to `joinSplitFiles`. */
@@ -29,11 +29,11 @@ interface JoinOptions {
 }
 
 const FOLDER_KINDS = [
-  ...ENGINES.map((engine) => ({ engine, marks: FORMATS[engine].marks })),
+  ...FORMAT_IDS.map((engine) => ({ engine, marks: FORMATS[engine].marks })),
   ...UNOPENED_KINDS.map((unopened) => ({ engine: null, unopened, marks: unopened.marks })),
 ].flatMap(({ marks, ...kind }) => (marks.folder === undefined ? [] : [{ kind, mark: marks.folder }]));
 
-const KINDS_INSIDE = ENGINES.flatMap((engine) => {
+const KINDS_INSIDE = FORMAT_IDS.flatMap((engine) => {
   const mark = FORMATS[engine].marks.folderInside;
   return mark === undefined ? [] : [{ kind: { engine }, mark }];
 });

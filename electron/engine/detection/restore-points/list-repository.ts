@@ -1,7 +1,7 @@
 /** Lists the backup series and restore points in a repository, using the repository's own tool. */
 import { closeSync, ftruncateSync, mkdirSync, openSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/restore-test.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { backupFailed } from '../../backups/core/fault.ts';
@@ -17,7 +17,7 @@ import { withFreeSpace } from '../../backups/core/with-free-space.ts';
 
 export interface FoundRepository {
   source: BackupSource;
-  engine: BackupEngine;
+  engine: BackupFormatId;
   format: RepositoryFormat;
   /** The marker files that identified the repository. */
   marks: readonly string[];

@@ -7,7 +7,7 @@ import { SkippedFiles } from '../../../contract/restore-test.ts';
 import { toDisplayName } from '../../backups/contents/count-tables.ts';
 import type { FoundRestorePoint } from './find-restore-points.ts';
 import { isDated, seriesPattern } from '../../backups/names/series.ts';
-import { endsIn, hasBackupName } from '../../backups/names/endings.ts';
+import { endsIn, hasBackupName } from '../../backups/names/extensions.ts';
 
 export type PassedFiles = Partial<Record<SkippedFiles['reason'], readonly FoundRestorePoint[]>>;
 

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { isFolder, isFile } from '../../base/files/file-access.ts';
 import { hasUnfinishedName } from '../../base/files/unfinished.ts';
-import { ANY_BACKUP_ENDING, endsIn, kindOfEnding } from '../../backups/names/endings.ts';
+import { ANY_BACKUP_ENDING, endsIn, kindOfExtension } from '../../backups/names/extensions.ts';
 import { FOREIGN_FOLDERS } from '../../backups/names/folders.ts';
 import { hasSourceName, marksProject } from '../../backups/names/part-names.ts';
 import { isDated, seriesPattern } from '../../backups/names/series.ts';
@@ -89,7 +89,7 @@ function kindOf(file: FoundRestorePoint, path: string, isProject: boolean): File
   if (file.folder !== undefined) return 'backup';
   if (JOB_FILES.test(path)) return 'job';
   if (DOCUMENT.test(path) || SOURCE_FILE.test(path) || FOREIGN_FOLDERS.test(path)) return 'plain';
-  const ending = kindOfEnding(path);
+  const ending = kindOfExtension(path);
   const isTop = !path.includes('/');
   if (ending === null) return looksLikeBackup(file) || isLeftByJob(path) ? 'backup' : 'plain';
   if (isDated(posix.basename(path))) return /\.zip$/iu.test(path) && !isTop ? 'packed' : 'backup';

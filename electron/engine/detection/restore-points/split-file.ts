@@ -10,11 +10,11 @@ import { namesInFolder } from '../../base/files/file-access.ts';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { faultTruncated, type FoundFault } from '../../backups/core/fault.ts';
-import { detectEngine } from '../formats/registry.ts';
+import { detectFormat } from '../formats/registry.ts';
 import { detectCompression } from '../../backups/layers/compression.ts';
 import { detectEncryption, firstBytes } from '../../backups/layers/detect-encryption.ts';
 import type { BackupLocation, ListedFile } from '../../backups/sources/location.ts';
-import { hasBackupName } from '../../backups/names/endings.ts';
+import { hasBackupName } from '../../backups/names/extensions.ts';
 
 export interface SplitFile {
   /** Name of the joined file, such as shop.sql.gz. */
@@ -241,7 +241,7 @@ function areNumberedCopies({ counter }: PieceName, pieces: readonly ListedFile[]
 
 function beginsAsBackup({ at }: ListedFile): boolean {
   const head = attempt(() => firstBytes(at));
-  return head !== null && (detectCompression(head) ?? detectEngine(head) ?? detectEncryption(at)) !== null;
+  return head !== null && (detectCompression(head) ?? detectFormat(head) ?? detectEncryption(at)) !== null;
 }
 
 function findGap(names: readonly PieceName[], pieces: readonly ListedFile[], isLocal: boolean): FoundFault | null {

@@ -22,8 +22,8 @@ import {
   type BackupLocation,
   type ListedFile,
 } from '../../backups/sources/location.ts';
-import { ENGINES, repositoryOf } from '../formats/registry.ts';
-import { hasBackupName } from '../../backups/names/endings.ts';
+import { FORMAT_IDS, repositoryOf } from '../formats/registry.ts';
+import { hasBackupName } from '../../backups/names/extensions.ts';
 
 export const THIS_LAPTOP: BackupLocation = {
   isLocal: true,
@@ -62,7 +62,7 @@ function walk(path: string, depth: number, isForCheck: boolean, above: readonly 
   if (above.includes(real)) return [];
   if (depth === 0) return [{ at: path, size: 0, mtimeMs: state.mtimeMs, closed: 'too-deep' }];
   const chain = [...above, real];
-  const marks = isForCheck ? [] : ENGINES.flatMap((engine) => repositoryOf(engine)?.marksIn(path) ?? []);
+  const marks = isForCheck ? [] : FORMAT_IDS.flatMap((engine) => repositoryOf(engine)?.marksIn(path) ?? []);
   const inside = readdirSync(path, { withFileTypes: true })
     // In a repository, list only the marker files and any dumps stored next to them.
     .filter(({ name }) => !NO_BACKUPS.test(name) && (marks.length === 0 || hasBackupName(name)))

@@ -2,7 +2,7 @@
 import { AWAITS_REHEARSAL, factsOf } from '../../../contract/backup-facts.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import type { RestoreTest } from '../../../contract/restore-test.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/levels.ts';
 import { STILL_SEALED } from '../../../contract/vault.ts';
 import { NEEDS_VELERO } from '../../../contract/velero.ts';
 import { BY_MAIN_FILES } from '../../restore/judge/judge-main-files.ts';

@@ -6,7 +6,7 @@ import type { RestoreTest } from '../../../contract/restore-test.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 import type { RecordedTest } from '../../../contract/annual-summary.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/levels.ts';
 import { RESTORE_TEST_STARTED } from '../../checks/restore-test/read-restore-tests.ts';
 import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
 import { readUntestedNights } from '../nightly/untested-nights.ts';

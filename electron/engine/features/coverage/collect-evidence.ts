@@ -27,7 +27,7 @@ import {
   type KnownCheck,
 } from './known-backups.ts';
 import { readLocalContent, type LocalContent, type Members } from './match-files.ts';
-import { ENGINES, FORMATS } from '../../detection/formats/registry.ts';
+import { FORMAT_IDS, FORMATS } from '../../detection/formats/registry.ts';
 import { FILES } from '../../backups/contents/content.ts';
 import type { RestoredQuestions } from '../../restore/open/open-backup.ts';
 
@@ -64,7 +64,7 @@ export async function collectEvidence(inventory: Inventory, host: EvidenceHost):
   const found: CoverEvidence = { backups, checks, kit, images, listings: [], local: new Map() };
   const archives = backups.filter(
     ({ fault, engine }) =>
-      fault === null && (engine === '' || ENGINES.some((one) => one === engine && FORMATS[one].content === FILES)),
+      fault === null && (engine === '' || FORMAT_IDS.some((one) => one === engine && FORMATS[one].content === FILES)),
   );
   if (archives.length + kit.length === 0) return found;
 

@@ -10,7 +10,7 @@ import { judgeLoss } from './judge-loss.ts';
 import { matchFiles } from './match-files.ts';
 import { isAuxiliary } from '../../databases/registry.ts';
 import { familyOf, fullImageName } from '../../snapshots/inventory/recognise.ts';
-import { withoutWrapping } from '../../backups/names/endings.ts';
+import { withoutWrapping } from '../../backups/names/extensions.ts';
 import { rotationOf } from '../../backups/names/rotation.ts';
 
 type CoverVerdict = Pick<CoverItem, 'state' | 'reason'>;

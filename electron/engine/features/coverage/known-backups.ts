@@ -3,7 +3,7 @@ import { matchesGlob } from 'node:path';
 import type { RestoreTest } from '../../../contract/restore-test.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/levels.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { textAt } from '../../base/files/foreign-yaml.ts';
 import { DAY_MS } from '../../../contract/wording.ts';

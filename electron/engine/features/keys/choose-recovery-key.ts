@@ -18,7 +18,7 @@ import { obtainVerifiedKey, wholeFormat } from '../../keys/register/verify.ts';
 import { trySheet } from '../../keys/sheet/read-sheet.ts';
 import { KEY_FILE, type RestoreInstructions } from '../../keys/sheet/sheet-content.ts';
 import { generateKey, keyOfFile, requirePrintableSize, warnOfWrapping } from '../../keys/sheet/split-key.ts';
-import { describeStockRestore, type KeyKind } from '../../restore/staging/stock-restore.ts';
+import { describeStockRestore, type KeyKind } from '../../restore/staging/sheet-instructions.ts';
 import { requireSnapshotKey } from '../refresh/snapshot-key.ts';
 import { findIdentity, snapshotRecipient } from '../../snapshots/store/key.ts';
 import { SEALED_FILES } from '../../snapshots/store/paths.ts';

@@ -22,7 +22,7 @@ import { requireFolderForSheets, sendToPrinter, writeToFolder } from '../../keys
 import { type SheetContent, sheetContent, type SheetSecret } from '../../keys/sheet/sheet-content.ts';
 import { sheetsAsHtml } from '../../keys/sheet/sheet-html.ts';
 import { isAgeIdentity, isPlainKey, splitKey } from '../../keys/sheet/split-key.ts';
-import { describeStockRestore } from '../../restore/staging/stock-restore.ts';
+import { describeStockRestore } from '../../restore/staging/sheet-instructions.ts';
 import { type ChosenKey, requireKeyForAction } from './choose-recovery-key.ts';
 import { parsePersonName } from '../../audit-log/people/person-name.ts';
 import { escapeInvisible, joinLines } from '../../../contract/escape-invisible.ts';

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { EngineError, describeError, toEnvelope } from '../../../contract/errors.ts';
 import type { ListedPath } from '../../backups/transfer/file-listing.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { RestoreRequest } from '../../checks/restore-test/restore-to-target.ts';
 import type { DatedRestorePoint } from '../../../contract/restore-test.ts';
 import { DATA_DISK } from '../../sandbox/scripts/disk-folders.ts';
@@ -37,7 +37,7 @@ export interface RestoredRoot {
   folder: string;
   paths: ReadonlyMap<string, ListedPath>;
   /** `part` is the path in the backup, even if the root is in a folder of it. */
-  dumps: { path: string; part: string; format: BackupEngine; madeMs?: number | undefined }[];
+  dumps: { path: string; part: string; format: BackupFormatId; madeMs?: number | undefined }[];
 }
 
 export interface RootRequest extends Pick<RestoreRequest, 'backup' | 'by' | 'onProgress'>, BackupAccess {

@@ -3,7 +3,7 @@
  * date.
  */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { RestoreTest, DatedRestorePoint } from '../../../contract/restore-test.ts';
 import type { RestoreTestRequest } from '../../checks/restore-test/run-restore-test.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -206,7 +206,7 @@ const CLOCK =
   /'(?:[^']|'')*'|"[^"]*"|\b(?:(?:now|sysdate|curdate)\(\d?\)|(?:current_timestamp|localtimestamp|utc_timestamp|current_date)\b(?:\(\d?\))?)/giu;
 const SECONDS_NOW = /\b(unix_timestamp|unixepoch)\(\)/giu;
 
-function withClockAt(assertion: QueryAssertion, engine: BackupEngine, instant: string): QueryAssertion {
+function withClockAt(assertion: QueryAssertion, engine: BackupFormatId, instant: string): QueryAssertion {
   // `max_age` is already measured from the backup time.
   if (FORMATS[engine].content.dialect === undefined || assertion.max_age !== undefined) return assertion;
   const isSqlite = FORMATS[engine].content.dialect === SQLITE;

@@ -13,7 +13,7 @@ import type { Facts, GivenFacts } from '../../../contract/scenario/facts.ts';
 import type { CompanyView } from '../../../contract/scenario/scenario.ts';
 import { joinWithAnd, formatDuration, systemName } from '../../../contract/wording.ts';
 import { accountName } from '../../base/platform/account-name.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/levels.ts';
 import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { isExample, ownRunbooksIn } from '../../runbooks/format/examples.ts';

@@ -1,7 +1,7 @@
 /** The steps that list the restore points of a backup, and that download and unpack the selected one. */
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { BackupSource } from '../../../contract/restore-test.ts';
 import type { Backup } from '../../../contract/system.ts';
 import { TAR_WITH_ATTRIBUTES } from '../../base/files/attribute-rules.ts';
@@ -54,7 +54,7 @@ const CREDENTIALS = new Map([
   ['SECRET_ACCESS_KEY', variable('AWS_SECRET_ACCESS_KEY')],
 ]);
 
-const RESTORE_POINTS: Partial<Record<BackupEngine, string>> = {
+const RESTORE_POINTS: Partial<Record<BackupFormatId, string>> = {
   restic: 'the ID of the snapshot',
   borg: 'the name of the archive',
   duplicity: 'the time of the backup as listed, in the form 2030-01-31T02:00:00, or now',

@@ -5,7 +5,7 @@ import type { StageRequest } from '../../../contract/stage-request.ts';
 import type { WrittenStepOf } from '../../../contract/written-step.ts';
 import { FILES } from '../../backups/contents/content.ts';
 import { hasSystemDumpName } from '../../backups/contents/system-dumps.ts';
-import { ENGINES, FORMATS } from '../../detection/formats/registry.ts';
+import { FORMAT_IDS, FORMATS } from '../../detection/formats/registry.ts';
 import { matchesPath } from '../../backups/names/selection.ts';
 import type { Level } from '../../restore/plan/opened-path.ts';
 import type { PrintedInput } from '../../backups/commands/stock-command.ts';
@@ -97,7 +97,7 @@ function descend({ list, opener }: Restore, way: readonly Level[]): OpenLevel {
 function findDatabase(restore: Restore, only: string): { opened: OpenLevel; depth: number } {
   const { opener, staging, target } = restore;
   const kindOf = (engine: Level['engine']): object => FORMATS[engine].content.dialect ?? FORMATS[engine].content;
-  const kinds = new Set(ENGINES.filter((engine) => engine in staging.formats).map(kindOf));
+  const kinds = new Set(FORMAT_IDS.filter((engine) => engine in staging.formats).map(kindOf));
   const fits = ({ engine }: Level): boolean => kinds.has(kindOf(engine));
   if (fits(opener.shape.level)) return { opened: descend(restore, []), depth: 0 };
   const all = listParts(opener.shape.parts).filter(

@@ -5,7 +5,7 @@ import type { BackupHistory, NightlyRunState } from '../../../contract/system-vi
 import { DAY_MS, HOUR_MS, iso } from '../../../contract/wording.ts';
 import type { CountedBackup } from '../../comparison/previous/counts.ts';
 import { findRowsOfBackup } from '../../comparison/previous/rows-of-backup.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/levels.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
 import {
   isFaulty,

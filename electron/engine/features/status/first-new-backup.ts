@@ -2,7 +2,7 @@
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/levels.ts';
 import type { ReadinessChecks } from '../../checks/readiness/readiness.ts';
 import { madeAtOfMark, timeOfMark, toMark } from '../../recovery/point-selection/test-results.ts';
 

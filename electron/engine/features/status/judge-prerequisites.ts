@@ -10,7 +10,7 @@ import {
 } from '../../../contract/prerequisites.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
 import { toSentence } from '../../../contract/wording.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/levels.ts';
 import type { BackupTests } from './judge-backup-tests.ts';
 import {
   describeFinding,

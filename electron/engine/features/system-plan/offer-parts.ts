@@ -1,6 +1,6 @@
 /** Lists the parts of a verified backup that can be restored separately, each with a suggested target. */
 import { posix } from 'node:path';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { RestoreTestNode } from '../../../contract/restore-test-tree.ts';
 import type { RestoreTest } from '../../../contract/restore-test.ts';
 import { isSharedFolder, type SystemPart } from '../../../contract/system-answers.ts';
@@ -27,7 +27,7 @@ export const isServersOwn = ({ backup, tables }: RestoreTest): boolean =>
   hasSystemDumpName(backup.name) && (tables.every(({ rows }) => rows === 0) || hasOnlySystemData(tables, backup.name));
 
 /** Returns null unless the format holds an SQL database. */
-function databaseKindOf(format: BackupEngine): DatabaseId | null {
+function databaseKindOf(format: BackupFormatId): DatabaseId | null {
   const engine = engineOfFormat(format);
   return engine?.sql === undefined ? null : engine.id;
 }
@@ -41,7 +41,7 @@ export function offerParts(proof: RestoreTest): SystemPart[] {
   return offers.map((offer, index) => ({ ...offer, id: `${proof.id}/${index + 1}` }));
 }
 
-function offerDatabases(proof: RestoreTest, engine: BackupEngine): Offer[] {
+function offerDatabases(proof: RestoreTest, engine: BackupFormatId): Offer[] {
   const { name } = proof.backup;
   const whole = { title: `${name} (${proof.tree?.title ?? engine})`, ticked: !isServersOwn(proof) };
   const kind = databaseKindOf(engine);
@@ -59,7 +59,7 @@ function offerDatabases(proof: RestoreTest, engine: BackupEngine): Offer[] {
 }
 
 /** Returns true for a physical backup, which restores to a server's data directory. */
-export const isDataFolder = (engine: BackupEngine | null): boolean =>
+export const isDataFolder = (engine: BackupFormatId | null): boolean =>
   engine !== null && FORMATS[engine].isRestoredFirst === true && FORMATS[engine].content.dialect?.client !== undefined;
 
 function offerOnServer(proof: RestoreTest, whole: Omit<Offer, 'usual_place'>): Offer[] {

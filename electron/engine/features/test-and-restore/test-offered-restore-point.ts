@@ -16,7 +16,7 @@ import { selectableLocationsOf } from '../../detection/recognise/backup-location
 import type { NamedBackup } from '../../detection/recognise/recognise-named.ts';
 import { laptopOf, recogniseOwnBackup } from '../../data-folder/open/list-restore-points.ts';
 import type { RestorePointToTest } from '../../../contract/restore-timeline.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import { keyOfBackup } from '../../checks/restore-test/test-context.ts';
 
 export interface OpenRestorePoint {
@@ -83,7 +83,7 @@ async function findSource(folder: DataFolder, { runbook, check }: OwnBackup, loc
 }
 
 /** If a whole series is overwritten, only another copy shows that it is corrupt, and not of an unsupported format. */
-async function findFormatElsewhere(folder: DataFolder, { runbook, check }: OwnBackup): Promise<BackupEngine | null> {
+async function findFormatElsewhere(folder: DataFolder, { runbook, check }: OwnBackup): Promise<BackupFormatId | null> {
   for (const source of selectableLocationsOf(check, laptopOf(folder, runbook)).values()) {
     const found = await recogniseOwnBackup(folder, source, runbook);
     if (!('outcome' in found) && found.engine !== null) return found.engine;

@@ -4,7 +4,7 @@
  */
 import type { Evidence } from '../../../contract/readiness.ts';
 import { iso } from '../../../contract/wording.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/levels.ts';
 
 /**
  * Returns the latest recoverable time, or null if it is unknown or there is no WAL archive.

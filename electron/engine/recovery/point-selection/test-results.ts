@@ -11,7 +11,7 @@ import { RESTORE_TEST_ENDED, readRestoreTests } from '../../checks/restore-test/
 import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
 import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/levels.ts';
 import { afterAccepting, CHANGES_ACCEPTED } from '../../checks/readiness/accepted-changes.ts';
 import { findRecoverableAt } from './recoverable-at.ts';
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';

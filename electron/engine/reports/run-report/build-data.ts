@@ -8,7 +8,7 @@ import { VerificationLevel } from '../../../contract/vocabulary.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/levels.ts';
 import {
   isFaulty,
   isRestoreTest,

@@ -17,7 +17,7 @@ import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Paper } from '../../base/document/paper.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/levels.ts';
 import { section, SIGN_MANUALLY } from './paper.ts';
 import { describeNodeOutcome, flattenTree, partDisplayName } from '../../../contract/restore-test-tree.ts';
 import { formatCompared } from '../../../contract/comparison.ts';

@@ -10,7 +10,7 @@ import {
   levelFailed,
   type Levels,
   VERIFICATION_LEVELS,
-} from '../../backups/core/ladder.ts';
+} from '../../backups/core/levels.ts';
 import { pass, type CheckVerdict, warn } from '../../backups/core/outcome.ts';
 import type { OpenedNode } from '../read/node.ts';
 

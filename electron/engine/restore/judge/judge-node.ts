@@ -10,7 +10,7 @@ import {
   type LevelResult,
   levelUnverified,
   levelVerified,
-} from '../../backups/core/ladder.ts';
+} from '../../backups/core/levels.ts';
 import { unknown, type CheckVerdict, withBlame, warn } from '../../backups/core/outcome.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
 import type { BackupNode, NodeContent, OpenedNode, ContentCounts } from '../read/node.ts';

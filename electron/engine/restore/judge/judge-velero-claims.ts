@@ -1,7 +1,7 @@
 /** Evaluates a Velero backup whose claims a system restores. Only a rehearsal in a sandbox can verify their data. */
 import { NEEDS_VELERO, type VeleroListing } from '../../../contract/velero.ts';
 import { backupFailed } from '../../backups/core/fault.ts';
-import { levelVerified } from '../../backups/core/ladder.ts';
+import { levelVerified } from '../../backups/core/levels.ts';
 import { describeMissingClaim, findVeleroClaim } from '../../backups/formats/velero/list-claims.ts';
 import type { BackupNode } from '../read/node.ts';
 import { type Demands, judge } from './judge.ts';

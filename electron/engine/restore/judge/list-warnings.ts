@@ -1,5 +1,5 @@
 /** Lists every warning about a backup. A summary only quotes those of one part, and is truncated. */
-import { findLoss, VERIFICATION_LEVELS } from '../../backups/core/ladder.ts';
+import { findLoss, VERIFICATION_LEVELS } from '../../backups/core/levels.ts';
 import { isSuperseded } from '../../detection/parts/find-parts.ts';
 import { isNotLoadedWarning } from '../read/read-dump.ts';
 import type { BackupNode } from '../read/node.ts';

@@ -1,5 +1,5 @@
 /** Finds the backups at a location for key verification. Nothing is decrypted here. */
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupInSet } from '../../../contract/key-register.ts';
 import type { StoredLocation } from '../../keys/register/backup-access.ts';
@@ -14,12 +14,12 @@ import { FORMATS } from '../../detection/formats/registry.ts';
 import { withoutGrowingCopies } from '../../detection/recognise/recognise.ts';
 import type { BackupLocation } from '../../backups/sources/location.ts';
 import { nameEncryption } from './try-file.ts';
-import { hasBackupName } from '../../backups/names/endings.ts';
+import { hasBackupName } from '../../backups/names/extensions.ts';
 
 export interface FoundBackup extends RestorePointSeries {
   oldest: FoundRestorePoint;
   encryption: string | null;
-  repository: { engine: BackupEngine; format: RepositoryFormat } | null;
+  repository: { engine: BackupFormatId; format: RepositoryFormat } | null;
 }
 
 export interface FoundBackups {

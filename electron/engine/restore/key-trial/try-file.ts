@@ -19,7 +19,7 @@ import { tryKeyEncodings } from './try-spellings.ts';
 import { isVaultSnapshot, judgeOpening, openSnapshot, VAULT_SNAPSHOT } from '../../keys/vault/open-snapshot.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { readAt, withFile } from '../../base/files/file-access.ts';
-import { detectEngine } from '../../detection/formats/registry.ts';
+import { detectFormat } from '../../detection/formats/registry.ts';
 import { type Archive, faultOfSevenZip, listArchive, runSevenZip } from '../../backups/formats/zip/seven-zip.ts';
 import { detectCompression } from '../../backups/layers/compression.ts';
 import { detectEncryption, firstBytes } from '../../backups/layers/detect-encryption.ts';
@@ -171,7 +171,7 @@ async function tryOpenssl(
 function looksLikePlaintext(plain: Buffer): boolean {
   const isRegular = plain.length >= 256 && new Set(plain.subarray(0, 256)).size < 110;
   const isKnown =
-    plain.length > 0 && (detectEngine(plain) !== null || judgePlaintext(plain, {}, false, 0).opens === true);
+    plain.length > 0 && (detectFormat(plain) !== null || judgePlaintext(plain, {}, false, 0).opens === true);
   return isRegular || isKnown || ['zip', '7z', 'lz4'].includes(detectCompression(plain) ?? '');
 }
 

@@ -13,7 +13,7 @@ import { fileReadBy } from '../../backups/contents/folder-query.ts';
 import { concatenate } from '../../backups/core/file-list.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { DeferredRead } from '../../backups/core/deferred-read.ts';
-import { isAtLeast } from '../../backups/core/ladder.ts';
+import { isAtLeast } from '../../backups/core/levels.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
 import { type RestoredContent, QueryFailed, NoSuchFile } from '../../backups/core/restored.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';

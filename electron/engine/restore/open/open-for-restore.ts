@@ -2,7 +2,7 @@
 import { selectNames } from '../../backups/core/file-list.ts';
 import { asLoss, asWarning, type Caveats, joinCaveats } from '../../backups/core/caveats.ts';
 import { prefixFault, type FoundFault } from '../../backups/core/fault.ts';
-import { firstFailed } from '../../backups/core/ladder.ts';
+import { firstFailed } from '../../backups/core/levels.ts';
 import { unknown, withBlame } from '../../backups/core/outcome.ts';
 import type { OpenBackupFile } from '../../backups/core/reading.ts';
 import { type RestoredContent, RestoreFailed } from '../../backups/core/restored.ts';

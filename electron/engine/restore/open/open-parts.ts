@@ -11,7 +11,7 @@ import { THIS_LAPTOP } from '../../detection/restore-points/this-laptop.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { backupFailed, describeFault, faultCorrupt } from '../../backups/core/fault.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
-import { firstFailed, levelUnverified, levelVerified } from '../../backups/core/ladder.ts';
+import { firstFailed, levelUnverified, levelVerified } from '../../backups/core/levels.ts';
 import { unknown, type CheckVerdict } from '../../backups/core/outcome.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
 import { BACKUP_SECRET, type BackupSpec, specFor } from '../../backups/core/spec.ts';

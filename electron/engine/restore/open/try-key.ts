@@ -2,7 +2,7 @@
 import { testKnownAnswer, toSample } from '../../keys/verify/known-answer.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { faultNotVerified, NOT_SHOWN } from '../../backups/core/fault.ts';
-import { levelFailed, levelVerified, levelUnverified } from '../../backups/core/ladder.ts';
+import { levelFailed, levelVerified, levelUnverified } from '../../backups/core/levels.ts';
 import { withShownDetail } from '../../backups/core/reading.ts';
 import { QueryFailed } from '../../backups/core/restored.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';

@@ -1,12 +1,12 @@
 /** Input for a restore plan, as plain data: the path through the tree to the selected content, and the target. */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import type { BackupSource } from '../../../contract/restore-test.ts';
 import type { ServerAddress } from '../../backups/contents/server-client.ts';
 import type { SqlDialect } from '../../backups/contents/sql-dialects.ts';
 import type { OwnedDump } from '../../backups/formats/dump-pass.ts';
-import { anyEnding } from '../../backups/names/endings.ts';
+import { anyExtension } from '../../backups/names/extensions.ts';
 
 export type RestoreTarget =
   | { kind: 'folder'; at: string }
@@ -15,7 +15,7 @@ export type RestoreTarget =
 
 /** A node on the path: either the backup itself or a nested backup. */
 export interface Level {
-  engine: BackupEngine;
+  engine: BackupFormatId;
   /** Name of the backup, or path of a part within the previous level. */
   name: string;
   isFolder: boolean;
@@ -70,7 +70,7 @@ export const partOf = (way: readonly Level[]): string =>
 
 /** Extensions for compression, encryption and the first piece of a split file. */
 const LAYER_ENDINGS = new RegExp(
-  String.raw`(?<=.)(?:${anyEnding('compression', 'encryption')}|\.(?:zip|asc|0\d\d|aa|part-?0+))+$`,
+  String.raw`(?<=.)(?:${anyExtension('compression', 'encryption')}|\.(?:zip|asc|0\d\d|aa|part-?0+))+$`,
   'iu',
 );
 

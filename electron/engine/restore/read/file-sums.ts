@@ -15,7 +15,7 @@ import {
   describeWeakness,
 } from '../../backups/core/sums.ts';
 import type { StoredFile } from '../../backups/sources/stored-file.ts';
-import { levelFailed, levelVerified, type LevelResult } from '../../backups/core/ladder.ts';
+import { levelFailed, levelVerified, type LevelResult } from '../../backups/core/levels.ts';
 import { faultCorrupt, faultNotVerified } from '../../backups/core/fault.ts';
 import { judgeSumsBeside, readSumsBeside } from '../../backups/core/sums-beside.ts';
 

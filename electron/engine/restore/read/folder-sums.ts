@@ -4,7 +4,7 @@ import type { ProbeOf } from '../../../contract/check.ts';
 import { listFiles } from '../../base/files/file-access.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { matchesChecksum, readChecksumFile, formatAlgorithm, reportChecking } from '../../backups/core/sums.ts';
-import { levelFailed, levelVerified, type LevelResult } from '../../backups/core/ladder.ts';
+import { levelFailed, levelVerified, type LevelResult } from '../../backups/core/levels.ts';
 import { pathBelow } from '../../base/platform/paths.ts';
 import { faultCorrupt, faultNotVerified } from '../../backups/core/fault.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';

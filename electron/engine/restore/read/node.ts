@@ -2,13 +2,13 @@
  * An opened backup as plain data, with no servers or files left open. `judge` and `plan` are functions of this tree.
  */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { RestoreTest, CountedTable } from '../../../contract/restore-test.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
 import type { VerificationLevel } from '../../../contract/vocabulary.ts';
 import type { Caveats } from '../../backups/core/caveats.ts';
 import type { FoundFault } from '../../backups/core/fault.ts';
-import type { LevelResult, Levels } from '../../backups/core/ladder.ts';
+import type { LevelResult, Levels } from '../../backups/core/levels.ts';
 import type { CheckVerdict } from '../../backups/core/outcome.ts';
 import type { BackupTiming } from '../../backups/core/reading.ts';
 import type { RestoredContent } from '../../backups/core/restored.ts';
@@ -29,7 +29,7 @@ export type ClosedNode = { message: string; facts: BackupFacts } & (
 
 export interface OpenedNode {
   state: 'opened';
-  engine: BackupEngine;
+  engine: BackupFormatId;
   /** Subject of the summary, such as "shop.sql.gz" or "The snapshot 2bcca5d7". */
   label: string;
   wanted: VerificationLevel;

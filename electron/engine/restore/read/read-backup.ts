@@ -25,7 +25,7 @@ import { dateBackup, nameWithDate } from '../../backups/names/made-at.ts';
 import { isRemoteLocation, parseRepositoryAddress, withoutLocalScheme } from '../../../contract/repository-address.ts';
 import { findAddressProblem } from '../../backups/sources/repository/address-problem.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { firstFailed } from '../../backups/core/ladder.ts';
+import { firstFailed } from '../../backups/core/levels.ts';
 import { forgetReads } from '../../backups/streamed/read-history.ts';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';

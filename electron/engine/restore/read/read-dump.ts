@@ -3,7 +3,7 @@ import { RehearsalNeeded } from '../../backups/contents/server-choice.ts';
 import type { BackupInput } from '../../backups/core/backup-input.ts';
 import { FaultError, prefixFault } from '../../backups/core/fault.ts';
 import { type BackupInspection, DumpRejected } from '../../backups/core/inspection.ts';
-import { levelUnverified, levelVerified } from '../../backups/core/ladder.ts';
+import { levelUnverified, levelVerified } from '../../backups/core/levels.ts';
 import type { ReadTask } from '../../backups/core/reading.ts';
 import { drain, ExportNeeded } from '../../backups/formats/dump-pass.ts';
 import { notListed } from '../../backups/formats/format.ts';

@@ -10,7 +10,7 @@ import {
   levelVerified,
   type LevelResult,
   levelUnverified,
-} from '../../backups/core/ladder.ts';
+} from '../../backups/core/levels.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 import type { ReadTask } from '../../backups/core/reading.ts';
 import { RestoreFailed } from '../../backups/core/restored.ts';

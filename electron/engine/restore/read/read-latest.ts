@@ -13,7 +13,7 @@ import {
 import { warnOfMissingBackups } from '../../detection/restore-points/missing-backups.ts';
 import { warnOfUnreadable } from '../../detection/restore-points/passed-over.ts';
 import { backupFailed } from '../../backups/core/fault.ts';
-import { firstFailed } from '../../backups/core/ladder.ts';
+import { firstFailed } from '../../backups/core/levels.ts';
 import { InconclusiveError, unknown, type CheckVerdict } from '../../backups/core/outcome.ts';
 import type { Reading, ReadTask } from '../../backups/core/reading.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../backups/core/spec.ts';

@@ -2,7 +2,7 @@
 import { utimesSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { CheckVerdict } from '../../backups/core/outcome.ts';
 import type { ReadTask } from '../../backups/core/reading.ts';
 import { digestSecret, type KeptRead, type SharedReads } from '../../backups/core/shared-reads.ts';
@@ -20,7 +20,7 @@ import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/tem
 import type { BackupContext } from '../../backups/core/context.ts';
 
 /** The tests of several systems share one read of these. Any other format is read once for each. */
-const ARCHIVES: ReadonlySet<BackupEngine> = new Set(['tar', 'zip', '7z', 'folder']);
+const ARCHIVES: ReadonlySet<BackupFormatId> = new Set(['tar', 'zip', '7z', 'folder']);
 const MIN_COPIED_BYTES = 1024 ** 2;
 /** A smaller dump loads about as fast as its server starts. */
 const MIN_KEPT_LOADED_BYTES = 4 * 1024 ** 2;
@@ -28,7 +28,7 @@ const MIN_KEPT_LOADED_BYTES = 4 * 1024 ** 2;
 const MAX_KEPT_LOADED = 3;
 
 /** Other formats also read the files next to theirs. */
-const isDump = (engine: BackupEngine): boolean =>
+const isDump = (engine: BackupFormatId): boolean =>
   'isSequential' in FORMATS[engine] && FORMATS[engine].content.isFiles !== true;
 
 /** Only the rows of an SQL dump can be compared with production without a server. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { FoundRestorePoint } from '../../detection/restore-points/find-restore-points.ts';
 import type { SplitFile } from '../../detection/restore-points/split-file.ts';
-import { levelFailed, type LevelResult } from '../../backups/core/ladder.ts';
+import { levelFailed, type LevelResult } from '../../backups/core/levels.ts';
 import type { CheckVerdict } from '../../backups/core/outcome.ts';
 import type { BackupLocation } from '../../backups/sources/location.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';

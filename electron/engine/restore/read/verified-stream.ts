@@ -7,7 +7,7 @@ import { pathBelow } from '../../base/platform/paths.ts';
 import { createPrivateTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
 import type { BackupStream } from '../../backups/core/backup-input.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import { type FailedLevel, isEvidence, type LevelResult } from '../../backups/core/ladder.ts';
+import { type FailedLevel, isEvidence, type LevelResult } from '../../backups/core/levels.ts';
 import { withFreeSpace } from '../../backups/core/with-free-space.ts';
 import { ByteSource } from '../../backups/layers/byte-source.ts';
 import { ContentFault } from '../../backups/layers/content-fault.ts';

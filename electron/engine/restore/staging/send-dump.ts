@@ -1,6 +1,6 @@
 /** Streams a dump into its target, without a temporary server or a copy on this laptop. */
 import { buffer } from 'node:stream/consumers';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { CountedTable } from '../../../contract/restore-test.ts';
 import { engineOfFormat } from '../../databases/registry.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
@@ -26,7 +26,7 @@ import { databaseNotFound, notOfAllDatabases, severalMatch } from './stage-datab
 import type { BackupRestoreRequest, DumpDelivery, StagedDatabase } from './staged.ts';
 
 export interface DumpTransfer {
-  engine: BackupEngine;
+  engine: BackupFormatId;
   name: string;
   open: PassOpener;
   order: BackupRestoreRequest;

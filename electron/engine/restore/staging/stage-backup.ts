@@ -26,7 +26,7 @@ import type { BackupNode } from '../read/node.ts';
 import { timeOfPart } from '../../detection/parts/date-parts.ts';
 import type { ContentOrigin } from '../../backups/core/content-origin.ts';
 import type { Enclosure } from '../open/origin-of.ts';
-import { kindOfEnding } from '../../backups/names/endings.ts';
+import { kindOfExtension } from '../../backups/names/extensions.ts';
 import { folderOfInput } from '../../backups/core/backup-input.ts';
 import { moveTree } from '../../backups/contents/copy-tree.ts';
 import { isRoot } from '../../backups/streamed/file-owners.ts';
@@ -254,7 +254,7 @@ async function stageFiles(
   const parts = await listParts(files, way, order, context);
   order.step?.wanted.see(concatenate(files.list, files.omitted ?? []), above);
   work.archivesLeft += parts.filter(mayBeArchive).length;
-  work.archivesLeft += files.omitted?.filter(({ name }) => kindOfEnding(name) === 'archive').length ?? 0;
+  work.archivesLeft += files.omitted?.filter(({ name }) => kindOfExtension(name) === 'archive').length ?? 0;
   if (way.length > 1) work.archivesLeft -= 1;
   const note = ({ found }: InnerBackup, node: BackupNode): void =>
     void work.nodes.push({ part: `${above}${found.name}`, node });

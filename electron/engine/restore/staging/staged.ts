@@ -1,5 +1,5 @@
 /** Types for a restore request, and for the data that is staged before the target is modified. */
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { CountedTable, DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { ENGINES } from '../../databases/registry.ts';
 import type { Content } from '../../backups/contents/content.ts';
@@ -76,7 +76,7 @@ export function programOfTarget(target: Exclude<BackupRestoreRequest['target'], 
 export function levelOfCopy(
   { layers, cipher }: RecognisedBackup,
   { name }: DatedRestorePoint,
-  engine: BackupEngine,
+  engine: BackupFormatId,
 ): Level {
   return { engine, name, isFolder: repositoryOf(engine) !== null, layers, cipher, evidence: {} };
 }

@@ -26,7 +26,7 @@ import { ACCOUNT_TABLES } from '../../databases/mysql/dump/dump-logins.ts';
 import { outlineArchive } from '../../databases/postgres/dump/read-archive.ts';
 import { isChecksumFile } from '../../backups/core/sums-beside.ts';
 import { NOT_LITERAL } from '../../backups/formats/plan-extraction.ts';
-import { kindOfEnding } from '../../backups/names/endings.ts';
+import { kindOfExtension } from '../../backups/names/extensions.ts';
 import { UNNAMED_DUMP } from '../../backups/names/part-names.ts';
 import { pathPattern } from '../../backups/names/selection.ts';
 import { dateParts } from '../../detection/parts/date-parts.ts';
@@ -193,7 +193,7 @@ interface DumpSelector {
   database: string | undefined;
 }
 
-const isNamedAsDump = ({ name }: RestoredFile): boolean => kindOfEnding(name) === 'dump' || UNNAMED_DUMP.test(name);
+const isNamedAsDump = ({ name }: RestoredFile): boolean => kindOfExtension(name) === 'dump' || UNNAMED_DUMP.test(name);
 
 /**
  * Finds the one dump that a step names in a repository's listing.

@@ -1,5 +1,5 @@
 /** Measures, during a restore test, what each `restore` step will send and store. One backup may serve several steps. */
-import type { BackupEngine, PartRestore } from '../../../contract/check.ts';
+import type { BackupFormatId, PartRestore } from '../../../contract/check.ts';
 import type { RestoreSize } from '../../../contract/restore-size.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';
@@ -25,7 +25,7 @@ interface Selection {
 export class RestoreSizes {
   readonly #spec: BackupSpec;
   /** The formats that were found as a folder instead of one file. */
-  readonly #folders = new Set<BackupEngine>();
+  readonly #folders = new Set<BackupFormatId>();
   readonly #selections = new Map<PartRestore, Selection>();
 
   constructor(spec: BackupSpec) {

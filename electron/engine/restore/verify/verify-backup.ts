@@ -16,7 +16,7 @@ import { identifyBackup, nameOfCopy } from '../../comparison/previous/identify-b
 import { CountsStore } from '../../comparison/previous/kept-counts.ts';
 import { Tally } from '../../comparison/previous/tally.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/levels.ts';
 import { unknown } from '../../backups/core/outcome.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';
 import { judgeComparison } from '../judge/judge-comparison.ts';

@@ -1,13 +1,13 @@
 /** Detects the backup at a location that the user entered. */
 import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { RecognisedBackup } from '../../../contract/restore-test.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 
 export interface KnownBackup {
-  engine: BackupEngine;
+  engine: BackupFormatId;
   at: string;
 }
 

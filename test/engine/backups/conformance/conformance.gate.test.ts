@@ -23,11 +23,11 @@ import { z } from 'zod';
 import { RestoreTest } from '../../../../electron/contract/restore-test.ts';
 import { BackupRestore } from '../../../../electron/contract/restore.ts';
 import { listFiles, namesInFolder } from '../../../../electron/engine/base/files/file-access.ts';
-import { ENGINES } from '../../../../electron/engine/detection/formats/registry.ts';
+import { FORMAT_IDS } from '../../../../electron/engine/detection/formats/registry.ts';
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';
 import { openFilesIn } from '../../../support/open-files.ts';
 import { backUpWithRestic, ITEMS, PASSPHRASE, runIn, type Sample } from './sample.ts';
-import { endsIn, hasBackupName } from '../../../../electron/engine/backups/names/endings.ts';
+import { endsIn, hasBackupName } from '../../../../electron/engine/backups/names/extensions.ts';
 import { SAMPLES } from './samples.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 
@@ -91,10 +91,10 @@ async function prove(folder: string): Promise<{ outcome: string; proofs: Restore
 }
 
 it('every format has a sample', () => {
-  expect(ENGINES.filter((engine) => SAMPLES[engine] === undefined)).toEqual([]);
+  expect(FORMAT_IDS.filter((engine) => SAMPLES[engine] === undefined)).toEqual([]);
 });
 
-for (const engine of ENGINES) {
+for (const engine of FORMAT_IDS) {
   const sample = SAMPLES[engine];
   if (sample !== undefined && (isLongRun || sample.isSlow !== true)) describe(engine, () => testSample(engine, sample));
 }

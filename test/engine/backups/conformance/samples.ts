@@ -1,7 +1,7 @@
 /** One sample per format, keyed by format name. */
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { BackupEngine } from '../../../../electron/contract/check.ts';
+import type { BackupFormatId } from '../../../../electron/contract/check.ts';
 import { VAULT_SNAPSHOT, withEtcd, withRedis } from '../../../support/key-stores.ts';
 import { writeLitestreamReplica } from '../../../support/litestream-replica.ts';
 import { mongoArchive } from '../../../support/mongo-dump.ts';
@@ -21,7 +21,7 @@ import { barmanSample, baseBackupSample, fromMariaDb, pgBackRestSample, postgres
 
 const LAMPS = Array.from({ length: ITEMS }, (_, id) => ({ id, note: noise(id) }));
 
-export const SAMPLES: Partial<Record<BackupEngine, Sample>> = {
+export const SAMPLES: Partial<Record<BackupFormatId, Sample>> = {
   tar: { make: (into, work) => void runIn(writeDocuments(work), ['tar', '-cf', join(into, 'backup.tar'), '.']) },
   zip: { make: (into, work) => void runIn(writeDocuments(work), ['zip', '-r', join(into, 'backup.zip'), '.']) },
   '7z': {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
-import type { BackupEngine } from '../../../../electron/contract/check.ts';
+import type { BackupFormatId } from '../../../../electron/contract/check.ts';
 import type { ComparisonRow } from '../../../../electron/contract/production-comparison.ts';
 import { DAY_MS } from '../../../../electron/contract/wording.ts';
 import { type LocalDatabase, measureDump } from '../../../support/measure-databases.ts';
@@ -16,7 +16,7 @@ export function makeFolder(): string {
 }
 
 /** @param resolutionMs The resolution of the server's times. Only a change that is older is known to precede the dump. */
-export async function backUp(database: LocalDatabase, engine: BackupEngine, dump: () => Buffer, resolutionMs = 30) {
+export async function backUp(database: LocalDatabase, engine: BackupFormatId, dump: () => Buffer, resolutionMs = 30) {
   await sleep(resolutionMs);
   const at = join(makeFolder(), 'dump');
   const startedMs = Date.now();

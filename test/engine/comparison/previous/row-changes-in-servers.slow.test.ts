@@ -5,7 +5,7 @@ import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { expect, it, onTestFinished } from 'vitest';
-import type { BackupEngine } from '../../../../electron/contract/check.ts';
+import type { BackupFormatId } from '../../../../electron/contract/check.ts';
 import { startTempPostgres } from '../../../../electron/engine/databases/postgres/server/temp-postgres.ts';
 import { verifyBackup } from '../../../../electron/engine/restore/verify/verify-backup.ts';
 import { startMariaDbSource } from '../../../support/mariadb.ts';
@@ -27,7 +27,7 @@ function openBench(): Bench {
 /** @param backUp runs the SQL and writes a backup to the path */
 async function expectOnlyAttackToFail(
   bench: Bench,
-  engine: BackupEngine,
+  engine: BackupFormatId,
   [migration, encryption]: [string, string],
   backUp: (sql: string, path: string) => Promise<void> | void,
 ): Promise<void> {

@@ -17,7 +17,7 @@ import { sheetsAsHtml } from '../../../../electron/engine/keys/sheet/sheet-html.
 import { sheetAsPdf } from '../../../../electron/engine/keys/sheet/sheet-pdf.ts';
 import { keyOfFile, splitKey } from '../../../../electron/engine/keys/sheet/split-key.ts';
 import { withSheets } from '../../../../electron/engine/keys/sheet/with-sheets.ts';
-import { describeStockRestore } from '../../../../electron/engine/restore/staging/stock-restore.ts';
+import { describeStockRestore } from '../../../../electron/engine/restore/staging/sheet-instructions.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { linesOfPage, photograph, typedPage, withTypo } from '../../../support/paper-sheets.ts';
 

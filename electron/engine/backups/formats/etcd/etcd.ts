@@ -13,7 +13,7 @@ import { asLoss, asWarning, type Caveats, joinCaveats } from '../../core/caveats
 import { countOf } from '../../../../contract/wording.ts';
 import { faultTruncated, faultCorrupt, FaultError } from '../../core/fault.ts';
 import { type FileFormat, notListed } from '../format.ts';
-import { levelFailed, levelVerified, type LevelResult } from '../../core/ladder.ts';
+import { levelFailed, levelVerified, type LevelResult } from '../../core/levels.ts';
 import { bytesOfField, integerOfField, readEntryKey, readFields } from '../../../base/files/protobuf.ts';
 import { BOLT_MARK, BoltFile } from './bolt-file.ts';
 import { withPlainFile } from '../../commands/stock-command.ts';

@@ -12,7 +12,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { requireAnswer, runProgram } from '../../core/run-program.ts';
 import type { Content } from '../../contents/content.ts';
 import { type BackupInspection, type BackupReader, notListed } from '../format.ts';
-import { levelVerified } from '../../core/ladder.ts';
+import { levelVerified } from '../../core/levels.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
 

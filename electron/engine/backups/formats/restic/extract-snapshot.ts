@@ -6,7 +6,7 @@ import { nonEmptyLines } from '../../../base/files/characters.ts';
 import { makeAccessibleToOwner } from '../../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import { queryFolder } from '../../contents/folder-query.ts';
-import { levelVerified } from '../../core/ladder.ts';
+import { levelVerified } from '../../core/levels.ts';
 import { fileSystemLimit } from '../../core/system-limits.ts';
 import { faultEmpty, prefixFault } from '../../core/fault.ts';
 import { isRoot } from '../../streamed/file-owners.ts';

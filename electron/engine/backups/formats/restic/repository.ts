@@ -22,7 +22,7 @@ import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import type { JointAnswers } from '../../core/joint-read.ts';
 import type { ReadTask } from '../../core/reading.ts';
-import type { FailedLevel } from '../../core/ladder.ts';
+import type { FailedLevel } from '../../core/levels.ts';
 import { PruneWatch } from './prune-watch.ts';
 import { withSharedCopy } from './shared-copy.ts';
 import { NO_PASSWORD } from './restic-commands.ts';

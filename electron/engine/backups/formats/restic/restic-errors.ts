@@ -2,7 +2,7 @@
 import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
 import { findErrorLine } from '../../core/run-program.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
-import { levelFailed, type FailedLevel } from '../../core/ladder.ts';
+import { levelFailed, type FailedLevel } from '../../core/levels.ts';
 import { FaultError, faultCorrupt } from '../../core/fault.ts';
 import { InconclusiveError, repositoryUnavailable } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';

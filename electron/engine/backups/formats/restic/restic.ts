@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { hash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { formatBytes } from '../../../../contract/wording.ts';
-import { levelVerified, type LevelResult } from '../../core/ladder.ts';
+import { levelVerified, type LevelResult } from '../../core/levels.ts';
 import { RecentResult } from '../recent-result.ts';
 import {
   isStreamedRestore,

@@ -5,7 +5,7 @@ import { parseJson } from '../../../base/platform/attempt.ts';
 import { isDated, seriesPattern } from '../../names/series.ts';
 import { timeFacts } from '../../core/age.ts';
 import type { JointAnswers } from '../../core/joint-read.ts';
-import type { LevelResult, FailedLevel } from '../../core/ladder.ts';
+import type { LevelResult, FailedLevel } from '../../core/levels.ts';
 import type { RepositoryRestorePoint } from '../format.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';

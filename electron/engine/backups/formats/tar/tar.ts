@@ -6,7 +6,7 @@ import type { BackupInput } from '../../core/backup-input.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { FoundFault } from '../../core/fault.ts';
 import type { FilePass, EntryVisitor } from '../../core/file-pass.ts';
-import { levelVerified } from '../../core/ladder.ts';
+import { levelVerified } from '../../core/levels.ts';
 import type { FileOwner } from '../../core/restored-files.ts';
 import { type RestoredBackup, RestoreFailed } from '../../core/restored.ts';
 import { intactByCompression } from '../../layers/read-compressed.ts';

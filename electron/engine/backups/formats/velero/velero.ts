@@ -16,7 +16,7 @@ import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { parseJson, attempt } from '../../../base/platform/attempt.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { levelFailed, levelVerified } from '../../core/ladder.ts';
+import { levelFailed, levelVerified } from '../../core/levels.ts';
 import type { TarReading } from '../tar/read-tar.ts';
 import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
 import { listVeleroClaims } from './list-claims.ts';

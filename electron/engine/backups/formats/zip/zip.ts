@@ -8,7 +8,7 @@ import { FILES } from '../../contents/content.ts';
 import { restoreIntoFolder } from '../../contents/restore-into-folder.ts';
 import { faultEmpty, type FoundFault } from '../../core/fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from '../format.ts';
-import { levelVerified } from '../../core/ladder.ts';
+import { levelVerified } from '../../core/levels.ts';
 import { BACKUP_SECRET } from '../../core/spec.ts';
 import { NeedsExtraction, type EntryVisitor, type PassedEntry } from '../../core/file-pass.ts';
 import { NotStreamable, parentOf, plainPath } from '../../streamed/entry-tree.ts';

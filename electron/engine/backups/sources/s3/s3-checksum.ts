@@ -1,7 +1,7 @@
 /** Verifies an object's bytes against the checksums stored with it. */
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
+import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/levels.ts';
 import type { ObjectHead, S3Store, StoredChecksum } from './s3-store.ts';
 import { faultCorrupt } from '../../core/fault.ts';
 import { checksumToBase64, Crc32c, Crc64, CRC64_NVME_POLYNOMIAL } from '../../core/crc.ts';

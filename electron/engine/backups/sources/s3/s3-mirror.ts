@@ -1,7 +1,7 @@
 /** Mirrors all objects under a prefix into a directory, for backups that consist of many files. */
 import { chmodSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
+import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/levels.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { prepareComparison } from './s3-checksum.ts';
 import { fetchObject } from './s3-fetch.ts';

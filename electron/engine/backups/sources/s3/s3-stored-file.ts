@@ -1,6 +1,6 @@
 /** Provides an object as a stored file, and compares it with the store's checksum on the way. */
 import { posix } from 'node:path';
-import type { LevelResult } from '../../core/ladder.ts';
+import type { LevelResult } from '../../core/levels.ts';
 import { changedWhileRead, factsOfFetch, localFile, type StoredFile } from '../stored-file.ts';
 import { prepareComparison } from './s3-checksum.ts';
 import { fetchObject } from './s3-fetch.ts';

@@ -2,7 +2,7 @@
 import { buffer } from 'node:stream/consumers';
 import type { BackupContext } from '../../core/context.ts';
 import { FaultError } from '../../core/fault.ts';
-import type { LevelResult } from '../../core/ladder.ts';
+import type { LevelResult } from '../../core/levels.ts';
 import { retry } from '../read-resuming.ts';
 import { changedWhileRead } from '../stored-file.ts';
 import type { FolderMember, StoredFolder } from '../stored-folder.ts';

@@ -9,7 +9,7 @@ import { listFiles } from '../../../base/files/file-access.ts';
 import { mongoSeries, restoreMongodump, folderOptions } from './restore-mongodump.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { BsonFault, DocumentStream, readDocument } from './bson.ts';
-import { levelVerified, levelUnverified } from '../../../backups/core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../../backups/core/levels.ts';
 import { type CollectionReading, type MongoReading, MongoArchive } from './read-mongo-archive.ts';
 import { dataFileNames, parseMongoMetadata, type MongoMetadata } from './mongo-metadata.ts';
 import {

@@ -2,7 +2,7 @@
  * The `mysqldump` format: plain or compressed SQL from mysqldump, mariadb-dump, Adminer or Gitea, restored into a
  * temporary server.
  */
-import { levelVerified, levelUnverified } from '../../../backups/core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../../backups/core/levels.ts';
 import type { StatedBackupTime } from '../../../backups/names/made-at.ts';
 import { dumpedFrom, MysqlNotes, readMysqlDump, type DumpPart, type MysqlReading } from './read-mysqldump.ts';
 import { restoreMysqlText } from './restore-text.ts';

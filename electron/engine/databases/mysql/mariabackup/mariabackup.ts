@@ -21,7 +21,7 @@ import { findStoredTables } from '../server/table-files.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { FaultError } from '../../../backups/core/fault.ts';
 import { type FileFormat, notListed, type RestoreOptions } from '../../../backups/formats/format.ts';
-import { levelVerified, levelUnverified } from '../../../backups/core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../../backups/core/levels.ts';
 import { listDatabases } from '../dump/restore-text.ts';
 import { readFacts, writeFiles } from './backup-files.ts';
 import { XBSTREAM_MARK } from './read-xbstream.ts';

@@ -11,7 +11,7 @@ import { MYSQL_TABLES } from '../server/dialect.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { faultTruncated, faultCorrupt, faultEmpty, FaultError } from '../../../backups/core/fault.ts';
 import { type FileFormat, notListed } from '../../../backups/formats/format.ts';
-import { levelVerified, levelUnverified } from '../../../backups/core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../../backups/core/levels.ts';
 import { MysqlNotes } from '../dump/read-mysqldump.ts';
 import { restoreMysqlText } from '../dump/restore-text.ts';
 import { type DumpMetadata, listDumpFiles, readMetadata, type DumpFile } from './dump-folder.ts';

@@ -18,7 +18,7 @@ import { findWalGap, segmentOf } from '../replay/wal-names.ts';
 import type { WalReader } from '../replay/wal-reader.ts';
 import { backupFailed, FaultError, faultCorrupt, type FoundFault } from '../../../backups/core/fault.ts';
 import type { RepositoryFormat, RepositoryListing } from '../../../backups/formats/format.ts';
-import { levelVerified } from '../../../backups/core/ladder.ts';
+import { levelVerified } from '../../../backups/core/levels.ts';
 import { isS3Address } from '../../../backups/sources/s3/s3-address.ts';
 import { withLocalMirror } from '../../../backups/sources/with-local-mirror.ts';
 import { type BaseChain, inspectChain } from '../base-backup/base-chain.ts';

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { FaultError } from '../../../backups/core/fault.ts';
-import { levelVerified, type LevelResult, levelUnverified } from '../../../backups/core/ladder.ts';
+import { levelVerified, type LevelResult, levelUnverified } from '../../../backups/core/levels.ts';
 import { type DataFileReader, type DataPiece, readDataFiles } from './data-files.ts';
 import { parseBackupLabel } from './backup-label.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';

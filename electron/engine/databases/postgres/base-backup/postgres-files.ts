@@ -12,7 +12,7 @@ import {
   type FileFormat,
   notListed,
 } from '../../../backups/formats/format.ts';
-import { levelVerified } from '../../../backups/core/ladder.ts';
+import { levelVerified } from '../../../backups/core/levels.ts';
 import { LIVE_POSTGRES_COPY } from '../../../backups/formats/copied-directory.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import { namesInFolder } from '../../../base/files/file-access.ts';

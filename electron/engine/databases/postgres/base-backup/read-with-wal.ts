@@ -8,7 +8,7 @@ import { neededWal, openWalFolder, verifyWal, type WalPaths } from '../replay/wa
 import { findWalGap } from '../replay/wal-names.ts';
 import { timeFacts } from '../../../backups/core/age.ts';
 import { FaultError } from '../../../backups/core/fault.ts';
-import { levelVerified } from '../../../backups/core/ladder.ts';
+import { levelVerified } from '../../../backups/core/levels.ts';
 import type { ReadTask } from '../../../backups/core/reading.ts';
 import { findChainFiles } from './backup-pieces.ts';
 import { type BaseChain, inspectChain } from './base-chain.ts';

@@ -7,7 +7,7 @@ import type { SqlDumpNotes } from './sql-dump-notes.ts';
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
-import { levelVerified, levelUnverified, type LevelResult } from '../../../backups/core/ladder.ts';
+import { levelVerified, levelUnverified, type LevelResult } from '../../../backups/core/levels.ts';
 import { type BackupInspection, notListed } from '../../../backups/formats/format.ts';
 import {
   intactByCompression,

@@ -21,7 +21,7 @@ import { findWalGap } from '../replay/wal-names.ts';
 import { type BackupContext, requireSecret } from '../../../backups/core/context.ts';
 import type { RepositoryListing } from '../../../backups/formats/format.ts';
 import { lastErrorLine, runProgram, requireProgram } from '../../../backups/core/run-program.ts';
-import { levelFailed, levelVerified, type LevelResult } from '../../../backups/core/ladder.ts';
+import { levelFailed, levelVerified, type LevelResult } from '../../../backups/core/levels.ts';
 import { parsePgBackRestInfo, type RepositoryInfo } from './pgbackrest-info.ts';
 import { requirePgBackRestVersion, type CallPgBackRest } from './pgbackrest-version.ts';
 import { notListable } from '../../../backups/formats/read-snapshots.ts';

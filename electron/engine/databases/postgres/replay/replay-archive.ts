@@ -4,7 +4,7 @@ import { iso } from '../../../../contract/wording.ts';
 import { ageSeconds, judgeAge, timeFacts } from '../../../backups/core/age.ts';
 import { asWarning, type Caveats, joinCaveats } from '../../../backups/core/caveats.ts';
 import { faultCorrupt, prefixFault } from '../../../backups/core/fault.ts';
-import { levelVerified } from '../../../backups/core/ladder.ts';
+import { levelVerified } from '../../../backups/core/levels.ts';
 import { exactTiming, type ReadTask } from '../../../backups/core/reading.ts';
 import { RestoreFailed } from '../../../backups/core/restored.ts';
 import type { RecoveryPath } from './recovery-path.ts';

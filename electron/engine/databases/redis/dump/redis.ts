@@ -12,7 +12,7 @@ import type { Content } from '../../../backups/contents/content.ts';
 import { keyContent, queryKeyCounts, type KeyCounts } from '../../../backups/contents/keys.ts';
 import { faultTruncated, faultCorrupt } from '../../../backups/core/fault.ts';
 import { type FileFormat, notListed, originBy } from '../../../backups/formats/format.ts';
-import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../../backups/core/ladder.ts';
+import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../../backups/core/levels.ts';
 import { Crc64 } from '../../../backups/core/crc.ts';
 import { writePlain } from '../../../backups/commands/stock-command.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';

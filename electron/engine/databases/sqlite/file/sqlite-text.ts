@@ -7,7 +7,7 @@ import type { BackupContext } from '../../../backups/core/context.ts';
 import { SQLITE_TABLES } from './dialect.ts';
 import { faultEmpty, type FoundFault } from '../../../backups/core/fault.ts';
 import { type FileFormat, notListed } from '../../../backups/formats/format.ts';
-import { levelVerified, levelUnverified } from '../../../backups/core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../../backups/core/levels.ts';
 import { askSqlite, faultText, restoreSqlite } from './ask-sqlite.ts';
 import { feed } from '../../../backups/commands/stock-command.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';

@@ -3,7 +3,7 @@ import { existsSync, copyFileSync, fstatSync, ftruncateSync, openSync, rmSync, r
 import { basename, dirname, join } from 'node:path';
 import { pluralize } from '../../../../contract/wording.ts';
 import { notListed, type FileFormat } from '../../../backups/formats/format.ts';
-import { levelVerified, levelUnverified } from '../../../backups/core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../../backups/core/levels.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
 import { faultCorrupt, faultEmpty, faultTruncated, type FoundFault } from '../../../backups/core/fault.ts';
 import { SQLITE_TABLES } from './dialect.ts';

@@ -10,7 +10,7 @@ import { SQLITE_TABLES } from '../file/dialect.ts';
 import { type FileFormat, notListed } from '../../../backups/formats/format.ts';
 import { detectEncryption } from '../../../backups/layers/detect-encryption.ts';
 import { readCompressed, readOrDescribeFault } from '../../../backups/layers/read-compressed.ts';
-import { levelVerified, levelUnverified } from '../../../backups/core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../../backups/core/levels.ts';
 import { askSqlite, faultText, restoreSqlite } from '../file/ask-sqlite.ts';
 import { findChain, REPLICA_FILE, type ReplicaChain, type ReplicaFile } from './replica-chain.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';

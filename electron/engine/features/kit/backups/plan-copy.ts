@@ -7,7 +7,7 @@ import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/r
 import { describeSuspicion, findSuspicion } from '../../../../contract/suspicion.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
-import { firstFailed, isRestoredLevel } from '../../../backups/core/ladder.ts';
+import { firstFailed, isRestoredLevel } from '../../../backups/core/levels.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import type { BackupSpec } from '../../../backups/core/spec.ts';
 import { FORMATS, repositoryOf } from '../../../detection/formats/registry.ts';

@@ -1,7 +1,7 @@
 /** Runbook templates. Their files end in `.starter`, so the library does not list them. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, isAbsolute, join } from 'node:path';
-import type { BackupEngine } from '../../../../contract/check.ts';
+import type { BackupFormatId } from '../../../../contract/check.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RestoreTest } from '../../../../contract/restore-test.ts';
 import { SYSTEM_FILE } from '../../../runbooks/system-file/read-system.ts';
@@ -71,7 +71,7 @@ export function readTemplate(typed: string): TemplateText {
 const APPLICATION_TEMPLATES = APPLICATIONS.flatMap(({ template }) => template ?? []);
 
 /** Application templates take precedence. Each is only offered for backup types that it supports. */
-const SIGNS: readonly { name: string; engines: readonly BackupEngine[]; tables: readonly RegExp[] }[] = [
+const SIGNS: readonly { name: string; engines: readonly BackupFormatId[]; tables: readonly RegExp[] }[] = [
   ...APPLICATION_TEMPLATES.flatMap(({ name, signs }) => signs.map((sign) => ({ name, ...sign }))),
   { name: 'compose', engines: ['tar'], tables: [/\bvolume-backups\b/u] },
   { name: 'mariadb', engines: ['mysqldump'], tables: [] },
@@ -80,7 +80,7 @@ const SIGNS: readonly { name: string; engines: readonly BackupEngine[]; tables: 
 
 /** For an archive, `tables` lists its folders. */
 export function templateFor(proof: {
-  backup: { engine: BackupEngine | null };
+  backup: { engine: BackupFormatId | null };
   tables: readonly { name: string }[];
 }): Template | null {
   const found = SIGNS.find(

@@ -23,7 +23,7 @@ import { systemName, joinWithAnd } from '../../../../contract/wording.ts';
 import { type Attempt, judgeProgram, runPreparedProgram } from './program-step.ts';
 import { PackedSize } from '../../../base/tool/packed-size.ts';
 import { reachesHost } from './reaches-host.ts';
-import { findRestorePointOfRun } from './restore-step.ts';
+import { findRestorePointOfRun } from './open-step-backup.ts';
 import { type RunContext, type StepExecution, processMarker } from './run-context.ts';
 import { discardOutput } from './run-helper.ts';
 import { ConnectionLost, HostKeyNeeded, throwSshProblem } from './ssh-problems.ts';

@@ -11,7 +11,7 @@ import type { StepState } from '../state/state.ts';
 import { probeContextOf } from './check-step.ts';
 import { fillOrder } from './fill-order.ts';
 import { jointReadOf } from './joint-reads.ts';
-import { withStagingFolder } from './restore-step.ts';
+import { withStagingFolder } from './open-step-backup.ts';
 import type { RowRunner } from './row-runner.ts';
 import type { RowStep } from './row-steps.ts';
 import type { RunContext } from './run-context.ts';

@@ -10,7 +10,7 @@ import { pollUntil } from './evaluate-assertions.ts';
 import type { FolderTurn } from './folder-turn.ts';
 import { type Attempt, judgeProgram, prepareProgram, type ProgramOptions, runPreparedProgram } from './program-step.ts';
 import { executeTaskAction, judgeHealthCommand } from './rebuild-task.ts';
-import { withoutRows } from './restore-step.ts';
+import { withoutRows } from './open-step-backup.ts';
 import { commandRow, isLeftOut, type RowStep, underRowName } from './row-steps.ts';
 import { reachesHost } from './reaches-host.ts';
 import type { RunContext, StepExecution } from './run-context.ts';

@@ -18,7 +18,7 @@ import { areNeedsMet } from '../rules/next-actions.ts';
 import { requireStep, type StepState } from '../state/state.ts';
 import { fillOrder } from './fill-order.ts';
 import { fetchFromSources } from './obtain-secrets.ts';
-import { causeOf, verifyBackup, withStagingFolder } from './restore-step.ts';
+import { causeOf, verifyBackup, withStagingFolder } from './open-step-backup.ts';
 import type { RowRunner } from './row-runner.ts';
 import type { RowStep } from './row-steps.ts';
 import type { RunContext } from './run-context.ts';

@@ -8,8 +8,8 @@ import { tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts
 import { findRunningAttempt, prepareProgram, recordIntent } from './program-step.ts';
 import { selectPrograms, showStages } from './programs.ts';
 import { restoreDuringSoftware } from './restore-during-software.ts';
-import { executeRestoreRows } from './restore-rows.ts';
-import { restoreEvents, withStagingFolder } from './restore-step.ts';
+import { executeRestoreStep } from './restore-step.ts';
+import { restoreEvents, withStagingFolder } from './open-step-backup.ts';
 import { RowRunner } from './row-runner.ts';
 import { type RowStep, rowStepsOf } from './row-steps.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
@@ -44,10 +44,10 @@ async function removeClaimPod(runner: RowRunner, rows: readonly RowStep[]): Prom
   if (isMounted && removal !== undefined) await runner.run(removal).catch(() => null);
 }
 
-function runRows(runner: RowRunner, rows: readonly RowStep[], folder: string): ReturnType<typeof executeRestoreRows> {
+function runRows(runner: RowRunner, rows: readonly RowStep[], folder: string): ReturnType<typeof executeRestoreStep> {
   const { block } = runner.execution.step.plan;
   const request = stageRequestOf(block);
-  if (request !== undefined) return executeRestoreRows(runner, request, rows, folder);
+  if (request !== undefined) return executeRestoreStep(runner, request, rows, folder);
   return hasHealthActions(block) ? runHealthRows(runner, rows) : restoreDuringSoftware(runner, rows);
 }
 

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { isSharedFolder } from '../../../../contract/system-answers.ts';
 import { hasSystemDumpName } from '../../../backups/contents/system-dumps.ts';
-import { kindOfEnding } from '../../../backups/names/endings.ts';
+import { kindOfExtension } from '../../../backups/names/extensions.ts';
 import { leadsInto, pathPattern } from '../../../backups/names/selection.ts';
 import { parentOf } from '../../../backups/streamed/entry-tree.ts';
 import type { Provider } from '../../links/provides.ts';
@@ -79,7 +79,7 @@ function filterRestored(restored: readonly string[]): (name: string) => boolean 
   return (name) => {
     const main = name.replace(COMPANION, '');
     if (patterns.some((pattern) => pattern.test(name) || pattern.test(main))) return true;
-    const kind = kindOfEnding(main);
+    const kind = kindOfExtension(main);
     // The snapshot has the accounts that a dump of roles would create.
     if (kind === 'dump') return hasSystemDumpName(posix.basename(main));
     return kind !== null && restored.some((only) => leadsInto(only, main));

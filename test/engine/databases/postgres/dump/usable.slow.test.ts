@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { BackupEngine } from '../../../../../electron/contract/check.ts';
+import type { BackupFormatId } from '../../../../../electron/contract/check.ts';
 import { type Source, startSource } from '../../../../support/postgres.ts';
 import { type Bench, makeBench } from '../../../../support/probe.ts';
 import { proveCounting } from '../../../../support/prove-counting.ts';
@@ -36,7 +36,7 @@ const write = (bytes: string | Buffer): string => {
   writeFileSync(join(bench.folder, 'dump'), bytes);
   return 'dump';
 };
-const prove = (bytes: string | Buffer, engine: BackupEngine = 'postgres-plain') =>
+const prove = (bytes: string | Buffer, engine: BackupFormatId = 'postgres-plain') =>
   proveCounting(bench, engine, write(bytes));
 const without = (extension: string): string =>
   source.dump([]).toString().replace(`EXISTS ${extension} `, 'EXISTS lantern_fuel ');

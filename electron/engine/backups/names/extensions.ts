@@ -24,26 +24,26 @@ const ENDINGS = {
   job: 'log|err|out|md5|sha\\d+|lock|pid|sh|bat|cmd|ps1|cron|conf|service|timer',
 } as const;
 
-export type EndingKind = keyof typeof ENDINGS;
+export type ExtensionKind = keyof typeof ENDINGS;
 
 /** Returns regex source that matches one extension of these kinds, including the dot. */
-export const anyEnding = (...kinds: EndingKind[]): string =>
+export const anyExtension = (...kinds: ExtensionKind[]): string =>
   String.raw`\.(?:${kinds.map((kind) => ENDINGS[kind]).join('|')})`;
 
-export const endsIn = (...kinds: EndingKind[]): RegExp => new RegExp(`${anyEnding(...kinds)}$`, 'iu');
+export const endsIn = (...kinds: ExtensionKind[]): RegExp => new RegExp(`${anyExtension(...kinds)}$`, 'iu');
 
-const WRAPPINGS = `(?:${anyEnding('compression', 'zip', 'encryption')})*$`;
-const STREAM_WRAPPINGS = new RegExp(`(?:${anyEnding('compression', 'encryption')})+$`, 'iu');
+const WRAPPINGS = `(?:${anyExtension('compression', 'zip', 'encryption')})*$`;
+const STREAM_WRAPPINGS = new RegExp(`(?:${anyExtension('compression', 'encryption')})+$`, 'iu');
 const BELOW_WRAPPINGS = (['dump', 'database', 'ambiguous', 'archive'] as const).map(
-  (kind) => [kind, new RegExp(anyEnding(kind) + WRAPPINGS, 'iu')] as const,
+  (kind) => [kind, new RegExp(anyExtension(kind) + WRAPPINGS, 'iu')] as const,
 );
 
-export const ANY_BACKUP_ENDING = anyEnding('dump', 'database', 'archive', 'ambiguous', 'compression', 'encryption');
+export const ANY_BACKUP_ENDING = anyExtension('dump', 'database', 'archive', 'ambiguous', 'compression', 'encryption');
 /** Matches a sequence of backup extensions, such as `.sql.gz.age`. */
 export const BACKUP_ENDINGS = new RegExp(`(?:${ANY_BACKUP_ENDING})+$`, 'iu');
 
 /** Classifies a file by its extension, ignoring compression and encryption suffixes. */
-export function kindOfEnding(name: string): 'dump' | 'database' | 'ambiguous' | 'archive' | null {
+export function kindOfExtension(name: string): 'dump' | 'database' | 'ambiguous' | 'archive' | null {
   return BELOW_WRAPPINGS.find(([, ending]) => ending.test(name))?.[0] ?? null;
 }
 

@@ -3,11 +3,11 @@
  * depend on a specific backup.
  */
 import { posix } from 'node:path';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupFormatId } from '../../../contract/check.ts';
 import type { NewKeyKind } from '../../../contract/share-sheets.ts';
 import { type BackupSource, type RecognisedBackup, locationOf } from '../../../contract/restore-test.ts';
 import { KEY_FILE, type RestoreInstructions } from '../../keys/sheet/sheet-content.ts';
-import { ENGINES, repositoryOf } from '../../detection/formats/registry.ts';
+import { FORMAT_IDS, repositoryOf } from '../../detection/formats/registry.ts';
 import { fetchCommands } from '../../backups/commands/fetch-commands.ts';
 import { throughLayer } from '../../backups/commands/layer-commands.ts';
 import { formatStockCommand, type PrintedInput } from '../../backups/commands/stock-command.ts';
@@ -43,7 +43,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
 };
 
 /** How each repository tool refers to its latest backup. */
-const LATEST_BACKUP: Partial<Record<BackupEngine, string>> = { restic: 'latest', duplicity: 'now' };
+const LATEST_BACKUP: Partial<Record<BackupFormatId, string>> = { restic: 'latest', duplicity: 'now' };
 
 /**
  * @param backup null if no backup at the location can be recognised yet
@@ -76,9 +76,10 @@ export function describeStockRestore(
 }
 
 /** Detects a repository that is still locked by its marker files. */
-function lockedRepositoryAt(at: string): BackupEngine | undefined {
+function lockedRepositoryAt(at: string): BackupFormatId | undefined {
   return (
-    parseRepositoryAddress(at)?.program ?? ENGINES.find((engine) => (repositoryOf(engine)?.marksIn(at).length ?? 0) > 0)
+    parseRepositoryAddress(at)?.program ??
+    FORMAT_IDS.find((engine) => (repositoryOf(engine)?.marksIn(at).length ?? 0) > 0)
   );
 }
 
@@ -90,7 +91,7 @@ function wayTo(at: string, given: BackupSource, level: Level, isPrivateKey = fal
   return printOpening({ at, source, hasPassphrase: true, way: [level] }, TARGET);
 }
 
-function repositoryInstructions(source: BackupSource, engine: BackupEngine): Way {
+function repositoryInstructions(source: BackupSource, engine: BackupFormatId): Way {
   const name = LATEST_BACKUP[engine] ?? LATEST;
   const commands = wayTo(source.at, source, {
     engine,
