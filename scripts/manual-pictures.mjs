@@ -16,7 +16,7 @@ export const PICTURES = {
   'server-proposal': { isLong: true, shots: { 'add-system': 'proposal-dark' } },
   rebuild: { isLong: true, shots: { home: 'checklist-dark', map: 'home-dark', comparison: 'comparison-dark' } },
   'start-screen': { shots: { 'start-recovery': 'proposed-dark' } },
-  night: {
+  'nightly-run': {
     shots: { 'failed-step': 'failed-dark', 'incident-report': 'report-dark' },
   },
   'keys-sheets': { shots: { 'read-back': 'typo-dark', ceremony: 'ceremony-dark' } },

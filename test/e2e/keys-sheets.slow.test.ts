@@ -39,7 +39,7 @@ const click = (name: string) => page.getByRole('button', { name }).last().click(
 const heading = (name: string) => page.getByRole('heading', { name, level: 1 }).waitFor();
 
 async function look(name: string): Promise<void> {
-  await takePictures(opened, join(ROOT, 'screenshots', 'escrow-sheets'), name);
+  await takePictures(opened, join(ROOT, 'screenshots', 'keys-sheets'), name);
   await expectAccessible(page, name, { iframes: false });
 }
 

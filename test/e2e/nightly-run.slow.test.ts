@@ -35,7 +35,7 @@ import { answerStart, submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 import { enterToHide, enterToShow, pressEnter, pressToShow } from '../support/press-once.ts';
 
-const pictures = join(ROOT, 'screenshots', 'night');
+const pictures = join(ROOT, 'screenshots', 'nightly-run');
 const PORT_LABEL = 'Target db (port)';
 
 async function look(opened: LaunchedConsole, name: string): Promise<void> {

@@ -15,6 +15,7 @@ import { StepBlock } from '../../electron/contract/step.ts';
 import { TARGET_KINDS } from '../../electron/contract/system.ts';
 import { WrittenStep } from '../../electron/contract/written-step.ts';
 import { detectFormat, FORMATS, KINDS_READ } from '../../electron/engine/detection/formats/registry.ts';
+import { hasBackupName } from '../../electron/engine/backups/names/extensions.ts';
 import { zip } from '../../electron/engine/backups/formats/zip/zip.ts';
 import { directTarget } from '../../electron/engine/databases/load-commands.ts';
 import { PROBES } from '../../electron/engine/checks/readiness/probe-table.ts';
@@ -82,6 +83,7 @@ const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
       expect(FORMATS.zip).toBe(zip);
       expect(KINDS_READ).toMatch(/\bzip\b/u);
     },
+    'extensions.ts': () => expect(hasBackupName('shop.zip')).toBe(true),
     'samples.ts': hasCode(/^ {2}zip: \{\s*make:/mu),
     'backups.md': hasRow('zip'),
     'verdicts.md': hasRow('zip'),
