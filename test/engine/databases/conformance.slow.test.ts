@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { databaseContentOf } from '../../../electron/engine/detection/formats/database-contents.ts';
-import { FORMAT_IDS as BACKUP_FORMATS, FORMATS } from '../../../electron/engine/detection/formats/registry.ts';
+import { ENGINES as BACKUP_FORMATS, FORMATS } from '../../../electron/engine/detection/formats/registry.ts';
 import type { DatabaseEngine } from '../../../electron/engine/databases/engine.ts';
-import { databaseOf, engineOfServer, engineOfUnit, FORMAT_IDS } from '../../../electron/engine/databases/registry.ts';
+import { databaseOf, engineOfServer, engineOfUnit, ENGINES } from '../../../electron/engine/databases/registry.ts';
 import { databaseFamily } from '../../../electron/engine/snapshots/inventory/recognise.ts';
 import { compareMeasured, itemsWith, measureDump, measureLocalDatabase } from '../../support/measure-databases.ts';
 import { RestoreBench } from '../../support/restore-step.ts';
@@ -30,7 +30,7 @@ function expectReading(engine: DatabaseEngine, { env }: RunningDatabase): void {
   expect(server.parse('db', 'Segmentation fault')).toBeNull();
 }
 
-describe.each(FORMAT_IDS)('$id', (engine) => {
+describe.each(ENGINES)('$id', (engine) => {
   const fixture = FIXTURES[engine.id];
 
   it('is detected by its image and its unit, or by its path', () => {
