@@ -20,6 +20,8 @@ import { askHidden } from './run-in-terminal/questions.ts';
 import { readAt, withFile } from '../engine/base/files/file-access.ts';
 import { attempt } from '../engine/base/platform/attempt.ts';
 import { describeLockedFile, LOCKED_FILE_HEAD } from '../engine/keys/key/locked-file.ts';
+import type { SheetLayout } from '../contract/share-sheets.ts';
+import { typeSheets } from './type-sheet.ts';
 import { typeEntries, typeKey } from './type-from-printout.ts';
 
 /**
@@ -30,23 +32,35 @@ export function readShareInputs(session: Session, named: readonly string[], sche
   return readShareFiles(listShareFiles(session, named), scheme);
 }
 
-/** Like `readShareInputs`, but `-` prompts for additional shares. */
+/**
+ * Like `readShareInputs`, but `-` prompts for additional shares.
+ * @param printed Set if Blackstart has printed the sheets, so that only their lines are asked for.
+ */
 export async function readOrTypeShares(
   session: Session,
   named: readonly string[],
   scheme: ShareScheme,
+  printed?: { layout: SheetLayout; wanted: number },
 ): Promise<ShareInput[]> {
   const files = named.filter((name) => name !== '-');
   const inputs = files.length === 0 ? [] : readShareInputs(session, files, scheme);
   if (!named.includes('-')) return inputs;
   if (!session.terminal.interactive) return [...inputs, await readShareInput(session, '-', scheme)];
-  const typed = await typeEntries(session.io, scheme, undefined);
+  const typed =
+    printed === undefined
+      ? await typeShares(session, scheme)
+      : await typeSheets(session, printed.layout, printed.wanted - inputs.length);
   // Without any share, a test would be recorded as failed.
   if (inputs.length + typed.length === 0)
     throw new EngineError('usage', 'No share was entered.', {
       hint: 'Run the command again, and type the first share.',
     });
-  return [...inputs, ...typed.map(({ label, text }) => ({ label, bytes: Buffer.from(text) }))];
+  return [...inputs, ...typed];
+}
+
+async function typeShares({ io }: Session, scheme: ShareScheme): Promise<ShareInput[]> {
+  const entries = await typeEntries(io, scheme, undefined);
+  return entries.map(({ label, text }) => ({ label, bytes: Buffer.from(text) }));
 }
 
 export function listShareFiles({ path }: Session, named: readonly string[]): string[] {

@@ -7,7 +7,7 @@ import { askHidden } from './run-in-terminal/questions.ts';
 
 /** @throws EngineError `usage` if the variable is empty, or `waiting` if there is no terminal to prompt in */
 export async function readPassphrase(session: Session, variable: string | undefined): Promise<string> {
-  return given(session, variable) ?? askHidden(session.io, 'Passphrase: ');
+  return given(session, variable) ?? askHidden(session.io, 'Personal passphrase: ');
 }
 
 /**
@@ -17,7 +17,7 @@ export async function readPassphrase(session: Session, variable: string | undefi
 export async function readNewPassphrase(session: Session, variable: string | undefined): Promise<string> {
   const known = given(session, variable);
   if (known !== null) return known;
-  const first = await askHidden(session.io, 'New passphrase: ');
+  const first = await askHidden(session.io, 'New personal passphrase: ');
   if ((await askHidden(session.io, 'Confirm new passphrase: ')) === first) return first;
   throw new EngineError('usage', 'The passphrases do not match.', {
     hint: 'Run the command again and enter the same passphrase twice.',

@@ -73,9 +73,11 @@ export async function typeEntries(
       });
     return [key];
   }
-  questions.say('Type each share on one line, as printed. Finish with an empty line.');
+  questions.say('Type each share as printed. Finish with an empty line.');
   if (format === 'ssss')
-    questions.say('For a Blackstart share sheet, start with line 1 including its checksum. Its other lines follow.');
+    questions.say(
+      'For a Blackstart share sheet, type line 1 with its checksum. You are then asked for its other lines.',
+    );
   const entries: TypedEntry[] = [];
   while (entries.length < (total ?? Infinity)) {
     const label = `entry ${entries.length + 1}`;

@@ -49,7 +49,7 @@ export async function typeSheet(
   number: number | null,
 ): Promise<Uint8Array | null> {
   session.terminal.progress(
-    'Type each line including its checksum (Check column). Input is hidden. An empty line cancels.',
+    'Type each line including its checksum (Check column). Input is hidden. An empty line stops.',
   );
   const lines: TypedLine[] = [];
   for (const label of lineLabels(layout)) {

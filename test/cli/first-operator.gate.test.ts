@@ -18,7 +18,7 @@ it('enrolls the first operator at the start of a recovery, and nobody after that
   const first = start('recover', book, '--incident-start', 'now');
   const enroll = async (passphrase: string, repeated = passphrase): Promise<void> => {
     await first.at('Your name:', 'Kim');
-    await first.at('New passphrase:', passphrase);
+    await first.at('New personal passphrase:', passphrase);
     await first.at('Confirm new passphrase:', repeated);
   };
   await enroll(PASSPHRASE, 'a mistyped passphrase');

@@ -28,6 +28,6 @@ it('treats Ctrl-C at a passphrase prompt as a cancellation, not an error', async
     env: { PATH: process.env['PATH'] ?? '' },
     cwd: here.folder,
   });
-  await person.at('New passphrase: ', '\u0003');
+  await person.at('New personal passphrase: ', '\u0003');
   expect(await person.end()).toEqual({ status: 5, shown: expect.stringContaining('Run the command again') });
 });

@@ -130,7 +130,7 @@ describe('keys create', () => {
       env: { PATH },
       cwd: here.folder,
     });
-    await signer.at('Passphrase:', 'kim signs the record');
+    await signer.at('Personal passphrase:', 'kim signs the record');
     expect((await signer.end()).status).toBe(0);
     await here.run('keys', 'record', 'last', '-o', 'record.html');
     expect(readFileSync(join(here.folder, 'record.html'), 'utf8')).toMatch(
@@ -317,6 +317,14 @@ describe('keys create', () => {
     await tomas.at('Sheet number', '2');
     expect(await tomas.end()).toMatchObject({ status: 0, shown: expect.not.stringContaining(misplacedLine) });
     expect((await keyOf(here)).state).toBe('good');
+
+    // A ceremony knows the sheets' layout, so it asks for neither further lines nor a sheet number.
+    const ceremony = sit('verify', '--key', 'shop', '--shares', '-');
+    for (const sheet of [3, 1])
+      for (const { label, groups, check } of linesOfPage(pageOf(here, sheet)))
+        await ceremony.at(`Line ${label}: `, `${groups} ${check}`);
+    await ceremony.at('Line 1: ', '');
+    expect(await ceremony.end()).toMatchObject({ status: 0 });
   });
 });
 

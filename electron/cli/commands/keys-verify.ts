@@ -161,7 +161,7 @@ function goalOf({ backups, canary }: VerifyOptions): CeremonyGoal {
 async function readKeyMaterial(
   session: Session,
   { shares, secretFile }: VerifyOptions,
-  { scheme, sheets }: ReturnType<typeof currentGeneration>['enrolled'],
+  { scheme, sheets, total }: ReturnType<typeof currentGeneration>['enrolled'],
 ): Promise<{ shares: ShareInput[] } | { whole: Uint8Array }> {
   if ((shares === undefined) === (secretFile === undefined))
     throw new EngineError(
@@ -183,7 +183,8 @@ async function readKeyMaterial(
       'usage',
       `This key was not split into shares (${scheme}). Provide the key with --secret-file.`,
     );
-  return { shares: await readOrTypeShares(session, shares ?? [], split) };
+  const printed = sheets && { layout: sheets, wanted: total };
+  return { shares: await readOrTypeShares(session, shares ?? [], split, printed) };
 }
 
 function trialsFor(session: Session, { canary, set, sample }: VerifyOptions): SampleTrial[] {

@@ -77,7 +77,7 @@ function printKitOverview(
   { laptop, good_until, itself, brings_back, pins, imported, words }: KitOverview,
 ): void {
   terminal.line(
-    `${terminal.paint('bold', laptop)}: ${good_until === null ? terminal.paint('amber', 'not ready: some blocking checks have not passed') : `valid until ${good_until.slice(0, 10)}`}`,
+    `Laptop ${terminal.paint('bold', laptop)}: ${good_until === null ? terminal.paint('amber', 'not ready: some blocking checks have not passed') : `valid until ${good_until.slice(0, 10)}`}`,
   );
   for (const [title, rows] of [
     ['Kit', itself],

@@ -29,7 +29,7 @@ async function enrollFirstOperator(questions: Questions, { people }: DataFolder,
   questions.say('Nobody is registered on this laptop yet, so you are added as its first operator.');
   for (;;) {
     const name = named ?? (await questions.line('Your name: '));
-    const passphrase = await questions.hidden('New passphrase: ');
+    const passphrase = await questions.hidden('New personal passphrase: ');
     if ((await questions.hidden('Confirm new passphrase: ')) !== passphrase) {
       questions.say('The passphrases do not match.');
       continue;

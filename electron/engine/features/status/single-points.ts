@@ -18,7 +18,7 @@ const WORDING: Readonly<Record<SinglePointCode, { where(place: string): string; 
   },
   'key-on-laptop': {
     where: () => 'this laptop. If it is lost, recovery is not possible',
-    fix: 'Create key shares, or record where else the key is stored',
+    fix: 'Keep key shares and a recovery kit away from this laptop, or record where else the key is stored',
   },
   'backups-on-laptop': {
     where: () => 'this laptop’s own storage',
