@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { databaseContentOf } from '../../../electron/engine/detection/formats/database-contents.ts';
-import { ENGINES as BACKUP_FORMATS, FORMATS } from '../../../electron/engine/detection/formats/registry.ts';
+import { FORMAT_IDS, FORMATS } from '../../../electron/engine/detection/formats/registry.ts';
 import type { DatabaseEngine } from '../../../electron/engine/databases/engine.ts';
 import { databaseOf, engineOfServer, engineOfUnit, ENGINES } from '../../../electron/engine/databases/registry.ts';
 import { databaseFamily } from '../../../electron/engine/snapshots/inventory/recognise.ts';
@@ -41,7 +41,7 @@ describe.each(ENGINES)('$id', (engine) => {
   });
 
   it('accepts every backup format of its content', () => {
-    const alike = BACKUP_FORMATS.filter((format) => FORMATS[format].content === databaseContentOf(engine.id));
+    const alike = FORMAT_IDS.filter((format) => FORMATS[format].content === databaseContentOf(engine.id));
     expect(new Set(engine.formats)).toEqual(new Set(alike));
   });
 

@@ -60,8 +60,8 @@ describe('an incremental tar -g chain', () => {
 
   it('tests an older increment, and compares the next one with it', async () => {
     const folder = make('', chain);
-    const older = await expectOutcome(`${folder}/nas`, 'pass', '8 files', '--restore-point', SECOND ?? '');
-    expect(older.evidence['depends_on']).toHaveLength(1);
+    const older = await expectOutcome(`${folder}/nas`, 'pass', '8 files', '--restore-point', THIRD ?? '');
+    expect(older.evidence['depends_on']).toHaveLength(2);
     expect((await expectOutcome(`${folder}/nas`, 'pass')).comparison?.changes).toEqual([]);
   });
 

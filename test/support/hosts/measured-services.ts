@@ -24,11 +24,17 @@ export async function measureServicesOn(access: HostAccess, settings: SnapshotSe
     now: Date.now(),
     signal: new AbortController().signal,
   };
-  const connect = (login: HostAccess) =>
-    platformOf(settings).measuring.rebuilt({ settings, access: login, args: parseTaskArgs('compare', {}), env: {} });
+  const { measuring } = platformOf(settings);
+  const source = {
+    settings: { ...settings, identity: access.identity },
+    definition: { places: { server: access.place } },
+    baseDir: '/',
+  };
+  const production = measuring.production(access.folder, source, false);
+  if (production === null) throw new Error('The settings name no host.');
   const siteHints = findSiteHints(reading);
   const baseline = Measurement.parse(
-    await measureSystem(connect(access), { ...request, siteHints, site: 'production', references: [] }),
+    await measureSystem(production, { ...request, siteHints, site: 'production', references: [] }),
   );
   const occasion: Occasion = {
     reference: 'production',
@@ -41,7 +47,8 @@ export async function measureServicesOn(access: HostAccess, settings: SnapshotSe
 
   /** Returns the rows that differ or were not compared. */
   async function listFindings(): Promise<string[]> {
-    const withReaders = connect({ ...access, identity: undefined });
+    const login = { ...access, identity: undefined };
+    const withReaders = measuring.rebuilt({ settings, access: login, args: parseTaskArgs('compare', {}), env: {} });
     const found = await withReaders(request.signal, (readers) =>
       settleServices(
         readers,
