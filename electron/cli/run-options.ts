@@ -57,8 +57,8 @@ export function withRunOptions(command: CliCommand, mode: Mode): CliCommand {
         'one restore point for all backups and snapshots: a time, "latest" or "last-clean"',
       )
       .repeatableOption(
-        '--backups <folder>',
-        'restore from the backups in this folder or kit, instead of their usual location',
+        '--backups <location>',
+        'restore from this folder, kit or remote address, instead of the usual location',
       )
       .option('--attack', 'find the last good restore point before the incident start, and list the secrets to rotate')
       .option('--promote', 'promote the surviving PostgreSQL standby of a lost server, instead of restoring a backup')

@@ -1,5 +1,6 @@
 /** The restore points available to a recovery, with their test status. */
 import { z } from 'zod';
+import { isRemoteLocation } from './repository-address.ts';
 import { StepPath } from './run/step-path.ts';
 import { Id } from './scalars.ts';
 import { formatBytes, pluralize } from './wording.ts';
@@ -87,11 +88,12 @@ export const BackupSearch = z.object({ found: z.array(z.string()), ambiguous: z.
 export type BackupSearch = z.infer<typeof BackupSearch>;
 
 export function describeSearch({ found, ambiguous }: BackupSearch, folder: string): string {
-  const count = `Found ${pluralize(found.length, 'backup', 'backups')} in ${folder}.`;
+  const backups = pluralize(found.length, 'backup', 'backups');
+  const count = isRemoteLocation(folder) ? `Looking for ${backups} at ${folder}.` : `Found ${backups} in ${folder}.`;
   if (ambiguous.length > 0)
     return `${count} Several folders match, so select one of them: ${ambiguous.slice(0, 6).join(', ')}.`;
   return found.length > 0
-    ? `${count} This folder takes precedence, unless a backup in it fails its test.`
+    ? `${count} This location takes precedence, unless a backup in it fails its test.`
     : `No backup in ${folder} could be assigned to a system. Keep the original file and folder names, or set the path as a parameter.`;
 }
 

@@ -554,7 +554,7 @@ describe.runIf(isLongRun)('Tomas, with only the kit and two sheets', () => {
       await list.getByText(/^Refreshed on/u).waitFor();
       await openNext('Verify the first new backup');
       await dialog().locator('[data-primary]').click();
-      await list.getByText(/The latest backup is from before the rebuild/u).waitFor(SLOW);
+      await list.getByText(/The latest backup .*is from before the rebuild/u).waitFor(SLOW);
     }
 
     await press(page, page.getByRole('button', { name: 'Open report' }));

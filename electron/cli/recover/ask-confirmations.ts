@@ -140,7 +140,7 @@ export async function askToBegin(draft: ConfirmedDraft, outlook: IncidentOutlook
 
   // Each host key that is still listed was declined, so its target has not been checked.
   const isBlocked = blocksStart(check) || check.host_keys.length > 0;
-  const question = isBlocked ? 'Not all targets passed the pre-flight check. Start anyway?' : 'Start the recovery?';
+  const question = isBlocked ? 'The pre-flight check did not pass. Start anyway?' : 'Start the recovery?';
   await questions.discardTypedLines();
   const answer =
     statements.length > 0

@@ -98,7 +98,7 @@ export function printCheck(draft: StartDraft, check: IncidentCheck): void {
   const { backups = [] } = check;
   for (const { system, text } of backups) draft.questions.say(draft.about(system, text));
   if (backups.some(({ outcome }) => outcome !== 'warn'))
-    draft.questions.say('If the backups have moved, start again with --backups FOLDER.');
+    draft.questions.say('If the backups have moved, start again with --backups and their new folder or address.');
   for (const line of describeLists(listChangesOfCheck(check))) draft.questions.say(line);
   const { passed, of } = judgePreflight(check);
   if (draft.isSeveral) draft.questions.say(`${passed} of ${of} pre-flight checks passed.`);

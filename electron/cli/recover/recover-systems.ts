@@ -36,6 +36,7 @@ import { locateBackups } from '../../engine/features/test-and-restore/locate-bac
 import { findDefaultPoint } from './find-default-point.ts';
 import { findingsFor, nameOwners } from '../../contract/findings.ts';
 import { logInUnattended, readLoginOptions } from './ask-login.ts';
+import { isRemoteLocation } from '../../contract/repository-address.ts';
 import { LATEST } from '../../contract/incident-start.ts';
 import { provisionFirst } from './provision-first.ts';
 import { readNightlyServer } from '../../engine/runbooks/kit/nightly-server-events.ts';
@@ -56,7 +57,7 @@ export async function recoverSystems(
   // After an attack, its start must be known first.
   if (given.attack !== true) await fetchPublishedKit(session, folder, { mayAsk: isAttended });
   const locations = (given.backups ?? [])
-    .map((named) => session.path(named))
+    .map((named) => (isRemoteLocation(named) ? named : session.path(named)))
     .flatMap((path) => {
       const search = locateBackups(folder, path);
       session.terminal.progress(describeSearch(search, path));

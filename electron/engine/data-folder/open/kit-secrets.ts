@@ -2,12 +2,14 @@
  * Reads secrets from the imported kit. They stay encrypted there and are decrypted on each use, so a newer kit replaces
  * them together with its systems.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { kitRoot } from '../../base/files/kit-folder.ts';
 import type { Keychain, KeychainResult, KitSecrets } from '../../base/secrets/keychain.ts';
 import { findSecretFile, findStorageFile, type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
-import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
+import { KIT_PATHS, storeOf } from '../../runbooks/kit/kit-layout.ts';
+import { readLocatedCopies } from '../../detection/recognise/backup-locations.ts';
 import { decryptWithKey, findIdentity, readSnapshotCredential } from '../../snapshots/store/key.ts';
 import {
   createCredentials,
@@ -21,12 +23,16 @@ const NOT_OPENED = 'the recovery kit must be opened with key shares first (black
 /** Opens the credential store, together with the secrets of the imported kit. */
 export function openCredentials(options: DataFolderOptions, journal: CredentialsOptions['journal']): Credentials {
   const { dataDir, env, askVaultPassphrase, keyrings: libraries } = options;
-  const openKit = (store: Keychain): KitSecrets => createKitSecrets(kitRoot(dataDir), store);
+  const openKit = (store: Keychain): KitSecrets =>
+    createKitSecrets(kitRoot(dataDir), store, (at) => addressBeforeMove(dataDir, at));
   return createCredentials({ dataDir, journal, env, askVaultPassphrase, libraries, openKit });
 }
 
-/** @param store Has the snapshot key. */
-export function createKitSecrets(root: string, store: Keychain): KitSecrets {
+/**
+ * @param store Has the snapshot key.
+ * @param usualAddressOf Returns the address under which the kit knows a backup that has moved.
+ */
+export function createKitSecrets(root: string, store: Keychain, usualAddressOf = (at: string) => at): KitSecrets {
   const read = async (find: (contents: KitContents) => string | null): Promise<KeychainResult> => {
     const contents = readKitContents(root);
     const file = contents && find(contents);
@@ -46,7 +52,14 @@ export function createKitSecrets(root: string, store: Keychain): KitSecrets {
   };
   return {
     readSecret: (runbook, name) => read((contents) => findSecretFile(contents, runbook, name)),
-    readStorage: (at) => read((contents) => findStorageFile(contents, at)),
+    readStorage: (at) =>
+      read((contents) => findStorageFile(contents, at) ?? findStorageFile(contents, usualAddressOf(at))),
     knownHosts: join(root, KIT_PATHS.knownHosts),
   };
+}
+
+/** A backup that has moved within its store keeps its login. The kit's login is never sent to another store. */
+export function addressBeforeMove(dataDir: string, at: string): string {
+  const moved = readLocatedCopies(dataDir).find((copy) => copy.at === at);
+  return moved !== undefined && isDeepStrictEqual(storeOf(moved.of), storeOf(at)) ? moved.of : at;
 }

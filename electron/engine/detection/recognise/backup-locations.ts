@@ -67,7 +67,8 @@ function withCopies(backup: NamedBackup, copies: readonly LocatedCopy[], laptop:
       .filter((source) => fullAddress(source.at, laptop) === of && (source.stanza ?? null) === stanza)
       .map((source) => {
         const archive = wal ?? source.wal;
-        return { ...source, ...(archive?.includes('://') === true ? {} : NO_STORE), at, wal: archive };
+        const needsLogin = isRemoteLocation(at) || archive?.includes('://') === true;
+        return { ...source, ...(needsLogin ? {} : NO_STORE), at, wal: archive };
       }),
   );
   return [...sources, ...located];

@@ -36,13 +36,13 @@ export function judgeNewBackup(
   sinceMs: number,
 ): FirstNewBackup {
   if (at === null || Date.parse(at) < sinceMs || outcome === 'overridden') return NOT_TESTED;
-  const { level, earlier_host: earlierHost } = factsOf(evidence);
+  const { level, path, earlier_host: earlierHost } = factsOf(evidence);
   if (outcome === 'unknown' || earlierHost !== undefined) return { state: 'waiting', text: summary };
   const mark = toMark(evidence, { at, outcome, summary, check: null });
   if (timeOfMark(mark) < sinceMs - PRECISION_MS)
     return {
       state: 'waiting',
-      text: 'The latest backup is from before the rebuild. Run the backup job on the new site.',
+      text: `The latest backup${path === undefined ? '' : ` (${path})`} is from before the rebuild. Run the backup job on the new site.`,
     };
   if (outcome === 'fail') return { state: 'failed', text: summary };
   // New WAL only shows that archiving works. The backup job is separate, and may still name the lost host.

@@ -1,7 +1,8 @@
-/** Finds copies of the systems' backups in the imported kit, on a kit's drive, and under a folder that the user selects. */
-import { join, resolve } from 'node:path';
+/** Finds copies of the systems' backups in the imported kit, on a kit's drive, and at a location that the user names. */
+import { join, posix, resolve } from 'node:path';
 import type { BackupSearch } from '../../../contract/restore-points.ts';
 import { EngineError } from '../../../contract/errors.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
 import {
   fullAddress,
   type LocatedCopy,
@@ -30,6 +31,7 @@ interface Wanted extends Pick<LocatedCopy, 'of' | 'stanza' | 'wal'> {
  * @throws EngineError `not-found` if the folder does not exist
  */
 export function locateBackups(folder: DataFolder, selected: string): BackupSearch {
+  if (isRemoteLocation(selected)) return locateInStore(folder, selected);
   if (!isFolder(selected))
     throw new EngineError('not-found', `Folder ${selected} does not exist.`, {
       hint: 'Mount the drive or share that has the backups.',
@@ -38,10 +40,29 @@ export function locateBackups(folder: DataFolder, selected: string): BackupSearc
   const { copies, ambiguous } = searchFolder(wanted, resolve(selected));
   const drive = findKitFolder(selected);
   const found = [...copies, ...listImported(folder, wanted, drive), ...listPacked(folder, wanted, drive)];
+  return { found: remember(folder, selected, found), ambiguous };
+}
+
+/** A remote store is not searched. The address stands for the one backup location that ends with the same name. */
+function locateInStore(folder: DataFolder, selected: string): BackupSearch {
+  const at = fullAddress(selected, { resolve });
+  const nameOf = (address: string): string => posix.basename(address.replaceAll(':', '/'));
+  const namesakes = listWanted(folder).filter(({ of }) => nameOf(of) === nameOf(at));
+  const usual = [...new Set(namesakes.map(({ of }) => of))];
+  if (usual.length > 1)
+    throw new EngineError('usage', `${at} could be the new location of several backups: ${usual.join(', ')}.`, {
+      hint: 'Copy them to this laptop with their parent folders, and name that folder instead.',
+    });
+  const copies = namesakes.map(({ of, stanza }) => ({ of, stanza, at, wal: null, is_in_kit: false }));
+  return { found: remember(folder, at, copies), ambiguous: [] };
+}
+
+/** Returns the locations of the copies, which replace those that were located before. */
+function remember(folder: DataFolder, selected: string, found: readonly LocatedCopy[]): string[] {
   const isReplaced = (old: LocatedCopy): boolean =>
     found.some(({ of, is_in_kit }) => of === old.of && is_in_kit === old.is_in_kit);
   save(folder, selected, [...found, ...readLocatedCopies(folder.dataDir).filter((old) => !isReplaced(old))]);
-  return { found: [...new Set(found.map(({ at }) => at))], ambiguous };
+  return [...new Set(found.map(({ at }) => at))];
 }
 
 /** Replaces the copies of the previous kit with those of the one that was just imported from `drive`. */

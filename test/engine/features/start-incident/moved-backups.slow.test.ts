@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { blocksStart } from '../../../../electron/contract/incident-check.ts';
 import { findMoved } from '../../../../electron/engine/base/files/find-moved.ts';
 import { runReadinessChecks } from '../../../../electron/engine/data-folder/open/run-readiness-checks.ts';
+import { locationsOf } from '../../../../electron/engine/detection/recognise/backup-locations.ts';
 import { checkIncident } from '../../../../electron/engine/features/start-incident/check-incident.ts';
 import { prepareIncident } from '../../../../electron/engine/features/start-incident/prepare-incident.ts';
 import { setUpKit } from '../../../../electron/engine/features/kit/set-up-kit.ts';
@@ -76,6 +77,24 @@ it('applies the pattern to a folder that is entered for a backup, and accepts a 
   await conductor.start({ ...START, ...SHOP, params: { shop } });
   await recovered('shop');
   expect(restored()).toBe('day 2');
+});
+
+it('takes a remote address for the backup of that name, with its login, and refuses to guess between two', async () => {
+  const company = createCompany();
+  const usual = { at: 'sftp:restic@nas:/srv/restic/shop', credentials: 'nas-login' };
+  company.addSystem('shop', { backups: { files: usual } });
+  for (const system of ['crm', 'wiki'])
+    company.addSystem(system, { backups: { files: { at: `sftp:restic@nas:/srv/${system}/restic` } } });
+  const { folder } = await company.open();
+
+  const moved = 'sftp:restic@nas2:/data/shop';
+  expect(locateBackups(folder, `${moved}/`).found).toEqual([moved]);
+  const laptop = { dataDir: folder.dataDir, resolve: (path: string) => path };
+  expect(locationsOf(usual, laptop)).toMatchObject([usual, { ...usual, at: moved }]);
+  expect(locateBackups(folder, 'sftp:restic@nas2:/data/other').found).toEqual([]);
+  expect(() => locateBackups(folder, 'sftp:restic@nas2:/data/restic')).toThrow(
+    expect.objectContaining({ code: 'usage' }),
+  );
 });
 
 it('finds the backups that were added to a kit, and does not report them as missing', async () => {
