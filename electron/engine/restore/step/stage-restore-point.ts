@@ -92,7 +92,7 @@ async function stageThroughLaptop(
 ): Promise<PreparedInput | CheckVerdict> {
   const { order, restore, backup, copy } = choice;
   const { only = '.', database, holds } = order.backup;
-  if (isVeleroPath(only)) return stageVeleroClaim(spec, copy, only, context);
+  if (isVeleroPath(only)) return stageVeleroClaim(spec, copy, { only, onOpened: restore.onOpened }, context);
   const target = targetOf(order);
   const mismatch = findMismatch(spec, target);
   if (mismatch !== null) return mismatch;

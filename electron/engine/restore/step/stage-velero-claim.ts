@@ -17,18 +17,19 @@ import { judgeNode } from '../judge/judge-node.ts';
 import { openForRestore } from '../open/open-for-restore.ts';
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
 import type { PreparedInput } from '../staging/prepared-input.ts';
+import type { StepRestore } from './step-restore.ts';
 
 export async function stageVeleroClaim(
   spec: BackupSpec,
   copy: DatedRestorePoint,
-  only: string,
+  { only, onOpened }: Pick<StepRestore, 'onOpened'> & { only: string },
   context: BackupContext,
 ): Promise<PreparedInput | CheckVerdict> {
   if (spec.engine !== 'velero') return unknown('refused', `${copy.name} is not a Velero backup. Fix the step.`);
   const listings: (VeleroListing | undefined)[] = [];
   const node = await withStoredCredentials(spec, context, (withKeys) =>
     openForRestore(
-      { spec: { ...spec, level: 'restored' }, context: withKeys, isPart: false, enclosure: undefined },
+      { spec: { ...spec, level: 'restored' }, context: withKeys, isPart: false, enclosure: undefined, onOpened },
       async ({ restored }) => void listings.push(restored?.velero),
     ),
   );
