@@ -6,19 +6,37 @@ import { join } from 'node:path';
 const openssl = (folder: string, args: readonly string[]): void =>
   void execFileSync('openssl', args, { cwd: folder, stdio: ['ignore', 'ignore', 'pipe'] });
 
+const day = (days: number): string =>
+  `${new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10).replaceAll('-', '')}000000Z`;
+
+/** Only `openssl ca` can set a start date, and it needs these files. */
+function prepareSigning(folder: string): void {
+  writeFileSync(
+    join(folder, 'renew.conf'),
+    '[ca]\ndefault_ca=own\n[own]\nnew_certs_dir=.\ndatabase=renew.index\nrand_serial=yes\nunique_subject=no\ndefault_md=sha256\npolicy=any\n[any]\ncommonName=supplied\n[authority]\nbasicConstraints=critical,CA:TRUE\n',
+  );
+  writeFileSync(join(folder, 'renew.index'), '');
+}
+
+/** Signs a leaf of `makeLeaf` again, with a validity period that began in the past. */
+export function backdateLeaf(
+  folder: string,
+  name: string,
+  { by, from, to }: { by: string; from: number; to: number },
+): void {
+  prepareSigning(folder);
+  const signer = ['-config', 'renew.conf', '-cert', `${by}.crt`, '-keyfile', `${by}.key`];
+  const request = ['-in', `${name}.csr`, '-extfile', `${name}.ext`, '-startdate', day(from), '-enddate', day(to)];
+  openssl(folder, ['ca', '-batch', '-notext', ...signer, ...request, '-out', `${name}.crt`]);
+}
+
 /** Reissues the certificate `of` as `NAME.crt`, with the same key and a validity period that may be in the past. */
 export function renewAuthority(
   folder: string,
   name: string,
   { of, from, to }: { of: string; from: number; to: number },
 ): void {
-  const day = (days: number): string =>
-    `${new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10).replaceAll('-', '')}000000Z`;
-  writeFileSync(
-    join(folder, 'renew.conf'),
-    '[ca]\ndefault_ca=own\n[own]\nnew_certs_dir=.\ndatabase=renew.index\nrand_serial=yes\nunique_subject=no\ndefault_md=sha256\npolicy=any\n[any]\ncommonName=supplied\n[authority]\nbasicConstraints=critical,CA:TRUE\n',
-  );
-  writeFileSync(join(folder, 'renew.index'), '');
+  prepareSigning(folder);
   openssl(folder, ['req', '-new', '-key', `${of}.key`, '-subj', `/CN=${of}`, '-out', 'renew.csr']);
   openssl(folder, [
     'ca',

@@ -158,7 +158,8 @@ it("keeps a generated id if a volume's restore has that of the example", async (
 it('says why a deployment does not fit', async () => {
   const kravn = await scan('kravn');
   expect(proposeAdoption('ampora', kravn, { tables: ['users'] }).problem).toContain('has no table tenants');
-  expect(proposeAdoption('ampora', kravn).problem).toContain('master key was not found');
+  const withoutKey = await scan('kravn', liveSecret('gateway-key', {}));
+  expect(proposeAdoption('ampora', withoutKey).problem).toContain('master key was not found');
   expect(proposeAdoption('kravn', kravn, { settings: { check: 'none' } }).problem).toContain('--health-check');
   const withoutDatabase = proposeAdoption('kravn', await scan('ampora', liveSecret('ampora-secrets', {})));
   expect(withoutDatabase.problem).toContain('PostgreSQL or MySQL database was not found');

@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { makeLeaf } from '../../certificates.ts';
+import { backdateLeaf, makeLeaf } from '../../certificates.ts';
 import { supportFile } from '../cache.ts';
 import { AUTHORITY, type HostLab } from '../host-lab.ts';
 import type { Host } from '../host.ts';
@@ -32,11 +32,15 @@ export async function copyProject(host: Host, name: string, folder: string): Pro
   await host.run(`mkdir -p ${folder}; base64 -d | tar -C ${folder} --no-overwrite-dir -x`, { input });
 }
 
-/** Issues a certificate from the lab's CA for a host name or an IP address. */
+/**
+ * Issues a certificate from the lab's CA for a host name or an IP address.
+ * @param days What is left of a lifetime of 90 days.
+ */
 export function issueCertificate(lab: HostLab, hostName: string, days = 90): { chain: string; key: string } {
   // pgBackRest looks for an IP address among the DNS names.
   const names = `DNS:${hostName}${isIP(hostName) === 0 ? '' : `,IP:${hostName}`}`;
   makeLeaf(lab.folder, hostName, { by: AUTHORITY, names, days });
+  if (days < 90) backdateLeaf(lab.folder, hostName, { by: AUTHORITY, from: days - 90, to: days });
   const read = (name: string): string => readFileSync(join(lab.folder, name), 'utf8');
   return { chain: read(`${hostName}.crt`) + read(`${AUTHORITY}.crt`), key: read(`${hostName}.key`) };
 }
