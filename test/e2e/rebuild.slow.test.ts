@@ -531,10 +531,7 @@ describe.runIf(isLongRun)('Tomas, with only the kit and two sheets', () => {
 
   it('finds the data on the new server, and releases the paused worker', LONG, async () => {
     const list = page.getByRole('region', { name: 'Return to normal' });
-    async function openNext(name: string): Promise<void> {
-      await tabTo(page, list.getByRole('button', { name }));
-      await pressEnter(page);
-    }
+    const openNext = (name: string): Promise<void> => press(page, list.getByRole('button', { name }));
     await press(page, list.getByRole('button', { name: 'Switch DNS' }));
     await press(page, page.getByRole('button', { name: HANDOVER.copyRecords }));
     await expect.poll(readClipboard).toBe(`${SHOP.hostName}. IN A ${fresh.address}\n`);
