@@ -90,7 +90,8 @@ it('takes a remote address for the backup of that name, with its login, and refu
   const moved = 'sftp:restic@nas2:/data/shop';
   expect(locateBackups(folder, `${moved}/`).found).toEqual([moved]);
   const laptop = { dataDir: folder.dataDir, resolve: (path: string) => path };
-  expect(locationsOf(usual, laptop)).toMatchObject([usual, { ...usual, at: moved }]);
+  const locations = locationsOf({ kind: 'backup', level: 'restored', ...usual }, laptop);
+  expect(locations).toMatchObject([usual, { ...usual, at: moved }]);
   expect(locateBackups(folder, 'sftp:restic@nas2:/data/other').found).toEqual([]);
   expect(() => locateBackups(folder, 'sftp:restic@nas2:/data/restic')).toThrow(
     expect.objectContaining({ code: 'usage' }),
