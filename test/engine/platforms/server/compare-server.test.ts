@@ -135,6 +135,7 @@ it('reports ports that are more open or more closed, and nothing for an earlier 
 it('pauses a tunnel unless another service needs it', () => {
   const vpn = { name: 'vpn', image: 'tailscale/tailscale:latest', command: [], hasPorts: true };
   expect([isJob(vpn), isJob({ ...vpn, isContacted: true })]).toEqual([true, false]);
+  expect(isJob({ name: 'edge', image: 'cloudflare/cloudflared:2026.9.1', command: [], hasPorts: false })).toBe(true);
   const units = ['wg-quick@wg0.service', 'openvpn.service', 'cloudflared-update.service'];
   expect(units.filter(isTunnelUnit)).toEqual(['wg-quick@wg0.service']);
 });
