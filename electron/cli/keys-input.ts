@@ -12,7 +12,7 @@ import { readShareFiles, shareFilesIn } from '../engine/keys/register/recovery-k
 import { readKnownAnswer } from '../engine/keys/register/known-answer-file.ts';
 import type { SampleTrial } from '../engine/keys/register/trials.ts';
 import type { Session } from './session.ts';
-import { typeShareOrSheet } from './type-sheet.ts';
+import { typeShareOrSheet, typeSheets } from './type-sheet.ts';
 import { hintForMissing } from '../engine/base/files/path-hint.ts';
 import { accountName } from '../engine/base/platform/account-name.ts';
 import { readStdinSecret, readVariable } from './secret-input.ts';
@@ -21,7 +21,6 @@ import { readAt, withFile } from '../engine/base/files/file-access.ts';
 import { attempt } from '../engine/base/platform/attempt.ts';
 import { describeLockedFile, LOCKED_FILE_HEAD } from '../engine/keys/key/locked-file.ts';
 import type { SheetLayout } from '../contract/share-sheets.ts';
-import { typeSheets } from './type-sheet.ts';
 import { typeEntries, typeKey } from './type-from-printout.ts';
 
 /**
@@ -52,9 +51,7 @@ export async function readOrTypeShares(
       : await typeSheets(session, printed.layout, printed.wanted - inputs.length);
   // Without any share, a test would be recorded as failed.
   if (inputs.length + typed.length === 0)
-    throw new EngineError('usage', 'No share was entered.', {
-      hint: 'Run the command again, and type the first share.',
-    });
+    throw new EngineError('usage', 'No share was entered.', { hint: 'Start again, and type the first share.' });
   return [...inputs, ...typed];
 }
 

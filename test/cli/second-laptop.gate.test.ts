@@ -409,17 +409,22 @@ it.runIf(mayMount)('keeps the earlier kit if the new one does not fit on the dri
   expect(await one.run('kit', 'verify', kit)).toMatchObject({ status: 0 });
 });
 
-it.runIf(isLongRun)('asks for the sheets during setup, until they open the kit', { timeout: SLOW }, async () => {
+it('asks for the sheets during setup, until they open the kit', { timeout: SLOW }, async () => {
   const second = freshLaptop();
   const person = spawnInTerminal(['kit', 'setup', ...trust(), '--data-dir', second.data, ...UNLOCK], {
     env: { PATH: process.env['PATH'] ?? '', HOME: second.folder, ...OPERATOR_ENV },
     cwd: second.folder,
   });
-  await person.at('open the kit later): ', writeSheets(second, sheets)[0]);
+  const [firstFile] = writeSheets(second, sheets);
+  await person.at('open the kit later): ', firstFile);
   await person.at('when done): ', '');
   await person.at('open the kit later): ', '-');
-  // The first sheet is typed twice, and counts once.
-  for (const sheet of [...sheets.slice(0, 1), ...sheets.slice(0, 3)]) {
+  await person.at('Line 1: ', '');
+  await person.at('No share was entered');
+  await person.at('open the kit later): ', firstFile);
+  await person.at('when done): ', '-');
+  // The second sheet is typed twice, and counts once.
+  for (const sheet of [...sheets.slice(1, 2), ...sheets.slice(1, 3)]) {
     const lines = sheet.trim().split('\n').slice(1);
     for (const [index, line] of lines.entries()) await person.at(`Line ${index + 1}: `, line);
   }

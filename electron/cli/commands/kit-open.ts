@@ -11,7 +11,7 @@ import { BY_OPTION } from '../option-values.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
-import { readSealedCopy, typeSheets } from '../type-sheet.ts';
+import { readSealedCopy } from '../type-sheet.ts';
 import { SIGNER_MATCH, SIGNER_MISMATCH } from '../../contract/kit-import.ts';
 
 export interface OpenOptions {
@@ -26,6 +26,9 @@ export const SHARES_OPTION = [
   '--shares <file...>',
   'share sheet photos or share files that open the kit, or a folder of them; - to type the shares',
 ] as const;
+
+/** After one of these errors, the prompt is repeated. */
+const INPUT_ERRORS = ['bad', 'refused', 'not-found', 'usage'];
 
 export function kitOpenCommand(): CliCommand {
   return new CliCommand('open')
@@ -67,7 +70,7 @@ export async function openImportedKit(session: Session, options: OpenOptions): P
     try {
       return await open(session, options, await readShares(session, named, key));
     } catch (thrown) {
-      if (!(thrown instanceof EngineError) || !['bad', 'refused', 'not-found'].includes(thrown.code)) throw thrown;
+      if (!(thrown instanceof EngineError) || !INPUT_ERRORS.includes(thrown.code)) throw thrown;
       questions.say(describeError(thrown));
     }
   }
@@ -97,9 +100,9 @@ export async function readShares(
 ): Promise<OpenRequest['brought']> {
   const sealed = key?.total === 1 ? await readSealedCopy(session, named[0] ?? '-', key.layout ?? undefined) : null;
   if (sealed !== null) return { whole: sealed };
-  if (key?.layout != null && named.join() === '-' && session.terminal.interactive)
-    return { shares: await typeSheets(session, key.layout, key.threshold) };
-  return { shares: await readOrTypeShares(session, named, ShareScheme.safeParse(key?.scheme).data ?? 'ssss') };
+  const scheme = ShareScheme.safeParse(key?.scheme).data ?? 'ssss';
+  const printed = key?.layout == null ? undefined : { layout: key.layout, wanted: key.threshold };
+  return { shares: await readOrTypeShares(session, named, scheme, printed) };
 }
 
 async function open(session: Session, { by }: OpenOptions, brought: OpenRequest['brought']): Promise<OpenedKit> {
