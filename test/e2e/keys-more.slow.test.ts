@@ -358,7 +358,7 @@ describe('backups and other key types in the window', () => {
     await page.getByText('log-old.enc').waitFor();
     await recordIt(/^Reason why share/u, /Recorded/u);
     await toRegister();
-    await page.getByRole('cell', { name: KEY_OPENS }).getByText('opens oldest and latest', { exact: false }).waitFor();
+    await page.getByRole('cell', { name: KEY_OPENS }).getByText('opens oldest and newest', { exact: false }).waitFor();
   });
 
   it('changes the set, and removes it with a reason', async () => {

@@ -211,7 +211,7 @@ describe('escrow in the window', () => {
       .waitFor();
     await heading('1 recovery key is not reliable: Harbour log key').waitFor();
     expect(await matrix.getByRole('cell', { name: KEY_OPENS }).innerText()).toMatch(
-      /opens oldest and latest, \d+ \w+$/u,
+      /opens oldest and newest, \d+ \w+$/u,
     );
     await look('escrow-silent-rotation');
   });

@@ -183,7 +183,7 @@ function judge(
       words: `${names(true) === '' ? '' : `decrypts ${names(true)}, `}does not decrypt ${names(false)}`,
     };
   if (stale) return { state: 'bad', words: `overdue: decrypted ${names(true)}, but the result has expired` };
-  if (oldest?.opens === true && newest?.opens === true) return { state: 'good', words: 'opens oldest and latest' };
+  if (oldest?.opens === true && newest?.opens === true) return { state: 'good', words: 'opens oldest and newest' };
   return { state: 'warning', words: `decrypts ${names(true)} only` };
 }
 

@@ -230,7 +230,7 @@ export function coverageLabel({
   }
 }
 
-/** Returns text such as `opens oldest and latest, 14 Aug`, plus a caveat if the result is weak. */
+/** Returns text such as `opens oldest and newest, 14 Aug`, plus a caveat if the result is weak. */
 export function describeCoverage(
   { words, at, strength }: Pick<CoverageCell, 'words' | 'at' | 'strength'>,
   now: number,
