@@ -52,8 +52,12 @@ describe('the dependency rule', () => {
     ['part-shell', 'electron/shell/a.ts', '../engine/audit-log/journal/write.ts'],
     ['floor-base/tool', 'electron/engine/base/tool/a.ts', '../../audit-log/journal/write.ts'],
     ['floor-recovery/run/rules', 'electron/engine/recovery/run/rules/a.ts', '../steps/execute.ts'],
-    ['floor-runbooks/(format|system-file)', 'electron/engine/platforms/server/steps/a.ts', '../read.ts'],
-    ['floor-platforms', 'electron/engine/platforms/server/a.ts', './script/print.ts'],
+    [
+      'floor-runbooks/(format|system-file)',
+      'electron/engine/runbooks/format/a.ts',
+      '../../platforms/server/steps/plan.ts',
+    ],
+    ['floor-platforms', 'electron/engine/platforms/server/script/a.ts', '../../../window-api/serve.ts'],
     ['floor-missing', 'electron/engine/a.ts', './audit-log/journal/write.ts'],
     ['package-electron', 'electron/engine/window-api/a.ts', 'electron'],
     ['package-processes', 'electron/engine/recovery/run/steps/a.ts', 'execa'],
@@ -70,8 +74,7 @@ describe('the dependency rule', () => {
   it('catches a planted violation of each rule', async () => {
     for (const file of [
       'shell/main',
-      'engine/platforms/server/read',
-      'engine/platforms/server/script/print',
+      'engine/platforms/server/steps/plan',
       'engine/recovery/run/steps/execute',
       'engine/base/files/read',
       'engine/window-api/serve',

@@ -258,9 +258,9 @@ function clock(
   }
 }
 
-/** Returns the speed before the pause, at which the clock resumes. */
 const unknownInject = (id: string): CommandDecision => reject(`Inject "${id}" not found in this exercise.`);
 
+/** Returns the speed before the pause, at which the clock resumes. */
 function lastSpeed({ changes }: ExerciseState): number {
   return changes.findLast(({ speed }) => speed > 0)?.speed ?? 1000;
 }

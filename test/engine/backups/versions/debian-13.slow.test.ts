@@ -53,7 +53,7 @@ describe.runIf(canMakeRoots)('the programs of Debian 13', () => {
     mkdirSync(root.path('/etc/postgresql-common'));
     writeFileSync(root.path('/etc/postgresql-common/createcluster.conf'), 'create_main_cluster = false\n');
     installWithApt(root, '-o Dpkg::Options::=--force-confold postgresql-17 pgbackrest borgbackup lz4 zstd');
-    installWithApt(root, 'mariadb-server-core mariadb-client');
+    installWithApt(root, 'mariadb-server-core mariadb-client libatomic1');
     const parts = ['build', 'node_modules', 'runbooks', 'package.json'].map((name) => join(ROOT, name));
     execFileSync('cp', ['-a', ...parts, root.path('/opt')]);
     execFileSync('cp', [process.execPath, root.path('/opt/node')]);
