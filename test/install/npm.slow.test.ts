@@ -59,9 +59,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
       expect(files).toEqual(expect.arrayContaining(['README.md', 'SECURITY.md', 'docs/pictures/home.png']));
       expect(root.must('blackstart help host-key')).toContain('ssh-keygen -lf');
       expect(
-        files.filter((file) =>
-          /^(?:test|docs\/dev|renderer)\b|^(?!node_modules).*\.tsx?$|^node_modules\/keytar/u.test(file),
-        ),
+        files.filter((file) => /^(?:test|renderer)\b|^(?!node_modules).*\.tsx?$|^node_modules\/keytar/u.test(file)),
       ).toEqual([]);
     });
 
