@@ -13,14 +13,10 @@ import { npm, packTarball } from '../support/tarball.ts';
  * Blackstart spawns more Node processes, so the kernel must pass every arm64 binary to qemu. The binfmt_misc rule
  * matches the machine type in the ELF header. It is registered in a user namespace, which has its own rules since Linux
  * 6.7. A wrapper script sets the library path, because the child processes get an empty environment.
- *
- * Under qemu, a process sees a wrong start time for itself, so another Blackstart instance would treat its temporary
- * folders as leftovers. It therefore shares neither TMPDIR nor /dev/shm with the host.
  */
 const WITH_QEMU = String.raw`
   printf '#!/bin/sh\nexec /usr/bin/qemu-aarch64 -cpu cortex-a72 -L /usr/aarch64-linux-gnu "$@"\n' > qemu
   chmod +x qemu
-  mount -t tmpfs none /dev/shm
   ip link set lo up
   mkdir -p binfmt
   mount -t binfmt_misc none binfmt

@@ -49,10 +49,11 @@ export function startTimeOf(pid: number): string | null {
 }
 
 /**
- * Returns fields 3 and up of /proc/PID/stat. Field 2 is the program name in parentheses and can contain any character.
+ * Returns fields 3 and up of the main thread's `stat`. Field 2 is the program name in parentheses and can contain any
+ * character. QEMU emulates a process's own /proc/PID/stat with a wrong start time, so others would consider it dead.
  */
 function statFields(pid: number): string[] {
-  const stat = readProc(`/proc/${pid}/stat`)?.toString('latin1');
+  const stat = readProc(`/proc/${pid}/task/${pid}/stat`)?.toString('latin1');
   return stat === undefined ? [] : stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
