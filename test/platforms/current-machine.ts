@@ -25,8 +25,7 @@ const PROGRAMS = [
 ];
 
 /** The masked units take minutes under emulation. Docker still loads its own AppArmor profile. */
-const COMMON_SETUP = `systemctl enable serial-shell
-systemctl mask timers.target getty.target ldconfig apparmor e2scrub_reap modprobe@.service \\
+const COMMON_SETUP = `systemctl mask timers.target getty.target ldconfig apparmor e2scrub_reap modprobe@.service \\
   systemd-udev-trigger systemd-hwdb-update systemd-journal-catalog-update systemd-sysusers
 rm /usr/lib/systemd/system-generators/*
 systemd-machine-id-setup; ssh-keygen -A

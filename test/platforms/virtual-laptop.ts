@@ -4,7 +4,7 @@
  */
 import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
@@ -27,9 +27,7 @@ while read -r line; do
   echo "$? $(base64 -w0 "$answer/out") $(base64 -w0 "$answer/err")"
 done`;
 const SERIAL_SERVICE = `[Service]
-ExecStart=/bin/sh /etc/serial-shell
-[Install]
-WantedBy=multi-user.target`;
+ExecStart=/bin/sh /usr/lib/serial-shell`;
 
 /** The kernel package is only extracted. The cloud kernel has NVMe and ext4 built in, so it needs no initrd. */
 const FETCH_KERNEL = `cd /tmp
@@ -50,11 +48,13 @@ export interface VirtualLaptop {
   remove(): Promise<void>;
 }
 
-/** The caller must still enable the service `serial-shell`. */
+/** The service is static, like those of the distribution. An enabled one would make the machine count as in use. */
 export function addSerialShell(root: string): void {
-  mkdirSync(join(root, 'etc/systemd/system'), { recursive: true });
-  writeFileSync(join(root, 'etc/serial-shell'), SERIAL_SHELL);
-  writeFileSync(join(root, 'etc/systemd/system/serial-shell.service'), SERIAL_SERVICE);
+  const units = join(root, 'usr/lib/systemd/system');
+  mkdirSync(join(units, 'multi-user.target.wants'), { recursive: true });
+  writeFileSync(join(root, 'usr/lib/serial-shell'), SERIAL_SHELL);
+  writeFileSync(join(units, 'serial-shell.service'), SERIAL_SERVICE);
+  symlinkSync('../serial-shell.service', join(units, 'multi-user.target.wants/serial-shell.service'));
 }
 
 function networkArgs(tap: Tap | undefined): string[] {
@@ -69,7 +69,7 @@ function writeDisk(root: CleanRoot, folder: string): void {
   installWithApt(root, 'systemd-sysv udev libpam-systemd dbus-user-session polkitd');
   root.must(FETCH_KERNEL, { asRoot: true, withNetwork: true });
   addSerialShell(root.path('/'));
-  root.must('chmod 755 /; systemctl enable serial-shell', { asRoot: true });
+  root.must('chmod 755 /', { asRoot: true });
   execFileSync('cp', [...globSync(root.path('/boot/vmlinuz-*')), join(folder, 'kernel')]);
   execFileSync('mke2fs', ['-q', '-t', 'ext4', '-d', root.path('/'), join(folder, 'disk'), '3G']);
 }
