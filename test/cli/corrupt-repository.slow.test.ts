@@ -100,7 +100,7 @@ describe.each(['restic', 'Borg'] as const)('%s', (name) => {
     if (name === 'restic') sh(`: > repo/snapshots/${'5'.repeat(64)}`);
     const result = await restoreIn(bench.cli, 'repo', '--passphrase-env', 'KEY', '--to', 'back');
     expect(result.outcome, result.summary).toBe(name === 'restic' ? 'warn' : 'pass');
-    expect(result.notes.join().includes('a snapshot that cannot be read')).toBe(name === 'restic');
+    expect(result.notes.join().includes('snapshot that cannot be read')).toBe(name === 'restic');
     sh('diff -r scans back/scans');
   });
 });

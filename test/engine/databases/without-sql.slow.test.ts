@@ -3,8 +3,10 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { RestoredTarget } from '../../../electron/contract/check.ts';
+import { stagedFile } from '../../../electron/engine/databases/core/load-target.ts';
 import { applies, directTarget, fillArgs } from '../../../electron/engine/databases/load-commands.ts';
 import { mongodb } from '../../../electron/engine/databases/mongodb/engine.ts';
 import { planLoad } from '../../../electron/engine/databases/plan-load.ts';
@@ -54,7 +56,9 @@ function load(database: Reachable, dump: Buffer, { name = '*', form = 'archive' 
   };
   for (const action of planLoad(target)) {
     if (!applies(action, values)) continue;
-    let passed = action.stdin === undefined ? Buffer.alloc(0) : dump;
+    // These dumps have no oplog.
+    const readsDump = action.stdin !== undefined && !isDeepStrictEqual(action.stdin, stagedFile(target, 'oplog'));
+    let passed = readsDump ? dump : Buffer.alloc(0);
     for (const argv of action.pipe ?? [action.run ?? []])
       passed = execute(fillArgs(argv, values), { ...database.env, TMPDIR: folder }, passed);
     for (const capture of Object.keys(action.capture ?? {})) values[capture] = passed.toString().trim();
