@@ -1,11 +1,12 @@
 /**
  * Decompresses gzip and zstd to the end of the input. Both can consist of several concatenated members or frames (pigz,
- * pzstd, `cat a.gz b.gz`), and Node's zstd stream stops after the first frame.
+ * pzstd, `cat a.gz b.gz`). Each zstd frame gets its own stream, because each may lack a checksum.
  */
 import { constants, createGunzip, createZstdDecompress, type Gunzip, type ZstdDecompress } from 'node:zlib';
-import type { ByteSource } from './byte-source.ts';
+import { ByteSource } from './byte-source.ts';
 import { detectCompression, hasChecksum, COMPRESSION_HEAD_BYTES, skippableFrameLength } from './compression.ts';
 import { ContentFault } from './content-fault.ts';
+import { readZstdFrame } from './zstd-frame.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
 const CHUNK = 256 * 1024;
@@ -26,10 +27,12 @@ export async function* unpackZstd(source: ByteSource, onUnchecked: () => void): 
     if (head.length === 0) return;
     if (detectCompression(head) !== 'zstd') throw new ContentFault('followed');
     if (!hasChecksum('zstd', head)) onUnchecked();
+    const frame = new ByteSource(readZstdFrame(source, head));
+    // --long=31 is the largest window.
     yield* unpackOne(
-      source,
+      frame,
       createZstdDecompress({ chunkSize: CHUNK, params: { [constants.ZSTD_d_windowLogMax]: 31 } }),
-    ); // --long=31 is the largest window.
+    );
   }
 }
 
@@ -87,8 +90,7 @@ function asContentFault(thrown: unknown): unknown {
   const code = String(thrown.code);
   if (code === 'Z_BUF_ERROR') return new ContentFault('cut-off');
   // The first member's magic was already checked, so a bad header can only be trailing data.
-  if (thrown.message === 'incorrect header check' || code === 'ZSTD_error_prefix_unknown')
-    return new ContentFault('followed');
+  if (thrown.message === 'incorrect header check') return new ContentFault('followed');
   if (code === 'Z_MEM_ERROR' || code === 'ZSTD_error_memory_allocation')
     return new InconclusiveError(
       'no-memory',
