@@ -1,6 +1,7 @@
 /** Finds the end of a zstd frame by its block headers, without decompressing it (RFC 8878, 3.1.1). */
 import type { ByteSource } from './byte-source.ts';
 import { hasChecksum } from './compression.ts';
+import { ContentFault } from './content-fault.ts';
 
 const MAGIC_BYTES = 4;
 const BLOCK_HEADER_BYTES = 3;
@@ -23,9 +24,9 @@ function parseBlockHeader(header: number): { isLast: boolean; length: number } {
 }
 
 /**
- * Yields the compressed bytes of the first frame, and leaves the rest in `source`. A truncated frame just ends, because
- * the decompressor reports it.
+ * Yields the compressed bytes of the first frame, and leaves the rest in `source`.
  * @param head The first bytes of the frame.
+ * @throws ContentFault `cut-off` if the frame is truncated, which not every version of Node's decompressor reports.
  */
 export async function* readZstdFrame(source: ByteSource, head: Buffer): AsyncGenerator<Buffer> {
   const trailerBytes = hasChecksum('zstd', head) ? CHECKSUM_BYTES : 0;
@@ -34,9 +35,10 @@ export async function* readZstdFrame(source: ByteSource, head: Buffer): AsyncGen
   let isLast = false;
   while (known > 0 || !isLast) {
     // Peeking joins a block header that spans two chunks.
-    if (known === 0 && (await source.peek(BLOCK_HEADER_BYTES)).length < BLOCK_HEADER_BYTES) return;
+    const needed = known === 0 ? BLOCK_HEADER_BYTES : 1;
+    await source.peek(needed);
     const chunk = await source.next();
-    if (chunk === null) return;
+    if (chunk === null || chunk.length < needed) throw new ContentFault('cut-off');
     while (!isLast && known + BLOCK_HEADER_BYTES <= chunk.length) {
       const block = parseBlockHeader(chunk.readUIntLE(known, BLOCK_HEADER_BYTES));
       isLast = block.isLast;
