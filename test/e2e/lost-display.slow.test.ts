@@ -105,7 +105,7 @@ describe.runIf(process.platform === 'linux')('npm start after losing its display
     const data = join(folder, "data of o'neil");
     const command = (words: readonly string[]): Promise<CommandResult> =>
       blackstart(words, { cwd: folder, env: { PATH: process.env['PATH'] ?? '' } });
-    expect((await command(['tabletop', 'run', 'first-drill', '--data-dir', data])).status).toBe(5);
+    expect((await command(['rehearse', 'first-drill', '--data-dir', data])).status).toBe(5);
 
     const { status, said } = await loseDisplay(data);
     expect(status).not.toBe(0);
