@@ -1,11 +1,12 @@
 /** Decompresses the data of one table or large object in a pg_dump archive. */
 import { Readable, type Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip, createInflate, createZstdDecompress } from 'node:zlib';
+import { createGunzip, createInflate } from 'node:zlib';
 import { errorCode } from '../../../base/platform/attempt.ts';
 import { ByteSource } from '../../../backups/layers/byte-source.ts';
 import { ContentFault } from '../../../backups/layers/content-fault.ts';
 import { unpackByProgram } from '../../../backups/layers/unpack-by-program.ts';
+import { unpackZstd } from '../../../backups/layers/unpack-members.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import type { BlockCompression } from './archive-head.ts';
 import { DataLost } from './dump-item.ts';
@@ -31,15 +32,8 @@ export async function* unpackBlock(
   if (first === null) return; // An empty large object has no data at all.
   try {
     if (compression === 'lz4') yield* unpackByProgram(new ByteSource(first), 'lz4', context);
-    else
-      yield* throughStream(
-        first,
-        compression === 'zstd'
-          ? createZstdDecompress(PIECES)
-          : compression === 'gzip'
-            ? createGunzip(PIECES)
-            : createInflate(PIECES),
-      );
+    else if (compression === 'zstd') yield* unpackZstd(new ByteSource(first), () => {});
+    else yield* throughStream(first, compression === 'gzip' ? createGunzip(PIECES) : createInflate(PIECES));
   } catch (thrown) {
     context.signal.throwIfAborted();
     throw asDamage(thrown, of);
@@ -67,7 +61,7 @@ function asDamage(thrown: unknown, of: string): unknown {
   const code = errorCode(thrown);
   if (code === 'Z_BUF_ERROR' || (thrown instanceof ContentFault && thrown.kind === 'cut-off'))
     return new DataLost(`the dump cannot be fully read: ${of} is truncated`, 'cut-off');
-  if (code.startsWith('Z_') || code.startsWith('ZSTD_') || thrown instanceof ContentFault)
+  if (code.startsWith('Z_') || thrown instanceof ContentFault)
     return new DataLost(`the dump cannot be fully read: ${of} is corrupt`);
   return thrown;
 }
