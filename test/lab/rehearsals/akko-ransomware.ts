@@ -79,6 +79,7 @@ export function compromiseAnswers(place: RehearsalPlace, damage: string, more: A
       ...more.confirmations,
       'call-security': { note: 'Both are on the phone.' },
       'tell-compliance': { note: 'Told by phone.' },
+      'tell-rebuilt': { note: 'Told by phone.' },
       'review-suspects': { note: 'Read aloud by two people.', checklist: ticked(4) },
       'restore-database/tell-users': { note: 'Told by phone.' },
       'restore-database/tell-restored': { note: 'Told by phone.' },
