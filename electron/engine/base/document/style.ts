@@ -36,6 +36,7 @@ dl{display:grid;grid-template-columns:10rem 1fr;gap:2px 1rem;margin:.25rem 0} dt
 .course{list-style:none;margin:.3rem 0;padding:0;display:grid;grid-template-columns:auto 1fr;column-gap:1rem} .course li{display:contents} .course b{text-align:right;font-variant-numeric:tabular-nums;padding:.12rem 0} .course span{position:relative;border-left:2px solid var(--line);padding:.12rem 0 .12rem 1rem} .course span::before{content:'';position:absolute;left:-6px;top:.5em;width:10px;height:10px;border-radius:50%;background:var(--t1);print-color-adjust:exact}
 .figures{display:grid;grid-template-columns:1fr 1fr;gap:.8rem 2rem;padding:.9rem 0;border-top:1px solid var(--line);border-bottom:1px solid var(--line)} .figures .label{color:var(--t2)} .figures .value{font-size:26px;font-weight:600;letter-spacing:-.02em}
 .outage.dense{font-size:12.5px;line-height:1.42} .dense h1{font-size:23px} .dense header{margin-bottom:.2rem} .dense h2{font-size:14px;margin-top:.8rem} .dense .figures{padding:.5rem 0} .dense .figures .value{font-size:22px} .dense>table{margin-top:.5rem}
+.dense .verdict,.dense .verdict strong{font-size:14px} .dense .verdict strong{max-width:50%}
 h1,.sub,.finding{overflow-wrap:anywhere} .finding{border-left:3px solid;padding:.1rem .6rem;margin-top:.5rem}
 :where(.part)>h2{font-size:13px;margin:1rem 0 .3rem} .part table{font-variant-numeric:normal}
 .unsigned{border:2px solid;color:var(--red);font-weight:600;padding:.2rem .75rem;margin:0 0 .75rem}
@@ -56,5 +57,6 @@ pre{white-space:pre-wrap;overflow-wrap:anywhere;background:#f8f9fa;border:1px so
 @page{size:A4;margin:14mm 14mm 16mm;@bottom-right{content:"Page " counter(page) " of " counter(pages);font:10px Inter,"Liberation Sans",sans-serif;color:#59636e}}
 @media screen{.sheet>.foot{margin-top:1.4rem} .page{margin-top:3rem}}
 @media print{main{padding:0;max-width:none} .outage.dense{font-size:11.5px;line-height:1.34} .sheet{min-height:263mm} .page{break-before:page} .page>h2:first-child{margin-top:0}}
+@media print{.dense h2{margin-top:.5rem} .dense section p,.dense section ul{margin:.15rem 0} .dense .course b,.dense .course span{padding-block:0} .dense .course span::before{top:.25em}}
 @media screen and (max-width:640px){.two,.results,.signatures{grid-template-columns:1fr} .results>div{border-left:0;border-top:1px solid var(--line)} .seal{flex-direction:column;align-items:stretch} dl{grid-template-columns:1fr} dd{margin-bottom:4px}}
 `;
