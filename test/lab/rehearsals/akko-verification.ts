@@ -76,11 +76,6 @@ function answers(place: RehearsalPlace): string {
         evidence: file('drill-3.txt', 'Report of drill 3, of the lab.'),
         checklist: ticked(3),
       },
-      'drill-log': {
-        note: 'Stands for the drill log.',
-        evidence: file('drill-log.txt', 'Drill log of the lab.'),
-        checklist: ticked(7),
-      },
       'playbook-reviewed': { note: 'Read against the lab; its figures are not those of a site.', checklist: ticked(4) },
       'findings-noted': { note: 'The volumes of the lab are in no Velero backup: the stand-in takes no snapshots.' },
     },
