@@ -158,7 +158,9 @@ async function rehearse(rehearsal: Rehearsal, room: RehearsalPlace): Promise<Row
   }
   const before = Date.now();
   let result = await command(...commandOf(rehearsal, prepared));
-  if (rehearsal.isLive === true && result.status !== 0) {
+  // A refused start prints no run, and its message must reach the table.
+  const hasStarted = result.stdout !== '';
+  if (rehearsal.isLive === true && result.status !== 0 && hasStarted) {
     rehearsal.beforeApproval?.(room);
     const ended = await approveAtTerminal(
       room,
