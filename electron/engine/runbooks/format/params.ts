@@ -8,6 +8,7 @@ import { existsSync, globSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, normalize, resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Param } from '../../../contract/front-matter.ts';
+import { parseRestoreLimit } from '../../../contract/restore-limit.ts';
 import type { ParamQuestion } from '../../../contract/run-methods.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
@@ -345,6 +346,8 @@ export function formatInstant(instant: Date, format: 'rfc3339' | 'postgres' | 'e
 /** Resolves to an absolute path. `..` is rejected to prevent path traversal. */
 function checkPath(type: 'file' | 'directory', text: string, mode: Mode, base: string): Checked {
   if (text === '') return bad('a path is required');
+  // A recovery gives a time instead of the path of a backup that it could not list.
+  if (parseRestoreLimit(text) !== null) return good(text);
   if (text.split(/[/\\]/u).includes('..')) return bad('must not contain ".."; use the absolute path');
   const path = normalize(resolve(base, text));
   if (mode === 'tabletop') return good(path);

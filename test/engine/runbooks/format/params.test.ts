@@ -192,6 +192,12 @@ describe('a file', () => {
     expect(resolve('{ type: file }', 'gone').problem).toContain('does not exist');
   });
 
+  it('may be the time limit that a recovery sets for an unlisted backup', () => {
+    const limit = 'until 2026-03-02T12:00:00.000Z';
+    expect(resolve('{ type: file }', limit)).toMatchObject({ value: limit, problem: null });
+    expect(resolve('{ type: file }', 'until noon').problem).toContain('does not exist');
+  });
+
   it('need not exist in a tabletop', () => {
     expect(resolve('{ type: file, glob: backups/*.gz, pick: newest }', undefined, 'tabletop')).toMatchObject({
       value: 'backups/*.gz',
