@@ -16,6 +16,9 @@ import type { FolderTree, RemoteFiles } from '../stored-folder.ts';
 
 const Entry = z.object({ Path: z.string(), Size: z.int(), ModTime: z.string(), IsDir: z.boolean() });
 const LISTING_BYTES = 256 * 1024 * 1024;
+/** rclone's defaults: the size of a read request, and how many are under way at once. */
+const SFTP_REQUEST_BYTES = 32_768;
+const SFTP_REQUESTS = 64;
 /** rclone exit codes for "directory not found" and "file not found". */
 const NOT_THERE = [3, 4];
 
@@ -83,7 +86,10 @@ export class RemoteLocation implements RemoteFiles {
   }
 
   async copyBeginning(at: string, bytes: number, to: string): Promise<void> {
-    await writeFile(to, this.#cat(at, [`--head=${bytes}`]), { mode: 0o600 });
+    // Over SFTP, rclone otherwise reads 2 MB beyond the end. Old versions ignore the variable, but refuse its option.
+    const requests = Math.min(Math.ceil(bytes / SFTP_REQUEST_BYTES / 4), SFTP_REQUESTS);
+    const beginning = this.#cat(at, [`--head=${bytes}`], { RCLONE_SFTP_CONCURRENCY: String(Math.max(requests, 1)) });
+    await writeFile(to, beginning, { mode: 0o600 });
   }
 
   /**
@@ -113,9 +119,9 @@ export class RemoteLocation implements RemoteFiles {
     return answer === null ? null : Entry.parse(JSON.parse(answer));
   }
 
-  async *#cat(at: string, options: readonly string[]): AsyncGenerator<Buffer> {
+  async *#cat(at: string, options: readonly string[], settings: Record<string, string> = {}): AsyncGenerator<Buffer> {
     const { target, env } = readRemoteAddress(at, this.#credentials, this.#context);
-    const run = { cwd: this.#context.scratchDir, env, host: this.#context };
+    const run = { cwd: this.#context.scratchDir, env: { ...env, ...settings }, host: this.#context };
     const end = yield* pipeThroughProgram({ next: async () => null }, this.#program, ['cat', ...options, target], run);
     if (NOT_THERE.includes(end.exitCode ?? 0)) throw changedWhileRead(at);
     if (end.exitCode !== 0) throw explain(end.words);
