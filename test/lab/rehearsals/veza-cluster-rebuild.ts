@@ -17,9 +17,8 @@ export const rehearsal: Rehearsal = {
       env,
       system: sandbox(place),
       answers: writeAnswers(place, {
-        decisions: { 'restore-data/choose-dump': 'newest' },
         confirmations: { 'backups-run': { note: 'The lab has no backup job.' } },
-        point_of_no_return: typed('terraform-apply', 'restore-data/start-restore'),
+        point_of_no_return: typed('terraform-apply', 'start-restore'),
       }),
     };
   },
