@@ -18,12 +18,12 @@ export const rehearsal: Rehearsal = {
       answers: writeAnswers(place, {
         decisions: {
           'went-back': 'us',
-          'roll-back/choose-revision': 'before',
+          'choose-revision': 'before',
           'fix-now': 'later',
           'longer-than-an-hour': 'no',
         },
         confirmations: { 'root-cause': { note: 'Its image does not exist.', checklist: ticked(3) } },
-        point_of_no_return: typed('roll-back/undo-rollout'),
+        point_of_no_return: typed('undo-rollout'),
       }),
     };
   },

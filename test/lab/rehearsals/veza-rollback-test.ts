@@ -17,7 +17,7 @@ export const rehearsal: Rehearsal = {
         decisions: { 'roll-back/choose-revision': 'before' },
         confirmations: {
           'users-notice': { note: 'The lab has no users; the old pod served on.' },
-          document: { note: 'See the report.', checklist: ticked(4) },
+          'rollback-time': { note: 'See the report.', checklist: ticked(4) },
         },
         point_of_no_return: typed('deploy-faulty', 'roll-back/undo-rollout'),
       }),

@@ -49,18 +49,18 @@ function answers(source: 'dump' | 'moment'): Answers {
   return {
     decisions: {
       'choose-source': source,
-      'restore-dump/choose-dump': 'newest',
+      'choose-dump': 'newest',
       'restore-moment/choose-way': 'pgbackrest',
       'longer-than-an-hour': 'no',
     },
     confirmations: {
       'affected-data': { note: 'Most users are gone, with what hangs on them.', checklist: ticked(4) },
-      'pre-recovery/incident-details': { note: 'A person deleted users.', checklist: ticked(4) },
-      'pre-recovery/right-runbook': { note: 'It fits.', checklist: ticked(3) },
+      'incident-details': { note: 'A person deleted users.', checklist: ticked(4) },
+      'right-runbook': { note: 'It fits.', checklist: ticked(3) },
       'restore-moment/damage-gone': { note: 'The deleted users are there.' },
       'damage-gone': { note: 'The users are back.' },
       'root-cause': { note: 'The lab deleted them.', checklist: ticked(3) },
     },
-    point_of_no_return: typed('restore-dump/start-restore', 'restore-moment/carry-over'),
+    point_of_no_return: typed('start-restore', 'restore-moment/start-restore'),
   };
 }

@@ -51,7 +51,7 @@ export function pointInTime(way: 'pgbackrest' | 'base-backup', variant: string):
         answers: writeAnswers(place, {
           decisions: { 'choose-way': way },
           confirmations: { 'damage-gone': { note: 'The deleted users are there.' } },
-          point_of_no_return: typed('carry-over'),
+          point_of_no_return: typed('start-restore'),
         }),
       };
     },
