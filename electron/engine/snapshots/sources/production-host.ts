@@ -46,18 +46,17 @@ const STREAM = { maxBytes: SNAPSHOT_LIMITS.imageBytes, timeoutMs: 1_800_000 };
 const SESSION_BYTES = 512 * 1024 ** 2;
 const LOGIN_LINES = 1_000;
 
-// Recognises a firewall that limits new SSH connections. `ufw limit` refuses the sixth within 30 seconds.
-
-/** Each refused attempt counts too, so only silence ends the limit. */
+/** `ufw limit` refuses the sixth SSH connection within 30 seconds. Refused ones count too, so only silence ends it. */
 const LIMIT_PERIOD_MS = 31_000;
 
+/** When a login to each address last began or ended. */
 const lastLogins = new Map<string, number>();
 
 function recordLogin(address: string): void {
   lastLogins.set(address, performance.now());
 }
 
-/** A host that has just accepted a login is unlikely to be down. */
+/** A host that has just served a login is unlikely to be down. */
 function isRateLimited(address: string, stderr: string): boolean {
   const host = /connect to host (\S+) port \d+: Connection refused/u.exec(stderr)?.[1];
   const isRecent = performance.now() - (lastLogins.get(address) ?? -Infinity) < LIMIT_PERIOD_MS;
@@ -261,6 +260,7 @@ export class ProductionHost {
 
   async #close(): Promise<void> {
     this.#signal.removeEventListener('abort', this.#stop);
+    if (this.#isStarted) recordLogin(this.address);
     this.#stop();
     await this.#login.ended;
   }
