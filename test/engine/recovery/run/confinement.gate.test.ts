@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer, type ListenOptions } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { findProgramPath } from '../../../../electron/engine/base/tool/find-program.ts';
 import { openLab, type RunLab, step } from '../../../support/run-lab.ts';
@@ -73,6 +73,21 @@ secrets: { token: { prompt: Token, sources: [{ env: TOKEN }] } }`;
   expect(done.step('restore')).toMatchObject({ state: 'succeeded' });
   expect(readFileSync(join(staging, 'stock.csv'), 'utf8')).toBe('today');
   expect(existsSync(join(done.live.runDir, 'tmp'))).toBe(false);
+});
+
+it("lets a command write to its target's sandbox folder, but not to the live folder inside it", async () => {
+  const lab = openLab();
+  const path = liveFile(lab);
+  const places = `places: { stock: { folder: ${dirname(path)} } }`;
+  const rehearsal = `rehearsal: { places: { stock: { folder: ${lab.folder} } } }`;
+  const system = `blackstart: 1\nsystem: test\ntitle: T\n${places}\n${rehearsal}\n`;
+  writeFileSync(join(lab.folder, 'books', 'system.yaml'), system);
+  const done = await lab.drive(
+    own('restore', `${script('printf old >restored; printf old >live/stock.csv')}\non: stock`),
+  );
+  expect(done.step('restore').reason).toContain('can only write to the sandbox');
+  expect(readFileSync(join(lab.folder, 'restored'), 'utf8')).toBe('old');
+  expect(readFileSync(path, 'utf8')).toBe('today');
 });
 
 it('reaches no port, socket or process of the laptop, unless a parameter points it there', async () => {

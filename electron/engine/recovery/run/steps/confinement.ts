@@ -4,7 +4,9 @@
  */
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
+import type { Target } from '../../../../contract/system.ts';
 import { findSandbox, type Sandbox } from '../../../backups/contents/isolation.ts';
+import { fillTemplate } from '../../../base/shell/template.ts';
 import { confinedCommand } from '../../../base/tool/confined-command.ts';
 import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { isLocalInRehearsal, isOnTemporaryFolder } from '../../../runbooks/format/own-commands.ts';
@@ -41,7 +43,7 @@ export async function runForStep(context: RunContext, step: StepState, request: 
   const temporary = temporaryFolderOf(context);
   mkdirSync(temporary, { recursive: true, mode: 0o700 });
   const names = JSON.stringify(step.plan.block).match(VARIABLE_NAME) ?? [];
-  const paths = sandboxPathsOf(context, step, names);
+  const paths = [...sandboxPathsOf(context, step, names), ...sandboxFolderOf(context, step)];
   const { folder } = findFrozenRunbook(context.runState, step.plan.scope);
   const wrapper = confinedCommand(sandbox.bwrap, {
     writable: [...runFoldersOf(context, names), ...paths.map(({ writable }) => writable)],
@@ -98,6 +100,20 @@ function sandboxPathsOf(context: RunContext, { plan }: StepState, names: readonl
     if (existsSync(path)) return param.type === 'file' ? [] : { writable: path, production: undefined };
     return { writable: nearestExisting(path), production: liveValueOf(param)?.toString() };
   });
+}
+
+/** Returns the folder on this laptop that `rehearsal.places` puts in place of the step's target. */
+function sandboxFolderOf(context: RunContext, { plan: { block, scope } }: StepState): SandboxPath[] {
+  const definition = findFrozenRunbook(context.runState, scope).runbook.system?.definition;
+  const name = block.at?.name ?? '';
+  const sandbox = localFolderOf(definition?.rehearsal?.places?.[name]);
+  if (sandbox === undefined) return [];
+  const writable = fillTemplate(sandbox, context.templateVariables(scope).values, { in: 'path' });
+  return isAbsolute(writable) ? [{ writable, production: localFolderOf(definition?.places?.[name]) }] : [];
+}
+
+function localFolderOf(target: Target | string | undefined): string | undefined {
+  return typeof target === 'object' && 'folder' in target && target.on === undefined ? target.folder : undefined;
 }
 
 const nearestExisting = (path: string): string => (existsSync(path) ? path : nearestExisting(dirname(path)));
