@@ -118,7 +118,7 @@ describe('without --backups', () => {
     expect(done).toMatchObject({ status: 0, level: 'L3', proofs: [] });
     expect(done.deviations.join()).toContain('was not tested');
     expect(await verify()).toMatchObject({ status: 1 });
-    expect(await toDo()).toContain('The last ceremony failed');
+    expect(await toDo()).toContain('The last ceremony did not verify the key');
   });
 });
 

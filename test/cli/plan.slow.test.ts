@@ -69,7 +69,7 @@ function sealSnapshotKey(): Promise<string> {
   return runWell(cli, 'keys', 'create', ...key, '--people', 'Nina Berg', '--folder', 'sheets');
 }
 
-beforeAll(() => addCompany(cli), 60_000);
+beforeAll(() => addCompany(cli));
 afterAll(() => cli.remove());
 
 it('has nothing to plan for the built-in examples', async () => {
@@ -258,4 +258,4 @@ it('names the kit and the secrets that it carries, and outlasts later kits and r
   await pack('--with-backups');
   expect((await own.run('plan', '--check')).status).toBe(1);
   expect(readFileSync(join(own.folder, 'usb', 'recovery-plan.html'), 'utf8')).toContain('In the kit: pages of Notes.');
-}, 60_000);
+});

@@ -80,7 +80,7 @@ describe('a restic repository', () => {
       full_size: '1GiB',
     });
     expect(found.summary).toMatch(
-      /^The snapshot [0-9a-f]{8} is restorable, its content is as expected, and the key decrypts it\.$/u,
+      /^The restic snapshot [0-9a-f]{8} is restorable, its content is as expected, and the key decrypts it\.$/u,
     );
     expect(found).toMatchObject({
       outcome: 'pass',
