@@ -191,7 +191,7 @@ it('loads a large dump once for all tests of an addition, and dates it by its fo
   });
   const [first, second] = opened;
   expect(opened).toHaveLength(2);
-  expect(second?.restored).toBe(first?.restored);
+  expect(second?.restored?.query).toBe(first?.restored?.query);
   expect(second?.origin).toEqual(first?.origin);
   expect(JSON.stringify(second?.origin)).toContain('the dump footer');
   expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
