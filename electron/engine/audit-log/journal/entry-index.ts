@@ -34,8 +34,16 @@ interface Positions {
 const runKey = (run: string): string => `run ${run}`;
 const typeKey = (type: string): string => `type ${type}`;
 
-/** Step events make up nearly all entries and are always queried by run. */
-const isIndexedType = (type: string): boolean => !type.startsWith('step.');
+/** These make up nearly all entries, and are always queried by run. A query by one of these types scans the journal. */
+const FREQUENT_TYPES: ReadonlySet<string> = new Set([
+  'step.intent',
+  'step.process',
+  'step.result',
+  'step.done',
+  'step.row-intent',
+  'step.row-done',
+]);
+const isIndexedType = (type: string): boolean => !FREQUENT_TYPES.has(type);
 
 export class EntryIndex implements JournalIndex {
   readonly #table: () => EntryTable;
@@ -199,7 +207,7 @@ function findRangeAfter(ranges: Ranges, seq: number): number {
 }
 
 /** Increment the number whenever the format or meaning of a file changes between releases. */
-const FORMAT = `blackstart/index/8 ${VERSION}`;
+const FORMAT = `blackstart/index/9 ${VERSION}`;
 /** The first line is the hex SHA-256 of the rest of the file. */
 const CHECKSUM_LINE_BYTES = 65;
 /** A larger file would exceed the maximum string length. */

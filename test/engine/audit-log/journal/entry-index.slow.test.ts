@@ -13,6 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { ACTION_ITEM_EVENT_TYPES } from '../../../../electron/engine/audit-log/action-items/reduce-action-items.ts';
 import { readEntryLabel } from '../../../../electron/engine/audit-log/journal/event.ts';
 import {
   INDEX_EVERY_ENTRIES,
@@ -134,6 +135,13 @@ describe('the entry index', () => {
       expectTrueAnswers(reader);
       expectTrueAnswers(journal);
     });
+    journal.close();
+  });
+
+  it('has every type that the start page asks for without a run', () => {
+    const journal = open();
+    journal.appendAll(ACTION_ITEM_EVENT_TYPES.map((type) => ({ type, run: 'one', actor: 'engine', data: {} })));
+    expect(ACTION_ITEM_EVENT_TYPES.filter((type) => (journal.index?.lastSeq(type) ?? null) === null)).toEqual([]);
     journal.close();
   });
 
