@@ -14,6 +14,7 @@ import {
 import { MAX_LINE_LENGTH, ReportFacts } from '../../../contract/report-facts.ts';
 import { withParts } from './runbook-parts.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
+import type { EventType } from '../journal/event-types.ts';
 import type { JournalEvent } from '../journal/journal.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 import { toNoteLine } from '../../base/signed-note/note.ts';
@@ -23,7 +24,7 @@ import { WalkedStep } from '../../../contract/run/walk.ts';
 export const ITEM_RAISED = 'finding.raised';
 export const ITEM_CHANGED = 'finding.changed';
 export const HOT_WASH_RECORDED = 'run.hot-wash';
-export const ACTION_ITEM_EVENT_TYPES: readonly string[] = [
+export const ACTION_ITEM_EVENT_TYPES: readonly EventType[] = [
   ITEM_RAISED,
   ITEM_CHANGED,
   HOT_WASH_RECORDED,

@@ -112,7 +112,7 @@ function sandboxFolderOf(context: RunContext, { plan: { block, scope } }: StepSt
   return isAbsolute(writable) ? [{ writable, production: localFolderOf(definition?.places?.[name]) }] : [];
 }
 
-function localFolderOf(target: Target | string | undefined): string | undefined {
+function localFolderOf(target: Target | 'temporary' | 'none' | undefined): string | undefined {
   return typeof target === 'object' && 'folder' in target && target.on === undefined ? target.folder : undefined;
 }
 
