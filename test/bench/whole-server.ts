@@ -131,8 +131,7 @@ async function recover({ lab, folder }: Office): Promise<Measurement> {
   await blackstart(ENROLL, 'Kim');
   writeFileSync(join(folder, 'answers.yaml'), RECOVERY_ANSWERS);
   const start = ['--incident-start', 'now', '--operator', 'Kim', '--answers', 'answers.yaml'];
-  // On a slow machine, the search for the old address reaches its time limit, so not everything is compared.
-  const recovered = await blackstart(['recover', '--all', '--to', target.url, ...start], 'Recovery complete');
+  const recovered = await blackstart(['recover', '--all', '--to', target.url, ...start], 'matches production');
   await target.destroy();
   rmSync(folder, { recursive: true });
   return recovered;
