@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EngineError } from '../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
-import { judgeResult, judgeRun } from '../contract/run/outcome.ts';
+import { judgeRun } from '../contract/run/outcome.ts';
 import type { Runbook } from '../contract/runbook.ts';
 import type { SystemRehearsal } from '../contract/system-rehearsal.ts';
 import { formatRecoveryTime, recoveryTimeOf } from '../contract/recovery-time.ts';
@@ -70,10 +70,10 @@ export async function rehearseSeveral(
     nameOf(options),
   );
   printAll(session, folder, results, options);
-  return rehearsed.every(hasPassed) ? EXIT.good : statusOfFailure(rehearsed);
+  return exitStatusOf(rehearsed);
 }
 
-/** Prints the result and returns the exit status of the named system, as for one without dependencies. */
+/** Prints the result of the named system, as for one without dependencies. */
 export async function rehearseWithDependencies(
   session: Session,
   folder: DataFolder,
@@ -99,9 +99,9 @@ export async function rehearseWithDependencies(
     answers: answersOf(system),
     outcome,
   });
-  if (outcome.state !== 'succeeded' || result.ok) return status;
-  session.terminal.progress(formatResult(session, folder, result));
-  return statusOfFailure(rehearsed);
+  if (outcome.state !== 'succeeded') return status;
+  if (!result.ok) session.terminal.progress(formatResult(session, folder, result));
+  return exitStatusOf(rehearsed);
 }
 
 const nameOf = ({ operator, by }: RunOptions): string => operator ?? by ?? 'Blackstart';
@@ -111,7 +111,8 @@ function hasPassed({ result, outcome }: Rehearsed): boolean {
   return result.ok && (result.is_dependency || (!(outcome instanceof EngineError) && outcome.exit === EXIT.good));
 }
 
-function statusOfFailure(rehearsed: readonly Rehearsed[]): ExitStatus {
+function exitStatusOf(rehearsed: readonly Rehearsed[]): ExitStatus {
+  if (rehearsed.every(hasPassed)) return EXIT.good;
   const exits = rehearsed.map(({ outcome }) => {
     if (outcome instanceof EngineError) return outcome.code === 'waiting' ? EXIT.waiting : EXIT.bad;
     return outcome.exit;
@@ -194,7 +195,5 @@ function formatResult(
   const uncompared = gaps.size === 0 ? '' : ` Not compared: ${toOneLine(listSome([...gaps]))}.`;
   const line = `${name}: ${formatRecoveryTime(recoveryTimeOf(view))}.${compared}${uncompared}`;
   const outcome = judgeRun(view);
-  return outcome === null || judgeResult(view) === 'passed'
-    ? line
-    : terminal.paint('amber', `${line} ${outcome.title}.`);
+  return outcome === null || outcome.verdict === 'passed' ? line : terminal.paint('amber', `${line} ${outcome.title}.`);
 }

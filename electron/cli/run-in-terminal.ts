@@ -12,7 +12,7 @@ import type { Mode } from '../contract/vocabulary.ts';
 import type { DataFolder } from '../engine/data-folder/open/open-data-folder.ts';
 import { type Answers, parseAnswers } from '../engine/recovery/run/manager/answers.ts';
 import type { LiveRun } from '../engine/recovery/run/manager/live-run.ts';
-import type { RunOutcome } from '../engine/recovery/run/manager/run-with-answers.ts';
+import type { RunEnd } from '../engine/recovery/run/manager/run-with-answers.ts';
 import { printCommand, printHowToResume, resumeArgs } from './how-to-resume.ts';
 import { toJsonLine } from './printable.ts';
 import { type AttendOptions, attendRuns } from './run-in-terminal/attend-runs.ts';
@@ -67,7 +67,7 @@ export async function runInTerminal(
 export interface DrivenRun {
   id: string;
   answers: Answers;
-  outcome: RunOutcome;
+  outcome: RunEnd;
 }
 
 /** Prints the result of a run, and how to resume it. */
@@ -116,7 +116,7 @@ async function offerToCloseIncident(
 function printWhyStopped(
   session: Session,
   folder: DataFolder,
-  { why }: RunOutcome,
+  { why }: RunEnd,
   { view, given, isAsked }: { view: RunView; given: { path: string | null; answers: Answers }; isAsked: boolean },
 ): void {
   const { terminal } = session;

@@ -10,7 +10,8 @@ import {
   type RunStage,
 } from '../contract/run/stages.ts';
 import { formatClock, formatDuration, formatUtcDateTime, formatUtcTime, SPELLED_OUT } from '../contract/wording.ts';
-import { isRecoveryVerified, judgeRun, type RunOutcome } from '../contract/run/outcome.ts';
+import type { Judgement } from '../contract/run/conclusion.ts';
+import { isRecoveryVerified, judgeRun } from '../contract/run/outcome.ts';
 import { formatForShell } from './own-command.ts';
 import type { Colour, Terminal } from './terminal.ts';
 import { describeStartCorrection } from '../contract/start-correction.ts';
@@ -203,11 +204,11 @@ const OUTCOME_MARK = { success: MARK.succeeded, warning: MARK.overridden, failur
 
 /** Prints the same verdict as the window. A tabletop exercise has its own result. */
 export function printVerdict(terminal: Terminal, view: RunView): void {
-  const outcome = view.mode === 'tabletop' ? null : judgeRun(view);
+  const outcome = judgeRun(view);
   if (outcome !== null) printOutcome(terminal, outcome);
 }
 
-export function printOutcome(terminal: Terminal, outcome: Omit<RunOutcome, 'grade'>): void {
+export function printOutcome(terminal: Terminal, outcome: Judgement): void {
   const [mark, colour] = OUTCOME_MARK[outcome.result];
   terminal.line(`${terminal.paint(colour, `${mark} ${outcome.title}.`)} ${outcome.summary}`);
   for (const warning of outcome.warnings) terminal.line(`  ${warning}`);

@@ -1,6 +1,6 @@
 /** Tells the demo's story in the terminal. Without one, it takes each step by itself. */
 import { join } from 'node:path';
-import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
+import { type ExitStatus } from '../contract/exit-codes.ts';
 import { SHOP_STORY, type ShopDemo } from '../contract/shop-demo.ts';
 import { joinWithAnd } from '../contract/wording.ts';
 import type { DataFolder } from '../engine/data-folder/open/open-data-folder.ts';
@@ -80,8 +80,7 @@ export async function runShopDemo(
     const status = await runInTerminal(session, folder, options, () => story.rebuild());
     const report = join(folder.dataDir, 'demo-report.html');
     await exportReport(folder, { run: 'last', format: 'html', path: report });
-    if (status === EXIT.good) {
-      await story.reopenIfRebuilt();
+    if (await story.reopenIfRebuilt()) {
       const { map } = await printStage(terminal, story);
       // Standard output is reserved for the result of the run.
       printMap({ ...terminal, line: terminal.progress }, map ?? undefined);

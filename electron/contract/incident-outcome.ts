@@ -5,30 +5,26 @@ import { describeFailedReboots, mergeNotes, nameSystems } from './incident-open-
 import { isComplete, isLateWithUpload } from './recovery-time.ts';
 import type { RunView } from './run.ts';
 import { judgeHealth } from './run/health.ts';
-import {
-  describeOpenFindings,
-  describeOverrides,
-  isRecoveryConfirmed,
-  judgeResult,
-  judgeRun,
-  type RunOutcome,
-} from './run/outcome.ts';
-import { formatResultTitle, type Grade, type RunResult } from './results.ts';
+import { conclude, type Flaw, type Judgement } from './run/conclusion.ts';
+import { describeOpenFindings, describeOverrides, isRecoveryConfirmed, judgeRun } from './run/outcome.ts';
 
-function resultOf({ state, said }: IncidentSystem, run: RunView | undefined): Assessment['result'] {
+function resultOf(
+  { state, said }: IncidentSystem,
+  run: RunView | undefined,
+  outcome: Judgement | null,
+): Assessment['result'] {
   if (state === 'down') return 'down';
-  if (run?.state === 'succeeded' && judgeRun(run)?.result === 'failure') return 'failed';
+  if (outcome?.flaws.includes('incomplete') === true) return 'failed';
   const isConfirmed = run === undefined ? said === 'yes' : isRecoveryConfirmed(run, said);
   return state === 'back' && isConfirmed ? 'recovered' : 'unverified';
 }
 
 /** The system's figures can differ from its last run's, because of earlier attempts and the answers given at closing. */
-function listWarnings(system: IncidentSystem, run: RunView | undefined): string[] {
+function listWarnings(system: IncidentSystem, run: RunView | undefined, outcome: Judgement | null): string[] {
   if (run === undefined) return ['The recovery was not started.'];
-  const outcome = judgeRun(run);
   return [
     outcome === null && 'The run has not finished.',
-    outcome?.result === 'failure' && outcome.summary,
+    outcome?.flaws.some((flaw) => flaw === 'aborted' || flaw === 'incomplete') === true && outcome.summary,
     metRto(system) === false && run.rto.met !== false && 'The RTO was exceeded.',
     metRpo(system) === false && run.rpo.met !== false && 'The RPO was exceeded.',
     ...system.copies.flatMap(({ suspect }) => suspect ?? []),
@@ -38,17 +34,17 @@ function listWarnings(system: IncidentSystem, run: RunView | undefined): string[
 
 /** @param run The system's last run. */
 export function assessSystem(system: IncidentSystem, run: RunView | undefined): Assessment {
-  const result = resultOf(system, run);
+  const outcome = run === undefined ? null : judgeRun(run);
+  const result = resultOf(system, run, outcome);
   const health = run === undefined ? ({ check: '', state: 'not-run' } as const) : judgeHealth(run);
   const isDisputed = system.said === 'no' || system.said === 'partly';
-  const runResult = run === undefined ? null : judgeResult(run);
   return {
     result,
-    ...(runResult !== null && { run_result: runResult }),
+    ...(outcome !== null && { run_result: outcome.verdict, flaws: outcome.flaws }),
     is_timed: result === 'recovered' && (run?.coverage === undefined || isComplete(run.coverage)),
     ...(isLateWithUpload(run) && { is_late_with_upload: true }),
     health: isDisputed ? { ...health, state: 'disputed' } : health,
-    warnings: [...new Set(listWarnings(system, run))],
+    warnings: [...new Set(listWarnings(system, run, outcome))],
     overrides: run === undefined ? [] : describeOverrides(run),
   };
 }
@@ -56,6 +52,8 @@ export function assessSystem(system: IncidentSystem, run: RunView | undefined): 
 const namesOf = (systems: readonly IncidentSystem[]): string => nameSystems(systems.map(({ system }) => system));
 const are = (systems: readonly IncidentSystem[]): string =>
   `${namesOf(systems)} ${systems.length === 1 ? 'is' : 'are'}`;
+
+const hasMissedObjective = (system: IncidentSystem): boolean => metRto(system) === false || metRpo(system) === false;
 
 function describePlace({ systems, incident }: IncidentSummary): string {
   if (incident?.is_rehearsal === true) return ' in the sandbox';
@@ -66,7 +64,7 @@ function describePlace({ systems, incident }: IncidentSummary): string {
 function describeRecovered(summary: IncidentSummary): string {
   const { systems, incident } = summary;
   const sentences = [`${are(systems)} recovered${describePlace(summary)}.`];
-  const late = systems.filter((system) => metRto(system) === false || metRpo(system) === false);
+  const late = systems.filter(hasMissedObjective);
   if (late.length > 0) sentences.push(`${namesOf(late)} missed an objective.`);
   if (incident?.normal?.some(({ kind, is_done }) => kind === 'backup' && !is_done) === true)
     sentences.push('The new site has no verified backup yet.');
@@ -83,36 +81,38 @@ export function listIncidentWarnings(summary: IncidentSummary): string[] {
   return [...describeFailedReboots(summary), ...mergeNotes(notes, systems)];
 }
 
-export type IncidentOutcome = Omit<RunOutcome, 'grade'>;
-
-/** A rehearsal of several systems is no better than the worst of their runs. */
-function gradeRehearsal({ systems }: IncidentSummary, asRecovery: RunResult): Grade {
-  const results = [asRecovery, ...systems.map(({ assessment }) => assessment?.run_result)];
-  const isLate = systems.some((system) => metRto(system) === false || metRpo(system) === false);
-  if (isLate || results.includes('failed') || results.includes('incomplete')) return 'failed';
-  return results.includes('inconclusive') ? 'inconclusive' : 'passed';
+/** A run that was aborted after it had restored the service is only a warning. Earlier reports have no flaws. */
+function listFlaws(system: IncidentSystem): (Flaw | false)[] {
+  const { result = 'unverified', run_result: ofRun, flaws = [] } = system.assessment ?? {};
+  return [
+    (result === 'down' || result === 'failed' || system.not_restored !== undefined) && 'incomplete',
+    result === 'unverified' && 'unverified',
+    (hasMissedObjective(system) || ofRun === 'failed') && 'missed-objective',
+    ofRun === 'inconclusive' && 'unmeasured',
+    ...flaws.filter((flaw) => flaw !== 'aborted'),
+  ];
 }
 
-export function judgeIncident(summary: IncidentSummary): IncidentOutcome {
-  const { systems, incident } = summary;
-  const warnings = listIncidentWarnings(summary);
-  const outcome = (result: RunOutcome['result'], state: RunResult, text: string): IncidentOutcome => {
-    const judged = { ok: state === 'complete', warnings };
-    const title =
-      incident?.is_rehearsal === true
-        ? formatResultTitle('Rehearsal', gradeRehearsal(summary, state), judged)
-        : formatResultTitle('Recovery', state, judged);
-    return { result, title, summary: text, ...judged };
-  };
+function describeEnd(summary: IncidentSummary): string {
+  const { systems } = summary;
   const { down, failed, unverified } = Object.groupBy(systems, ({ assessment }) => assessment?.result ?? 'unverified');
-  if (systems.length === 0) return outcome('failure', 'incomplete', 'The incident has no systems.');
-  if (down !== undefined) return outcome('failure', 'incomplete', `${are(down)} not recovered.`);
+  if (systems.length === 0) return 'The incident has no systems.';
+  if (down !== undefined) return `${are(down)} not recovered.`;
   const partial = systems.filter(({ not_restored }) => not_restored !== undefined);
-  if (partial.length > 0) return outcome('failure', 'incomplete', `${are(partial)} not fully restored.`);
-  if (failed !== undefined) return outcome('failure', 'failed', `${namesOf(failed)} did not pass.`);
-  if (unverified !== undefined)
-    return outcome('warning', 'inconclusive', `${are(unverified)} not verified as fully working.`);
-  return outcome(warnings.length > 0 ? 'warning' : 'success', 'complete', describeRecovered(summary));
+  if (partial.length > 0) return `${are(partial)} not fully restored.`;
+  if (failed !== undefined) return `${namesOf(failed)} did not pass.`;
+  return unverified === undefined ? describeRecovered(summary) : `${are(unverified)} not verified as fully working.`;
+}
+
+/** An incident is no better than the worst of its systems. */
+export function judgeIncident(summary: IncidentSummary): Judgement {
+  const { systems, incident } = summary;
+  return conclude({
+    subject: incident?.is_rehearsal === true ? 'Rehearsal' : 'Recovery',
+    flaws: systems.length === 0 ? ['incomplete'] : systems.flatMap(listFlaws),
+    summary: describeEnd(summary),
+    warnings: listIncidentWarnings(summary),
+  });
 }
 
 /** A system that is neither verified nor down gets no proposal, so the operator must answer. */

@@ -31,7 +31,8 @@ import {
   systemName,
   toSentence,
 } from './wording.ts';
-import { type IncidentOutcome, judgeIncident, listIncidentWarnings } from './incident-outcome.ts';
+import { judgeIncident, listIncidentWarnings } from './incident-outcome.ts';
+import type { Judgement } from './run/conclusion.ts';
 import { describeHealth } from './health-results.ts';
 import { toHealthList } from './health-table.ts';
 import { timeInIncident } from './incident-times.ts';
@@ -59,7 +60,7 @@ export const INCIDENT_COLUMNS = ['System', 'Status', 'Downtime', 'RTO', 'Restore
 export interface IncidentPage {
   headline: string;
   /** Null in the reports of earlier releases, which did not record it. */
-  outcome: IncidentOutcome | null;
+  outcome: Judgement | null;
   warnings: string[];
   /** The downtime and the data loss of the whole incident. */
   figures: IncidentFigure[];

@@ -10,6 +10,7 @@ import { HealthReport } from './health-results.ts';
 import { ProductionComparison } from './production-comparison.ts';
 import { SiteHandover } from './rebuild.ts';
 import { NoteView, type RunView, SiteChange, StepStatus } from './run.ts';
+import { Flaw } from './run/conclusion.ts';
 import { CreatedRole } from './run/created-roles.ts';
 import { Health } from './run/health.ts';
 import { ChangedValue, AdHocCommand } from './run/unplanned.ts';
@@ -27,6 +28,7 @@ const Assessment = z.object({
   result: z.enum(['recovered', 'unverified', 'failed', 'down']),
   /** The result of the system's last run, if that has finished. */
   run_result: RunResult.optional(),
+  flaws: z.array(Flaw).optional(),
   /** The downtime covers a complete and verified recovery. Otherwise it can miss the RTO, but not meet it. */
   is_timed: z.boolean(),
   /** A rehearsal would have missed the RTO with the upload of a live recovery. */

@@ -30,7 +30,7 @@ import { HealthReport } from './health-results.ts';
 import { RunCoverage } from './recovery-time.ts';
 import { RebuildProgress } from './rebuild.ts';
 import { SiteScreenshot } from './rebuilt-site.ts';
-import { RunOutcome } from './run/outcome.ts';
+import { RunOutcome } from './run/conclusion.ts';
 import { Finding } from './findings.ts';
 import { WalkAnswer } from './run/walk.ts';
 

@@ -22,18 +22,3 @@ export const RESULT_WORDS: Readonly<Record<RunResult | 'verified', string>> = {
 
 /** Returns the word for the middle of a sentence. */
 export const nameResult = (result: RunResult | 'verified'): string => RESULT_WORDS[result].toLowerCase();
-
-/**
- * Returns a headline such as "Rehearsal passed with warnings".
- * @param outcome A failure that is `ok` has only missed its RTO or RPO.
- */
-export function formatResultTitle(
-  subject: string,
-  result: RunResult,
-  { ok, warnings }: { ok: boolean; warnings: readonly string[] },
-): string {
-  const title = `${subject} ${nameResult(result)}`;
-  if (result === 'failed' && ok) return `${title} to meet an objective`;
-  const isGood = result === 'passed' || result === 'complete';
-  return isGood && warnings.length > 0 ? `${title} with warnings` : title;
-}

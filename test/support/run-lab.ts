@@ -16,7 +16,7 @@ import { createPeople, type People } from '../../electron/engine/audit-log/peopl
 import { loadRunbook } from './load-runbook.ts';
 import { createRunTool } from '../../electron/engine/base/tool/run-tool.ts';
 import { Answers } from '../../electron/engine/recovery/run/manager/answers.ts';
-import { runWithAnswers, type RunOutcome } from '../../electron/engine/recovery/run/manager/run-with-answers.ts';
+import { runWithAnswers, type RunEnd } from '../../electron/engine/recovery/run/manager/run-with-answers.ts';
 import { RunManager } from '../../electron/engine/recovery/run/manager/run-manager.ts';
 import type { LiveRun } from '../../electron/engine/recovery/run/manager/live-run.ts';
 import type { StartRequest } from '../../electron/engine/recovery/run/manager/start.ts';
@@ -52,7 +52,7 @@ export interface RunLab {
   close(): Promise<void>;
 }
 
-export interface Done extends RunOutcome {
+export interface Done extends RunEnd {
   run: RunDocument;
   live: LiveRun;
   step(id: string): RunDocument['steps'][number];

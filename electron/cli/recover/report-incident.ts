@@ -4,7 +4,6 @@ import { stringify } from 'yaml';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { hasEnded, type IncidentView } from '../../contract/incident-view.ts';
 import { judgeIncident } from '../../contract/incident-outcome.ts';
-import { exitStatusFor } from '../../contract/run/outcome.ts';
 import type { RunView } from '../../contract/run.ts';
 import { toRunDocument } from '../../engine/recovery/run/state/run-document.ts';
 import { systemName } from '../../contract/wording.ts';
@@ -84,7 +83,7 @@ function exitStatusOf({ reports }: DataFolder, incident: IncidentView, driven: r
   const isWaiting = members.some(({ state }) => state !== 'recovered');
   if (isWaiting || driven.some(({ outcome }) => outcome.exit !== EXIT.good)) return EXIT.waiting;
   // This includes the systems whose runs had ended before this command started.
-  return exitStatusFor(judgeIncident(reports.summaryOfIncident(id)));
+  return judgeIncident(reports.summaryOfIncident(id)).exit;
 }
 
 function printHowToContinue(

@@ -7,7 +7,7 @@ import { createTurns } from '../../engine/base/platform/turns.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import type { Answers } from '../../engine/recovery/run/manager/answers.ts';
 import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
-import { type RunOutcome, runWithAnswers } from '../../engine/recovery/run/manager/run-with-answers.ts';
+import { type RunEnd, runWithAnswers } from '../../engine/recovery/run/manager/run-with-answers.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import { askOperator, nextStepNeedingPerson } from './operator.ts';
@@ -28,7 +28,7 @@ export interface AttendOptions extends WatchOptions {
 
 export interface Attendance {
   /** Resolves when the run has ended or is parked. Several runs can be driven at once. */
-  drive: (live: LiveRun, answers: Answers) => Promise<RunOutcome>;
+  drive: (live: LiveRun, answers: Answers) => Promise<RunEnd>;
   /** Prints above an open prompt. */
   say: (text: string) => void;
   signal: AbortSignal;

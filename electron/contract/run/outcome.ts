@@ -1,12 +1,7 @@
-/**
- * The one judgement of a finished run. The headline, the report, the audit pack and the exit status all come from it. A
- * run is only a plain success if nothing deviated from the runbook.
- */
-import { z } from 'zod';
+/** Finds the flaws of a finished run. A run is only a plain success if nothing deviated from the runbook. */
 import type { HealthCheckAnswer } from '../closing.ts';
 import { describeLateBackup } from '../restore-points.ts';
 import { exampleOfDemo } from '../demo.ts';
-import { EXIT, type ExitStatus } from '../exit-codes.ts';
 import type { RunView, StepView } from '../run.ts';
 import { formatDuration, pluralize, systemName, toSentence } from '../wording.ts';
 import {
@@ -23,7 +18,7 @@ import { describeComparisons, nameOpenDifferences } from '../comparison-view.ts'
 import { findingsFor } from '../findings.ts';
 import type { ProductionComparison } from '../production-comparison.ts';
 import { describeHealth, hasOpenChecks, type HealthSummary } from '../health-results.ts';
-import { formatResultTitle, Grade, type RunResult } from '../results.ts';
+import { conclude, type Flaw, type Judgement } from './conclusion.ts';
 
 const DEVIATION_LABELS = {
   failed: 'failed',
@@ -38,21 +33,6 @@ const DEVIATION_LABELS = {
   'not-run': 'not run',
 } as const;
 type Deviation = keyof typeof DEVIATION_LABELS;
-
-export const RunOutcome = z.object({
-  result: z.enum(['success', 'warning', 'failure']),
-  title: z.string(),
-  summary: z.string(),
-  /** One sentence for each reason why the run is not a plain success. */
-  warnings: z.array(z.string()),
-  /** False if a check failed, or if a restore or the decisive step did not run. A missed objective leaves it true. */
-  ok: z.boolean(),
-  /** How it counts as a test. A missed objective fails it, and unverified data or an unknown data loss cannot pass. */
-  grade: Grade,
-});
-export type RunOutcome = z.infer<typeof RunOutcome>;
-
-export const exitStatusFor = ({ ok }: Pick<RunOutcome, 'ok'>): ExitStatus => (ok ? EXIT.good : EXIT.bad);
 
 /** Returns null if a step ran as written or is on a branch that was not taken. Only meaningful once it has ended. */
 export function deviationOf({ state, simulated, by_hand, substituted, off_path, walked }: StepView): Deviation | null {
@@ -140,7 +120,7 @@ function describeFailedCheck(view: RunView): string | null {
   return view.coverage?.comparison?.has_failed === true ? 'The comparison with production failed.' : null;
 }
 
-export const hasFailedCheck = (view: RunView): boolean => describeFailedCheck(view) !== null;
+const hasFailedCheck = (view: RunView): boolean => describeFailedCheck(view) !== null;
 
 /** A service can answer although its restore was only simulated, or although nobody has checked it. */
 function describeOmittedStep({ steps, coverage }: RunView): string | null {
@@ -185,7 +165,7 @@ export function servicesStillDown(view: RunView): string[] {
 const isLossUnknown = ({ rpo }: RunView): boolean =>
   rpo.target_s !== null && rpo.achieved_s === null && rpo.has_no_data !== true;
 
-function objectiveWarnings(view: RunView): string[] {
+export function objectiveWarnings(view: RunView): string[] {
   const { rto, rpo, wrong_clock: wrongClock } = view;
   const link = describeLinkCondition(recoveryTimeOf(view));
   const excess = ({ achieved_s, target_s }: RunView['rto']): string =>
@@ -239,14 +219,6 @@ export function describeOpenFindings(
   return findingsFor('return-to-normal', run.findings).map(({ text }) => text);
 }
 
-/** Grades a run that has reached its end. A rehearsal of the data starts no service, and counts as a restore test. */
-function gradeOf(view: RunView, said: HealthCheckAnswer | null): Grade {
-  const { rto, rpo, coverage } = view;
-  if (hasFailedCheck(view) || rto.met === false || rpo.met === false) return 'failed';
-  const isDone = coverage?.scope === 'data' ? describeOmittedStep(view) === null : isRecoveryVerified(view);
-  return isDone && said !== 'partly' && !isDataUnverified(coverage) && !isLossUnknown(view) ? 'passed' : 'inconclusive';
-}
-
 const FOR_PEOPLE: ReadonlySet<StepView['kind']> = new Set(['manual', 'approve', 'notify']);
 
 /** If a runbook leaves everything but its restores to people, its rehearsal can show no more than that they work. */
@@ -285,15 +257,50 @@ function describeFailure(view: RunView, said: HealthCheckAnswer | null): string 
 
 const isDemo = ({ runbook }: RunView): boolean => exampleOfDemo(runbook.id) !== undefined;
 
-type Judgement = Omit<RunOutcome, 'title'>;
+const isServiceShown = (view: RunView, said: HealthCheckAnswer | null): boolean =>
+  isRecoveryConfirmed(view, said) || (said === null && isWholeDataRehearsal(view));
 
-function judgeFinishedRun(view: RunView): Judgement {
-  const isLive = view.mode === 'live';
+/** For a run that has reached its end with its data. A demo's sample data shows nothing about any system. */
+function listFlaws(view: RunView, said: HealthCheckAnswer | null): (Flaw | false)[] {
+  const { rto, rpo, coverage } = view;
+  const check = hasFailedCheck(view) && 'failed-check';
+  if (isDemo(view)) return [check, 'unmeasured'];
+  return [
+    check,
+    !isServiceShown(view, said) && 'unverified',
+    (rto.met === false || rpo.met === false) && 'missed-objective',
+    // The answer at the closing confirms a recovery, but is no evidence for a test.
+    (!isServiceShown(view, null) || isDataUnverified(coverage) || isLossUnknown(view)) && 'unmeasured',
+  ];
+}
+
+function describeEnd(view: RunView, said: HealthCheckAnswer | null, hasWarnings: boolean): string {
+  const { mode, rebuild, coverage } = view;
   const name = systemName(view.system);
-  const time = recoveryTimeOf(view);
-  const where = view.rebuild?.server == null ? '' : ` on ${view.rebuild.server.replace(/^.*@/u, '')}`;
-  const recovered = isLive ? `${name} is recovered${where}.` : `Recovery time of ${name}: ${formatRecoveryTime(time)}.`;
-  const comparison = view.rebuild?.comparison;
+  if (isDemo(view))
+    return `This was a demo on sample data. It does not show that ${name} or any of your systems can be recovered.`;
+  if (!isServiceShown(view, said)) {
+    const goal = mode === 'live' ? 'is recovered' : 'works';
+    const cause = describeFailedCheck(view) ?? describeOmittedStep(view) ?? '';
+    return `The run finished without verifying that ${name} ${goal}. ${cause}`.trim();
+  }
+  if (!isRecoveryConfirmed(view, said))
+    return `The data of ${name} was restored. This does not show that ${name} works.`;
+  if (coverage?.scope === 'attended')
+    return `People walked through the plan for ${name}. Blackstart has not verified what they confirmed.`;
+  const where = rebuild?.server == null ? '' : ` on ${rebuild.server.replace(/^.*@/u, '')}`;
+  const time = formatRecoveryTime(recoveryTimeOf(view));
+  const recovered = mode === 'live' ? `${name} is recovered${where}.` : `Recovery time of ${name}: ${time}.`;
+  if (hasWarnings) return recovered;
+  const compared = rebuild?.comparison === undefined ? '' : ` ${describeComparisons([rebuild.comparison])}`;
+  return `${recovered} All steps succeeded.${compared}`;
+}
+
+/** Returns null while the run is unfinished, and for a tabletop exercise, which has its own result. */
+export function judgeRun(view: RunView): Judgement | null {
+  if (view.finished_at === null || view.mode === 'tabletop') return null;
+  const { mode, state, coverage } = view;
+  const subject = mode === 'live' ? 'Recovery' : 'Rehearsal';
   const warnings = [
     ...(view.left_behind ?? []).map((left) => toSentence(`Cleanup did not finish for ${left}`)),
     ...objectiveWarnings(view),
@@ -302,60 +309,16 @@ function judgeFinishedRun(view: RunView): Judgement {
   ];
   const said = view.closing?.works[view.system] ?? null;
   const failure = describeFailure(view, said);
-  if (failure !== null) return { result: 'failure', summary: failure, warnings, ok: false, grade: 'failed' };
-  warnings.unshift(...describeOpenFindings({ findings: view.findings, comparison }));
-  if (isDataUnverified(view.coverage)) warnings.unshift(DATA_NOT_VERIFIED);
+  if (failure !== null)
+    return conclude({ subject, flaws: [state === 'succeeded' ? 'incomplete' : 'aborted'], summary: failure, warnings });
+  warnings.unshift(...describeOpenFindings({ findings: view.findings, comparison: view.rebuild?.comparison }));
+  if (isDataUnverified(coverage)) warnings.unshift(DATA_NOT_VERIFIED);
   if (said === 'partly') warnings.unshift('It was closed as partly recovered.');
-  if (isDemo(view)) {
-    const summary = `This was a demo on sample data. It does not show that ${name} or any of your systems can be recovered.`;
-    return { result: 'warning', summary, warnings, ok: true, grade: 'inconclusive' };
-  }
-  const grade = gradeOf(view, said);
-  if (!isRecoveryConfirmed(view, said)) {
-    if (isWholeDataRehearsal(view)) {
-      const summary = `The data of ${name} was restored. This does not show that ${name} works.`;
-      return { result: 'warning', summary, warnings, ok: true, grade };
-    }
-    const cause = describeFailedCheck(view) ?? describeOmittedStep(view);
-    const unverified = `The run finished without verifying that ${name} ${isLive ? 'is recovered' : 'works'}.`;
-    const summary = cause === null ? unverified : `${unverified} ${cause}`;
-    return { result: 'warning', summary, warnings, ok: false, grade };
-  }
-  const result = warnings.length > 0 ? 'warning' : 'success';
-  if (view.coverage?.scope === 'attended') {
-    const summary = `People walked through the plan for ${name}. Blackstart has not verified what they confirmed.`;
-    return { result, summary, warnings, ok: true, grade };
-  }
-  if (result === 'warning') return { result, summary: recovered, warnings, ok: true, grade };
-  const compared = comparison === undefined ? '' : ` ${describeComparisons([comparison])}`;
-  return { result, summary: `${recovered} All steps succeeded.${compared}`, warnings, ok: true, grade };
+  const findings = { flaws: listFlaws(view, said), summary: describeEnd(view, said, warnings.length > 0), warnings };
+  const judgement = conclude({ subject, ...findings });
+  if (mode === 'live' || !judgement.ok) return judgement;
+  if (isDemo(view)) return conclude({ subject: 'Demo', ...findings });
+  if (coverage?.scope === 'data') return conclude({ subject: 'Data restore', ...findings });
+  const isByPeople = coverage?.scope === 'attended' && judgement.verdict === 'passed';
+  return isByPeople ? { ...judgement, title: 'Rehearsal passed, confirmed by people' } : judgement;
 }
-
-function resultOf(view: RunView, { result, ok, grade }: Judgement): RunResult {
-  if (view.state !== 'succeeded') return 'aborted';
-  if (view.mode !== 'live' && !(isDemo(view) && ok)) return grade === 'passed' && !ok ? 'inconclusive' : grade;
-  if (result === 'failure') return 'incomplete';
-  return ok ? 'complete' : 'inconclusive';
-}
-
-function titleOf(view: RunView, judgement: Judgement): string {
-  const result = resultOf(view, judgement);
-  const plain = { ...judgement, warnings: [] };
-  if (view.mode === 'live') return formatResultTitle('Recovery', result, judgement);
-  if (isDemo(view) && judgement.ok) return formatResultTitle('Demo', result, plain);
-  if (view.coverage?.scope === 'data' && judgement.ok) return formatResultTitle('Data restore', result, plain);
-  if (view.coverage?.scope === 'attended' && result === 'passed')
-    return `${formatResultTitle('Rehearsal', result, plain)}, confirmed by people`;
-  return formatResultTitle('Rehearsal', result, judgement);
-}
-
-/** Returns null while the run is unfinished. */
-export function judgeRun(view: RunView): RunOutcome | null {
-  if (view.finished_at === null) return null;
-  const judgement = judgeFinishedRun(view);
-  return { ...judgement, title: titleOf(view, judgement) };
-}
-
-/** Returns the result that the title of `judgeRun` names, or null while the run is unfinished. */
-export const judgeResult = (view: RunView): RunResult | null =>
-  view.finished_at === null ? null : resultOf(view, judgeFinishedRun(view));

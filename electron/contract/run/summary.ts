@@ -6,6 +6,7 @@ import { StartCorrection } from '../start-correction.ts';
 import { TabletopSummary } from '../tabletop/result.ts';
 import { RunCoverage } from '../recovery-time.ts';
 import { RunResult } from '../results.ts';
+import { Flaw } from './conclusion.ts';
 
 const Seconds = z.number().nullable();
 
@@ -77,6 +78,7 @@ export const RunSummary = RunHead.extend({
   title: z.string(),
   system: z.string(),
   result: RunResult.optional(), // set once a recovery or a rehearsal has finished
+  flaws: z.array(Flaw).optional(), // set together with `result`
 });
 export type RunSummary = z.infer<typeof RunSummary>;
 

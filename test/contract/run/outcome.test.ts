@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { RunView, StepView } from '../../../electron/contract/run.ts';
 import { type HealthCheckAnswer, NOTHING_SAID } from '../../../electron/contract/closing.ts';
 import type { ComparisonRow } from '../../../electron/contract/production-comparison.ts';
-import { exitStatusFor, judgeResult, judgeRun, servicesStillDown } from '../../../electron/contract/run/outcome.ts';
+import { judgeRun, servicesStillDown } from '../../../electron/contract/run/outcome.ts';
 import { FULL_REHEARSAL, runView, stepView } from '../../support/run-view.ts';
 import { ROWS, sampleComparison, summaryOf } from '../../support/sample-comparison.ts';
 
@@ -10,6 +10,7 @@ const steps = (restore: Partial<StepView> = {}, health: Partial<StepView> = {}):
   stepView({ id: 'restore', number: 1, ...restore }),
   stepView({ id: 'health', number: 2, restores_service: true, ...health }),
 ];
+const UNKNOWN_LOSS = { target_s: 60, achieved_s: null, met: null, newest_at: null };
 const live = (view: Partial<RunView> = {}): RunView => runView({ mode: 'live', steps: steps(), ...view });
 
 describe('the outcome of a run', () => {
@@ -48,17 +49,17 @@ describe('the outcome of a run', () => {
     });
   });
 
-  it.each<[Partial<RunView>, string, string]>([
-    [{ steps: steps({ by_hand: true }) }, 'Rehearsal passed with warnings', 'passed'],
-    [{ rto: { target_s: 60, achieved_s: 61, met: false } }, 'Rehearsal failed to meet an objective', 'failed'],
-    [{ rpo: { target_s: 60, achieved_s: null, met: null, newest_at: null } }, 'Rehearsal not verified', 'inconclusive'],
-    [{ steps: steps({}, { simulated: true }) }, 'Rehearsal not verified', 'inconclusive'],
-    [{ steps: steps({}, { state: 'overridden' }) }, 'Rehearsal failed', 'failed'],
-    [{ coverage: { ...FULL_REHEARSAL, not_restored: ['uploads'] } }, 'Rehearsal failed', 'failed'],
-  ])('names a rehearsal by the grade that the audit pack counts: %#', (changes, title, grade) => {
+  it.each<[Partial<RunView>, string, string, number]>([
+    [{ steps: steps({ by_hand: true }) }, 'Rehearsal passed with warnings', 'passed', 0],
+    [{ rto: { target_s: 60, achieved_s: 61, met: false } }, 'Rehearsal failed to meet an objective', 'failed', 1],
+    [{ rpo: { ...UNKNOWN_LOSS, achieved_s: 61, met: false } }, 'Rehearsal failed to meet an objective', 'failed', 1],
+    [{ rpo: UNKNOWN_LOSS }, 'Rehearsal not verified', 'inconclusive', 0],
+    [{ steps: steps({}, { simulated: true }) }, 'Rehearsal not verified', 'inconclusive', 1],
+    [{ steps: steps({}, { state: 'overridden' }) }, 'Rehearsal failed', 'failed', 1],
+    [{ coverage: { ...FULL_REHEARSAL, not_restored: ['uploads'] } }, 'Rehearsal failed', 'failed', 1],
+  ])('names a rehearsal by the grade that the audit pack counts: %#', (changes, title, grade, exit) => {
     const view = runView({ steps: steps(), ...changes });
-    expect(judgeRun(view)).toMatchObject({ title, grade });
-    expect(judgeResult(view)).toBe(grade);
+    expect(judgeRun(view)).toMatchObject({ title, grade, verdict: grade, exit });
   });
 
   it('counts a step of a called runbook once', () => {
@@ -85,7 +86,7 @@ describe('the outcome of a run', () => {
         }),
       );
     expect(rehearse({}, 'manual')).toMatchObject({ result: 'warning', title: 'Data restore passed', ok: true });
-    expect(rehearse({}, 'run')).toMatchObject({ title: 'Rehearsal not verified', ok: false });
+    expect(rehearse({}, 'run')).toMatchObject({ title: 'Rehearsal not verified', grade: 'inconclusive', exit: 1 });
     expect(rehearse({ simulated: true }, 'manual')?.ok).toBe(false);
     expect(rehearse({ state: 'overridden' }, 'manual')?.ok).toBe(false);
   });
@@ -144,7 +145,7 @@ describe('the exit status and the count in the audit pack', () => {
     ],
   ])('with %s', (_, view, status, grade) => {
     const outcome = judgeRun(live(view));
-    expect(outcome && [exitStatusFor(outcome), outcome.grade]).toEqual([status, grade]);
+    expect(outcome && [outcome.exit, outcome.grade]).toEqual([status, grade]);
   });
 });
 

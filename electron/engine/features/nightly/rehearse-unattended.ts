@@ -17,7 +17,7 @@ import { createHostKeyReader } from '../../audit-log/journal/host-keys.ts';
 import { createPeople } from '../../audit-log/people/people.ts';
 import { isOfApplication, placesIn } from '../../recovery/run/manager/leave-out-application.ts';
 import { RunManager } from '../../recovery/run/manager/run-manager.ts';
-import { runWithAnswers, type RunOutcome } from '../../recovery/run/manager/run-with-answers.ts';
+import { runWithAnswers, type RunEnd } from '../../recovery/run/manager/run-with-answers.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOwnEntries } from './own-backups.ts';
@@ -95,7 +95,7 @@ export async function rehearseUnattended(
   if (systems.length === 0) return results;
   const scratch = createTemporaryFolder(join(folder.dataDir, 'scratch'));
   const rehearse = async (own: DataFolder): Promise<void> => {
-    const drive = async (live: LiveRun): Promise<RunOutcome> => {
+    const drive = async (live: LiveRun): Promise<RunEnd> => {
       const outcome = await runWithAnswers(live, {}, { people: own.people, folder: own.dataDir, env: {}, signal });
       const run = live.runState;
       // The recorded result refers to the rows, and this journal is about to be deleted.

@@ -4,13 +4,13 @@ import { type IncidentStart, LATEST } from '../../../contract/incident-start.ts'
 import { describeDataOnly } from '../../../contract/rebuild.ts';
 import { dependenciesOf, dependsOnAll } from '../../../contract/recovery-order.ts';
 import type { RunView } from '../../../contract/run.ts';
-import { hasFailedCheck, judgeRun } from '../../../contract/run/outcome.ts';
+import { judgeRun } from '../../../contract/run/outcome.ts';
 import type { SystemRehearsal } from '../../../contract/system-rehearsal.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findIncident } from '../../recovery/incident/incidents.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
-import { type RunOutcome, runWithAnswers } from '../../recovery/run/manager/run-with-answers.ts';
+import { type RunEnd, runWithAnswers } from '../../recovery/run/manager/run-with-answers.ts';
 import { driveIncident, type DriveOptions } from '../start-incident/drive-incident.ts';
 import { type SelectedSystem, selectSystems } from '../start-incident/select-systems.ts';
 import { RehearsalHosts } from '../start-incident/rehearsal-hosts.ts';
@@ -19,12 +19,12 @@ import { admitRun } from '../../recovery/incident/admit-run.ts';
 export interface Rehearsed {
   result: SystemRehearsal;
   /** The error if it could not start. */
-  outcome: RunOutcome | EngineError;
+  outcome: RunEnd | EngineError;
 }
 
 type Request = Omit<IncidentStart, 'mode'>;
-type Options = Pick<DriveOptions<RunOutcome>, 'drive' | 'signal' | 'answersOf' | 'deadOf' | 'isTolerant'>;
-type Ended = { view: RunView; outcome: RunOutcome };
+type Options = Pick<DriveOptions<RunEnd>, 'drive' | 'signal' | 'answersOf' | 'deadOf' | 'isTolerant'>;
+type Ended = { view: RunView; outcome: RunEnd };
 
 const STOPPED = 'The rehearsal was stopped.';
 
@@ -156,7 +156,7 @@ function asEngineError(thrown: unknown): EngineError {
 
 /** What could be rehearsed has worked. The rehearsal may still be incomplete. */
 function isFaultless(view: RunView): boolean {
-  return view.state === 'succeeded' && judgeRun(view)?.result !== 'failure' && !hasFailedCheck(view);
+  return view.state === 'succeeded' && judgeRun(view)?.grade !== 'failed';
 }
 
 function describeProblem({ view, outcome: { state, why } }: Ended): string | null {

@@ -6,7 +6,8 @@ import { pluralize } from '../../../contract/wording.ts';
 import { describeResult, isPassed } from '../../../contract/tabletop/result.ts';
 import type { ReportHistory } from './report-history.ts';
 import type { RunFacts } from './run-facts.ts';
-import { describeOverrides, judgeRun, type RunOutcome } from '../../../contract/run/outcome.ts';
+import { RunOutcome } from '../../../contract/run/conclusion.ts';
+import { describeOverrides, judgeRun } from '../../../contract/run/outcome.ts';
 
 export function buildResults(
   view: RunView,
@@ -34,7 +35,7 @@ export function buildResults(
       judgement === null
         ? `The run has not finished (status: ${view.state}).`
         : `${judgement.title}. ${judgement.summary}${stillRunning(view)}${notMeasured(view, facts, notVerified)}`,
-    ...(judgement === null ? {} : { judgement }),
+    ...(judgement === null ? {} : { judgement: RunOutcome.parse(judgement) }),
     verdict_by: history.facts.verdict_by ?? 'Blackstart, based on the measured times',
   };
 }
@@ -60,7 +61,7 @@ function isMet({ rto, rpo, coverage }: RunView, judgement: RunOutcome | null): b
   if (judgement?.grade === 'failed') return false;
   if (coverage?.scope === 'data') return null;
   const hasObjective = rto.met !== null || rpo.met !== null;
-  return hasObjective && judgement?.ok === true && judgement.grade === 'passed' ? true : null;
+  return hasObjective && judgement?.grade === 'passed' ? true : null;
 }
 
 /**

@@ -1,11 +1,11 @@
 /** Formats a judgement as the verdict line at the top of a report. */
 import type { Report } from '../../../contract/report.ts';
-import type { RunOutcome } from '../../../contract/run/outcome.ts';
+import type { RunOutcome } from '../../../contract/run/conclusion.ts';
 import type { ReportSheet } from '../../base/document/sheet.ts';
 
 const IS_MET = { success: true, warning: null, failure: false } as const;
 
-export function toVerdict({ result, title, summary }: Omit<RunOutcome, 'grade'>): ReportSheet['verdict'] {
+export function toVerdict({ result, title, summary }: RunOutcome): ReportSheet['verdict'] {
   return { met: IS_MET[result], answer: title, sentence: summary };
 }
 

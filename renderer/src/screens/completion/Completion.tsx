@@ -8,7 +8,7 @@ import {
   type NormalItem,
 } from '../../../../electron/contract/return-to-normal.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import type { IncidentOutcome } from '../../../../electron/contract/incident-outcome.ts';
+import type { Judgement } from '../../../../electron/contract/run/conclusion.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Notice, StatusIcon, textOr } from '../../components/StatusLabels.tsx';
 import { systemName } from '../../wording.ts';
@@ -38,7 +38,7 @@ import { ACTION_ITEMS, formatDueDate } from '../action-items/texts.ts';
 import { HANDOVER } from '../run/rebuild/texts.ts';
 
 /** @param children The actions. */
-export function OutcomeBanner({ outcome, children }: { outcome: IncidentOutcome; children: ReactNode }) {
+export function OutcomeBanner({ outcome, children }: { outcome: Judgement; children: ReactNode }) {
   const tone = TONES[outcome.result];
   return (
     <section className={`outcome c-${tone}`} aria-label={END.result}>
@@ -67,7 +67,7 @@ function Lines({ label, lines, tone }: { label: string; lines: readonly string[]
 
 export interface Result {
   summary: IncidentSummary;
-  outcome: IncidentOutcome;
+  outcome: Judgement;
   /** Oldest first. */
   attempts: readonly RunView[];
   normal: ReturnToNormal | null;

@@ -2,7 +2,8 @@
 import { SHOP_DEMO_ID } from '../../../../electron/contract/demo.ts';
 import { SHOP } from '../demo/texts.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import { countedSteps, deviationOf, type RunOutcome } from '../../../../electron/contract/run/outcome.ts';
+import type { Judgement } from '../../../../electron/contract/run/conclusion.ts';
+import { countedSteps, deviationOf } from '../../../../electron/contract/run/outcome.ts';
 import { summariseAttempt } from '../../../../electron/contract/summarise-incident.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
@@ -58,7 +59,7 @@ export function RunActions({ controls }: { controls: RunControls }) {
   );
 }
 
-export function resultOfRun(view: RunView, outcome: RunOutcome): Result {
+export function resultOfRun(view: RunView, outcome: Judgement): Result {
   return { summary: summariseAttempt(view), outcome, attempts: [view], normal: null };
 }
 

@@ -1,7 +1,7 @@
 /** UI strings for a running incident. */
 import type { IncidentMember, IncidentView, OperatorNeed } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import { isRecoveryVerified, judgeResult, judgeRun } from '../../../../electron/contract/run/outcome.ts';
+import { isRecoveryVerified, judgeRun } from '../../../../electron/contract/run/outcome.ts';
 import { formatDuration, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
 import { RESULT_STATUS, NOT_RESTORED_LABEL, RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
 import { formatHourMinute, formatMinutes, nameSystems, systemName } from '../../wording.ts';
@@ -109,11 +109,11 @@ export const ROWS = {
 function recoveredLabel({ run }: IncidentMember, view: RunView | undefined): StatusLabel {
   if (run !== null && run.finished_at === null && run.state !== 'running') return RUN_LABELS[run.state];
   if (hasUnrestored(view?.coverage)) return NOT_RESTORED_LABEL;
-  const result = view === undefined ? null : judgeResult(view);
-  if (result !== null && result !== 'passed' && result !== 'complete') return RESULT_STATUS[result];
-  if (view === undefined || !isRecoveryVerified(view)) return RESULT_STATUS.inconclusive;
+  if (view === undefined) return RESULT_STATUS.inconclusive;
   const outcome = judgeRun(view);
-  if (outcome === null) return RUN_LABELS.running;
+  if (outcome === null) return isRecoveryVerified(view) ? RUN_LABELS.running : RESULT_STATUS.inconclusive;
+  if (outcome.verdict !== 'passed' && outcome.verdict !== 'complete') return RESULT_STATUS[outcome.verdict];
+  if (!isRecoveryVerified(view)) return RESULT_STATUS.inconclusive;
   return outcome.result === 'success'
     ? { word: 'Recovered', shape: 'sensed', tone: 'green' }
     : { word: 'Recovered, warning', shape: 'overridden', tone: 'amber' };

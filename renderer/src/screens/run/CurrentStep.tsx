@@ -36,7 +36,7 @@ import { usePrintedProgress } from './stages/use-printed-progress.ts';
 import type { Result } from '../completion/Completion.tsx';
 import { resultOfRun, RunCompletion } from '../completion/RunCompletion.tsx';
 import { END } from '../completion/texts.ts';
-import type { RunOutcome } from '../../../../electron/contract/run/outcome.ts';
+import type { Judgement } from '../../../../electron/contract/run/conclusion.ts';
 import type { RunSession } from './use-run.ts';
 import { actionsShown } from '../../../../electron/contract/run/step-commands.ts';
 import { WalkQuestion } from './walk/WalkQuestion.tsx';
@@ -190,7 +190,7 @@ interface CurrentStepProps {
   view: RunView;
   step: StepView | null;
   /** Null while the run is unfinished. */
-  outcome: RunOutcome | null;
+  outcome: Judgement | null;
   result: Result | undefined;
   /** True while a dialog is open. The dialog then displays any engine error itself. */
   covered: boolean;

@@ -128,10 +128,11 @@ export class ShopStory {
   }
 
   /** A rehearsal stops what it has started, so the rebuilt shop is started again for the visitor. */
-  async reopenIfRebuilt(): Promise<void> {
-    if (this.#stage !== 'rebuilding' || this.#folder.runs.view(this.#run ?? '').state !== 'succeeded') return;
+  async reopenIfRebuilt(): Promise<boolean> {
+    if (this.#stage !== 'rebuilding' || this.#folder.runs.view(this.#run ?? '').state !== 'succeeded') return false;
     this.#shop = await startShop(this.#folder.options, this.#folders.newServer, this.#shop.port);
     this.#stage = 'rebuilt';
+    return true;
   }
 
   close(): Promise<void> {

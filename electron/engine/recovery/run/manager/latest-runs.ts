@@ -11,6 +11,7 @@ export function selectLatestRuns(finished: Iterable<RunSummary>): RunSummary[] {
       run.mode,
       run.state,
       isMeasuredRecovery(run),
+      run.flaws,
       run.left_behind === undefined,
       run.coverage?.scope,
       run.coverage?.untested_steps === 0,

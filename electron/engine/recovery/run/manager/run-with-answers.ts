@@ -20,7 +20,7 @@ import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { resolveIn } from '../steps/programs.ts';
 import { siblingPath } from '../state/state.ts';
-import { exitStatusFor, judgeRun } from '../../../../contract/run/outcome.ts';
+import { judgeRun, objectiveWarnings } from '../../../../contract/run/outcome.ts';
 import { pathInScope } from '../state/plan.ts';
 import { findBlank } from '../state/step-parameters.ts';
 
@@ -41,7 +41,7 @@ export interface AnsweringOptions {
   retry?: string | undefined;
 }
 
-export interface RunOutcome {
+export interface RunEnd {
   state: RunStatus;
   exit: ExitStatus;
   /** One sentence that describes the required input or the cause of failure. */
@@ -54,7 +54,7 @@ interface Answer {
 }
 
 /** @throws EngineError `refused` if the answers do not match the runbook. The run is parked first. */
-export async function runWithAnswers(live: LiveRun, given: Answers, options: AnsweringOptions): Promise<RunOutcome> {
+export async function runWithAnswers(live: LiveRun, given: Answers, options: AnsweringOptions): Promise<RunEnd> {
   let answers: Answers;
   let exercise: UnattendedExercise | null;
   try {
@@ -93,11 +93,14 @@ export async function runWithAnswers(live: LiveRun, given: Answers, options: Ans
   return howItEnded(live);
 }
 
-function howItEnded(live: LiveRun): RunOutcome {
+function howItEnded(live: LiveRun): RunEnd {
   const state = live.state();
-  // A tabletop exercise is scored separately.
-  const outcome = live.runState.mode === 'tabletop' ? null : judgeRun(live.view());
-  if (outcome !== null) return { state, exit: exitStatusFor(outcome), why: outcome.summary };
+  const view = live.view();
+  const outcome = judgeRun(view);
+  if (outcome !== null) {
+    const why = outcome.ok ? [`${outcome.title}.`, ...objectiveWarnings(view)].join(' ') : outcome.summary;
+    return { state, exit: outcome.exit, why };
+  }
   if (state === 'succeeded') return { state, exit: EXIT.good, why: 'The run succeeded' };
   return { state, exit: EXIT.bad, why: `The run was aborted: ${live.runState.aborted ?? ''}` };
 }
@@ -128,7 +131,7 @@ async function leave(
   options: AnsweringOptions,
   why: string | null,
   refusals: readonly string[],
-): Promise<RunOutcome> {
+): Promise<RunEnd> {
   const reason = why ?? refusals.at(-1) ?? firstNeed(live, options);
   await live.park(live.state() === 'failed' ? 'failed' : 'waiting', reason);
   const state = live.state();

@@ -1,5 +1,5 @@
 /** Views and summarises a run from the journal alone. */
-import { judgeResult } from '../../../../contract/run/outcome.ts';
+import { judgeRun } from '../../../../contract/run/outcome.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
 import type { JournalReader } from '../../../audit-log/journal/journal.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
@@ -34,6 +34,6 @@ export function summariseFinishedRun(runState: RunState, journal: Pick<JournalRe
   const summary = summariseRun(runState, { now: runState.last, alive: false });
   if (runState.mode === 'tabletop') return summary;
   // The result does not depend on the data folder. A run with corrupt evidence stays in the list, as not verified.
-  const result = attempt(() => judgeResult(createRunView(storedRunSource(runState, journal, ''), false)));
-  return { ...summary, result: result ?? 'inconclusive' };
+  const outcome = attempt(() => judgeRun(createRunView(storedRunSource(runState, journal, ''), false)));
+  return { ...summary, result: outcome?.verdict ?? 'inconclusive', flaws: outcome?.flaws ?? ['unverified'] };
 }

@@ -1,7 +1,7 @@
 /** Converts a run view to JSON output and stored summaries by dropping the fields that only the window needs. */
 import type { RunDocument, RunStepDocument, RunView, StepView } from '../../../../contract/run.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
-import { judgeResult } from '../../../../contract/run/outcome.ts';
+import { judgeRun } from '../../../../contract/run/outcome.ts';
 
 /** Returns exactly the fields of the `RUN` JSON document. */
 export function toRunDocument(view: RunView): RunDocument {
@@ -59,6 +59,7 @@ function toStepDocument(step: StepView): RunStepDocument {
 
 export function toRunSummary(view: RunView): RunSummary {
   const { steps: _steps, rebuild: _rebuild, health_checks: _checks, ...rest } = toRunDocument(view);
-  const result = view.mode === 'tabletop' ? null : judgeResult(view);
-  return { ...rest, title: view.title, system: view.system, ...(result !== null && { result }) };
+  const outcome = judgeRun(view);
+  const judged = outcome && { result: outcome.verdict, flaws: outcome.flaws };
+  return { ...rest, title: view.title, system: view.system, ...judged };
 }
