@@ -16,6 +16,17 @@ export function parseShard(text) {
 }
 
 /**
+ * Selects a shard by the commit id, so that successive commits run all shards in no fixed order.
+ * @param {string} source Begins with the commit id, unless that is unknown.
+ * @param {number} count
+ * @returns {Shard}
+ */
+export function shardOfCommit(source, count) {
+  const [digits] = /^[\da-f]{7}/.exec(source) ?? ['0'];
+  return { number: (Number.parseInt(digits, 16) % count) + 1, count };
+}
+
+/**
  * Returns the files of one shard. The suite and the tier tell most about a file's time, so each is dealt out evenly.
  * @param {TestFile[]} files
  * @param {Shard} shard

@@ -7,6 +7,7 @@ export const ALL_CHECKS = Object.keys(CHECKS);
 const inSuite = (name) => (file) => file.suite === name;
 const inTier = (name) => (file) => file.tier === name;
 const isFastUnit = (file) => file.suite === 'unit' && file.tier === 'fast';
+const needsNoPackage = (file) => ['unit', 'hosts', 'e2e'].includes(file.suite);
 const isPortable = (file) => file.isPortable && file.needs.every((name) => NEEDS[name].isCommon);
 
 const EVERY_PACKAGE = [...packagesFor(), 'rpm'];
@@ -17,6 +18,7 @@ const EVERY_PACKAGE = [...packagesFor(), 'rpm'];
  * @property {(file: import('./test-files.mjs').TestFile) => boolean} [selects]
  * @property {string[]} [packages] Only a stage with packages installs anything outside the checkout.
  * @property {number} [shards] Without `--shard`, the stage runs as this many shards, one after another.
+ * @property {boolean} [isSliced] Without `--shard`, only the shard that the commit selects is run.
  * @property {boolean} [namesOthers] The summary counts the files that the stage does not select.
  * @property {boolean} [mayLeaveOut] Without this, an unmet need is a failure in CI.
  * @property {boolean} [isBrief] Only failures and the summary are printed.
@@ -30,9 +32,16 @@ export const STAGES = {
   basic: { selects: inTier('fast'), namesOthers: true, mayLeaveOut: true, isBrief: true },
   gate: GATE,
   slow: { selects: inTier('slow'), packages: EVERY_PACKAGE },
+  /** One host journey, one window journey and four other files. A test of the packages would take too long. */
+  slice: {
+    selects: (file) => file.tier === 'slow' && needsNoPackage(file),
+    packages: packagesFor(),
+    shards: 64,
+    isSliced: true,
+  },
   all: { checks: ALL_CHECKS, selects: () => true, packages: EVERY_PACKAGE, shards: 16 },
   /** Every unit, host and window test, with thousands of kills and power failures instead of dozens. Takes hours. */
-  long: { selects: (file) => ['unit', 'hosts', 'e2e'].includes(file.suite), packages: packagesFor() },
+  long: { selects: needsNoPackage, packages: packagesFor() },
 
   commit: GATE,
   rest: { selects: (file) => file.tier !== 'fast', packages: EVERY_PACKAGE },

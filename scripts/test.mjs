@@ -5,11 +5,12 @@ import { ensureBuilt } from './build.mjs';
 import { closingLines, sum, withLeftOut } from './counts.mjs';
 import { ensureElectron } from './electron-runtime.mjs';
 import { ensureInstalled } from './install.mjs';
-import { say, stop } from './places.mjs';
+import { ROOT, say, stop } from './places.mjs';
+import { describeSource } from './record-build.mjs';
 import { ensureSystemPackages } from './system-packages.mjs';
 import { areaNames, filesOfArea, testFiles } from './test-files.mjs';
 import { BASE_TOOLS, metNeeds, missingPrograms } from './test-needs.mjs';
-import { describeOthers, describeUnmet, filesOfShard, parseShard, unmetNeeds } from './test-plan.mjs';
+import { describeOthers, describeUnmet, filesOfShard, parseShard, shardOfCommit, unmetNeeds } from './test-plan.mjs';
 import { announced, CHECKS, runSuite, SUITES } from './test-runners.mjs';
 import { ALL_CHECKS, STAGES } from './test-stages.mjs';
 
@@ -70,12 +71,13 @@ async function run(checks, files, options) {
   return sum(await Promise.all(lanes.map(runInTurn)));
 }
 
-/** Returns the shard that the arguments name, or else all shards of the stages. */
+/** Returns the shard that the arguments name or the commit selects, or else all shards of the stages. */
 function shardsOf(args, stages) {
   const text = args.find((arg) => arg.startsWith(SHARD_FLAG))?.slice(SHARD_FLAG.length);
   if (text !== undefined)
     return [parseShard(text) ?? stop(`invalid shard: ${text}. For the second of four, use --shard=2/4`)];
   const count = Math.max(...stages.map(({ shards = 1 }) => shards));
+  if (stages.some(({ isSliced }) => isSliced)) return [shardOfCommit(describeSource(ROOT), count)];
   return Array.from({ length: count }, (_, index) => ({ number: index + 1, count }));
 }
 
@@ -112,5 +114,7 @@ const closed = withLeftOut(counts, {
     : [],
   mustRunAll: Boolean(process.env.CI) && !stages.every(({ mayLeaveOut }) => mayLeaveOut),
 });
+if (stages.some(({ isSliced }) => isSliced))
+  process.stdout.write(`repeat: npm test -- ${words.join(' ')} --shard=${shards[0].number}/${shards[0].count}\n`);
 process.stdout.write(`${closingLines(closed).join('\n')}\n`);
 process.exitCode = closed.failed === 0 ? 0 : 1;

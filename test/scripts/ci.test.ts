@@ -1,4 +1,5 @@
 /** Keeps every test file in a job, and the product's main journeys in every CI run. */
+import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -6,7 +7,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
 import { testFiles } from '../../scripts/test-files.mjs';
-import { filesOfShard, parseShard } from '../../scripts/test-plan.mjs';
+import { filesOfShard, parseShard, shardOfCommit } from '../../scripts/test-plan.mjs';
 import { STAGES } from '../../scripts/test-stages.mjs';
 
 const FILES = testFiles();
@@ -40,8 +41,10 @@ describe('.ci/run', () => {
     expect(paths).toEqual(expect.arrayContaining(released.map(({ path }) => path)));
   });
 
-  it('runs every file but the slow ones', () => {
-    const expected = FILES.map(({ path }) => path).filter((path) => !path.includes('.slow.test.'));
+  it('runs every file, or has it in a slice, except the tests of the packages', () => {
+    const expected = FILES.map(({ path }) => path).filter(
+      (path) => !/^test\/(?:install|platforms|shipping)\//u.test(path),
+    );
     expect(paths.toSorted()).toEqual(expected);
   });
 });
@@ -104,6 +107,14 @@ describe('shards', () => {
   it.each(['hosts', 'e2e', 'platforms'])('share the %s suite evenly', (name) => {
     const counts = shards.map((files) => files.filter(({ suite }) => suite === name).length);
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);
+  });
+
+  it('are all selected by some commit, and a commit always selects the same one', () => {
+    const commits = Array.from({ length: 1000 }, (_, index) => hash('sha1', `${index}`));
+    const numbers = commits.map((commit) => shardOfCommit(commit, 64).number);
+    expect(new Set(numbers)).toEqual(new Set(Array.from({ length: 64 }, (_, index) => index + 1)));
+    expect(commits.map((commit) => shardOfCommit(`${commit.slice(0, 9)} (2026-10-01)`, 64).number)).toEqual(numbers);
+    expect(shardOfCommit('unknown', 64)).toEqual({ number: 1, count: 64 });
   });
 
   it.each(['0/4', '5/4', '2', 'a/b'])('do not include %s', (text) => expect(parseShard(text)).toBeNull());
