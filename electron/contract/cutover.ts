@@ -2,7 +2,6 @@
 import type { SiteHandover } from './rebuild.ts';
 import type { RunView } from './run.ts';
 import { joinWithAnd, systemName } from './wording.ts';
-import { hasFailedHealthCheck } from './run/outcome.ts';
 import type { ValueView } from './run/unplanned.ts';
 import { mergeRecords } from './handover-lists.ts';
 
@@ -20,10 +19,9 @@ export function isAtCutover({ mode, rebuild, steps }: RunView): boolean {
 
 function isSiteDown(view: RunView): boolean {
   const isUnfit = view.steps.some(({ state, captures }) => state === 'failed' && captures['jobs_only_warning']);
-  // A client that passes some checks has found a site that works in part.
-  const worksInPart = (view.coverage?.health?.passed ?? 0) > 0;
-  const steps = view.steps.filter(({ verb }) => verb !== 'client-checks' || !worksInPart);
-  return isUnfit || view.coverage?.lacks_server === true || hasFailedHealthCheck({ ...view, steps });
+  // A site that passes some checks works in part.
+  const { passed = 0, failed = 0 } = view.coverage?.health ?? {};
+  return isUnfit || view.coverage?.lacks_server === true || (failed > 0 && passed === 0);
 }
 
 /**

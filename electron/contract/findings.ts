@@ -28,6 +28,7 @@ const OF_REBUILD = [
   'rebuild-differs',
   'not-restored',
   'not-started',
+  'health-check',
   'never-measured',
   'database-newer',
   'outside-store',

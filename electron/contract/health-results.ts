@@ -54,7 +54,7 @@ export const HealthSummary = z.object({
   failed: z.int(),
   unknown: z.int(),
   skipped: z.int(),
-  /** Names the checks that failed, or else says why one has no result. It quotes no output. */
+  /** Names the checks that failed, or else says why one has no result. It quotes no failure. */
   problem: z.string().exactOptional(),
 });
 export type HealthSummary = z.infer<typeof HealthSummary>;
@@ -97,7 +97,6 @@ function describeProblem(failed: readonly HealthRow[], unknown: readonly HealthR
   if (failed.length > 0) return `Failed: ${nameChecks(failed)}.`;
   const [first] = unknown;
   if (first === undefined) return undefined;
-  // Only a check that has run can quote a script's output.
   return `Not verified: ${nameChecks(unknown)}. ${first.production === 'failed' ? FAILS_ON_PRODUCTION : first.detail}`;
 }
 
@@ -119,16 +118,34 @@ export function addSummaries(a: HealthSummary, b: HealthSummary): HealthSummary 
   };
 }
 
-export const hasOpenChecks = (summary: HealthSummary | undefined): boolean =>
-  summary !== undefined && summary.failed + summary.unknown > 0;
+/** A check in this state stands against a recovery. */
+export const OpenResult = HealthResult.extract(['failed', 'unknown']);
+export type OpenResult = z.infer<typeof OpenResult>;
+
+/** The one judgement of a set of health checks. Returns undefined if none stands against the system. */
+export const judgeChecks = (summary: HealthSummary | undefined): OpenResult | undefined =>
+  OpenResult.options.find((result) => (summary?.[result] ?? 0) > 0);
+
+export const hasOpenChecks = (summary: HealthSummary | undefined): boolean => judgeChecks(summary) !== undefined;
+
+const countChecks = ({ passed, failed, unknown, skipped }: HealthSummary): number =>
+  passed + failed + unknown + skipped;
 
 /** Returns a sentence such as "2 of 9 health checks failed." */
-export function describeHealth({ passed, failed, unknown, skipped }: HealthSummary): string {
-  const all = pluralize(passed + failed + unknown + skipped, 'health check', 'health checks');
+export function describeHealth(summary: HealthSummary): string {
+  const { passed, failed, unknown, skipped } = summary;
+  const all = pluralize(countChecks(summary), 'health check', 'health checks');
+  if (countChecks(summary) === 1 && skipped === 0)
+    return `The health check ${passed === 1 ? 'passed' : failed === 1 ? 'failed' : 'could not be verified'}.`;
   if (failed > 0) return `${failed} of ${all} failed.`;
   if (unknown > 0) return `${unknown} of ${all} could not be verified.`;
   if (skipped > 0) return `${passed} of ${all} passed, and ${skipped} did not run.`;
-  return passed === 1 ? 'The health check passed.' : `All ${all} passed.`;
+  return `All ${all} passed.`;
+}
+
+/** Counts and names the checks that failed or are not verified. Returns null if there is none. */
+export function describeOpenChecks(summary: HealthSummary | undefined): string | null {
+  return summary?.problem === undefined ? null : `${describeHealth(summary)} ${summary.problem}`;
 }
 
 export const describeUncovered = ({ service, ports }: UncoveredService): string =>

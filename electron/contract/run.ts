@@ -3,7 +3,7 @@
  * renderer.
  */
 import { z } from 'zod';
-import { HealthReport } from './health-results.ts';
+import { HealthReport, OpenResult } from './health-results.ts';
 import { RebuildProgress, RebuildVerb } from './rebuild.ts';
 import { AssertionResult } from './assertion.ts';
 import { ChannelName } from './notification-channel.ts';
@@ -262,10 +262,12 @@ export const StepView = RunStepDocument.extend({
   starts_line: z.boolean().optional(), // starting or answering it runs the rest of its stage
   restores_service: z.boolean().optional(), // stops the RTO clock
   is_health_check: z.boolean().optional(),
+  check_result: OpenResult.optional(), // set if one of its health checks has not passed, whatever its state
   is_walked: z.boolean().optional(), // in this attended rehearsal, people do it or talk it through
   is_restore: z.boolean().optional(), // loads a backup
   by_person: z.boolean().optional(), // skipped by the operator
-  by_hand: z.boolean().optional(), // marked as done manually; `assertions` shows what was verified
+  by_hand: z.boolean().optional(), // marked as done manually
+  is_verified: z.boolean().optional(), // all of its assertions passed after that
   substituted: z.boolean().optional(), // this rehearsal runs a different command than a live recovery
   verb: RebuildVerb.optional(), // set for a step of kind `rebuild`
   differs: z.enum(['not-ready', 'at-risk']).optional(), // the worst open difference that the step `compare` found

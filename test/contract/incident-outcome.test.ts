@@ -4,6 +4,8 @@ import { judgeIncident, proposeStatuses } from '../../electron/contract/incident
 import { type IncidentFacts, metRto } from '../../electron/contract/incident-summary.ts';
 import { describeIncidentPage } from '../../electron/contract/incident-page.ts';
 import type { RunView } from '../../electron/contract/run.ts';
+import { summariseHealth } from '../../electron/contract/health-results.ts';
+import { proposed } from '../support/health-rows.ts';
 import { judgeHealth } from '../../electron/contract/run/health.ts';
 import { summariseIncident } from '../../electron/contract/summarise-incident.ts';
 import { FULL_REHEARSAL, runView, stepView } from '../support/run-view.ts';
@@ -25,14 +27,15 @@ const REHEARSAL: IncidentFacts = {
   action_items: [],
   rotation: { secrets: [], incomplete: [] },
 };
-const CHECK = { id: 'check', number: 1, title: 'Check', verb: 'health-check' } as const;
+const CHECK = { id: 'check', number: 1, title: 'Check', verb: 'health-check', is_health_check: true } as const;
 
 it.each([
   [{}, 'passed'],
   [{ state: 'overridden' }, 'failed'],
   [{ state: 'skipped', attempts: 0 }, 'not-run'],
   [{ simulated: true }, 'not-run'],
-  [{ by_hand: true }, 'manual'],
+  [{ by_hand: true, check_result: 'unknown' }, 'incomplete'],
+  [{ by_hand: true, check_result: 'failed' }, 'failed'],
 ] as const)('a health check with %j counts as %s', (part, state) => {
   expect(judgeHealth(runView({ steps: [stepView({ ...CHECK, ...part })] })).state).toBe(state);
 });
@@ -117,15 +120,20 @@ describe('the result', () => {
       stepView({ ...CHECK, state: 'overridden', failure: 'HTTP 502', reason: 'It is warming up' }),
       health,
     ];
-    const summary = results({ steps }, { shop: 'yes', wiki: 'yes' });
+    const coverage = {
+      ...FULL_REHEARSAL,
+      scope: 'live',
+      health: summariseHealth([proposed('Page', 'failed')]),
+    } as const;
+    const summary = results({ steps, coverage }, { shop: 'yes', wiki: 'yes' });
     const text = 'Wiki: “Check” was overridden. Failure: HTTP 502. Reason given: It is warming up.';
     expect(judgeIncident(summary)).toMatchObject({ result: 'warning', warnings: [text] });
     const { headline, outcome, warnings, systems } = describeIncidentPage(summary);
     expect(headline).toBe('1 of 2 systems was recovered. Wiki is not confirmed to be working.');
     expect([outcome?.title, outcome?.ok, warnings]).toEqual(['Recovery not verified', false, [text]]);
     expect(systems.map(({ isBack }) => isBack)).toEqual([true, false]);
-    expect(describeIncidentPage(results({ steps })).figures[0]?.met).toBeNull();
-    expect(proposeStatuses(results({ steps }))).toEqual({ shop: 'yes' });
+    expect(describeIncidentPage(results({ steps, coverage })).figures[0]?.met).toBeNull();
+    expect(proposeStatuses(results({ steps, coverage }))).toEqual({ shop: 'yes' });
   });
 
   it('has the failures, approvals and notifications on page one, in order', () => {
@@ -143,11 +151,6 @@ describe('the result', () => {
       '01:24: Wiki: Ruth approved “Restore”.',
       '01:25: Wiki: Sent a status update to the CEO.',
     ]);
-  });
-
-  it('is not verified if a health check was skipped after it had failed', () => {
-    const steps = [stepView({ ...CHECK, state: 'skipped', attempts: 1 }), health];
-    expect(judge({ steps }).title).toBe('Recovery not verified');
   });
 
   it('is not complete while a service of the rebuild is down, although the health check passed', () => {

@@ -19,11 +19,13 @@ export const proposed = (name: string, result: HealthResult = 'passed'): HealthR
 /** A live run that waits at its client checks if one of them has failed. */
 export function checkedRun(system: string, rows: HealthRow[]): RunView {
   const health = summariseHealth(rows);
-  const end = health.failed > 0 ? ({ state: 'failed', waiting_for: 'answer' } as const) : {};
+  const end = health.failed > 0 ? ({ state: 'failed', waiting_for: 'answer', check_result: 'failed' } as const) : {};
   return nightRun(system, {
     state: 'running',
     finished_at: null,
-    steps: [stepView({ id: 'client-checks', number: 1, verb: 'client-checks', attempts: 1, ...end })],
+    steps: [
+      stepView({ id: 'client-checks', number: 1, verb: 'client-checks', is_health_check: true, attempts: 1, ...end }),
+    ],
     coverage: { ...FULL_REHEARSAL, scope: 'live', health },
     health_checks: { rows, production_at: '2026-12-28T02:00:00.000Z', uncovered: [] },
   });

@@ -9,7 +9,7 @@ import { QuestionCancelled } from '../question-cancelled.ts';
 import { describeError } from '../../contract/errors.ts';
 import { CUTOVER_TEXTS, mergeHandovers, describeEffects, findTargetToChange } from '../../contract/cutover.ts';
 import { findingsFor, isOpen, nameOwners, labelOf, describeFinding } from '../../contract/findings.ts';
-import { hasFailedHealthCheck } from '../../contract/run/outcome.ts';
+import { hasOpenChecks } from '../../contract/health-results.ts';
 import { formatBriefHealth, formatHealthTable } from '../health-text.ts';
 import { toOneLine } from '../printable.ts';
 import { describeActionItems, describeDnsChanges, describeLists } from '../../engine/rebuild/describe-handover.ts';
@@ -145,7 +145,10 @@ export function describeCutover(
     '',
     terminal.paint('bold', CUTOVER_TEXTS.title(systems)),
     // The operator has seen the table before overriding a failure.
-    ...(views.some(hasFailedHealthCheck) ? formatBriefHealth : formatHealthTable)(terminal, views),
+    ...(views.some(({ coverage }) => hasOpenChecks(coverage?.health)) ? formatBriefHealth : formatHealthTable)(
+      terminal,
+      views,
+    ),
     ...findings.map((one) => toOneLine(`  ${nameOwners(one)}: ${labelOf(one)}. ${describeFinding(one)}`)),
     ...(incident === undefined ? [] : formatStolenSecrets(listStolenSecrets(folder, incident, systems))),
     ...describeActionItems(handover.action_items),

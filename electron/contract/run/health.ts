@@ -1,6 +1,7 @@
 /** Finds the check that shows whether a run's system works, and its result. */
 import { z } from 'zod';
 import { COMPARISON_TITLE } from '../comparison-view.ts';
+import { judgeChecks } from '../health-results.ts';
 import { effectOf } from '../production-comparison.ts';
 import { HEALTH_CERTIFICATE } from '../rebuild.ts';
 import type { RunView, StepView } from '../run.ts';
@@ -22,6 +23,8 @@ function judgeComparison({ rebuild, coverage }: RunView): Health['state'] | null
 }
 
 function judgeStep(step: StepView): Health['state'] {
+  if (step.check_result === 'failed') return 'failed';
+  if (step.check_result === 'unknown') return step.attempts === 0 && step.by_hand !== true ? 'not-run' : 'incomplete';
   const deviation = deviationOf(step);
   if (deviation === 'impossible') return 'failed';
   const isByPerson = step.asks !== null || step.walked !== undefined;
@@ -41,25 +44,24 @@ function healthOf(step: StepView): Health {
   };
 }
 
-/** A health check that passed does not hide a difference. Without either, the step that stops the RTO clock counts. */
+/** The worst health check counts, then a difference. Without either, the step that stops the RTO clock does. */
 export function judgeHealth(view: RunView): Health {
   const steps = view.steps.filter(({ off_path }) => off_path !== true);
-  const checks = steps.filter(({ verb }) => verb === 'health-check' || verb === 'client-checks');
-  const automated = checks.find((step) => judgeStep(step) !== 'passed') ?? checks.at(-1);
+  const checks = steps.filter(({ is_health_check }) => is_health_check === true);
+  const result = judgeChecks(view.coverage?.health);
+  const open = result && checks.find(({ check_result }) => check_result === result);
+  if (open !== undefined) return healthOf(open);
+  const automated = checks.filter(({ verb }) => verb !== undefined);
+  const doubtful = automated.find((step) => judgeStep(step) !== 'passed');
+  if (doubtful !== undefined) return healthOf(doubtful);
   const compared = judgeComparison(view);
-  const isUnverified = (view.coverage?.health?.unknown ?? 0) > 0;
-  if (automated !== undefined && judgeStep(automated) === 'passed' && isUnverified)
-    return { check: automated.title, state: 'incomplete' };
-  if (automated !== undefined && (judgeStep(automated) !== 'passed' || compared === null || compared === 'passed'))
-    return healthOf(automated);
-  if (compared !== null) return { check: COMPARISON_TITLE, state: compared };
-  const own = steps.filter(({ is_health_check }) => is_health_check === true);
-  const open = own.find((step) => judgeStep(step) === 'failed' || judgeStep(step) === 'not-run');
+  if (compared !== null && (compared !== 'passed' || automated.length === 0))
+    return { check: COMPARISON_TITLE, state: compared };
   // In an attended rehearsal, a step that stops the clock without verifying anything is only a person's "Done".
   const isAttended = view.coverage?.walk !== undefined;
   const restoring = steps.findLast(
     (step) => step.restores_service === true && !(isAttended && step.assertions.length === 0),
   );
-  const last = open ?? own.at(-1) ?? restoring;
+  const last = automated.at(-1) ?? checks.find((step) => judgeStep(step) === 'not-run') ?? checks.at(-1) ?? restoring;
   return last === undefined ? { check: '', state: 'none' } : healthOf(last);
 }

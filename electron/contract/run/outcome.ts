@@ -17,8 +17,8 @@ import {
 import { describeComparisons, nameOpenDifferences } from '../comparison-view.ts';
 import { findingsFor } from '../findings.ts';
 import type { ProductionComparison } from '../production-comparison.ts';
-import { describeHealth, hasOpenChecks, type HealthSummary } from '../health-results.ts';
 import { conclude, type Flaw, type Judgement } from './conclusion.ts';
+import { describeOpenChecks, judgeChecks } from '../health-results.ts';
 
 const DEVIATION_LABELS = {
   failed: 'failed',
@@ -90,34 +90,23 @@ function hasStepFailed(step: StepView): boolean {
 }
 
 const hasStepRun = ({ state, simulated }: StepView): boolean => state === 'succeeded' && !simulated;
-const isHealthCheck = ({ verb, is_health_check }: StepView): boolean =>
-  verb === 'health-check' || verb === 'client-checks' || is_health_check === true;
 
-/** A failure that led to a fallback does not count if the fallback's own check has passed. */
-function findFailedCheck({ steps }: RunView, isCheck: (step: StepView) => boolean): StepView | undefined {
-  const checks = steps.filter(isCheck);
-  const isRepeated = (index: number): boolean => checks.slice(index + 1).some(hasStepRun);
-  return checks.find((step, index) => hasStepFailed(step) && !(step.state === 'failed' && isRepeated(index)));
+/** A failure that led to a fallback does not count if the fallback has passed. */
+function findFailedStep({ steps }: RunView, isWanted: (step: StepView) => boolean): StepView | undefined {
+  const wanted = steps.filter(isWanted);
+  const isRepeated = (index: number): boolean => wanted.slice(index + 1).some(hasStepRun);
+  return wanted.find((step, index) => hasStepFailed(step) && !(step.state === 'failed' && isRepeated(index)));
 }
-
-export const hasFailedHealthCheck = (view: RunView): boolean => findFailedCheck(view, isHealthCheck) !== undefined;
-
-const isVerification = (step: StepView): boolean => isHealthCheck(step) || step.verb === 'compare';
-
-const isOfSeveral = (health: HealthSummary): boolean =>
-  hasOpenChecks(health) && health.passed + health.failed + health.unknown + health.skipped > 1;
 
 /** A live rebuild can reach its cutover although its health check or its comparison with production has failed. */
 function describeFailedCheck(view: RunView): string | null {
+  const { health, comparison } = view.coverage ?? {};
+  if (judgeChecks(health) === 'failed') return describeOpenChecks(health);
   const failed =
-    findFailedCheck(view, isHealthCheck) ??
-    findFailedCheck(view, ({ verb }) => verb === 'compare') ??
-    findFailedCheck(view, ({ restores_service }) => restores_service === true);
-  const { health } = view.coverage ?? {};
-  if (failed !== undefined && isHealthCheck(failed) && health !== undefined && isOfSeveral(health))
-    return `${describeHealth(health)} ${health.problem ?? ''}`.trim();
+    findFailedStep(view, ({ verb }) => verb === 'compare') ??
+    findFailedStep(view, (step) => step.restores_service === true && step.check_result === undefined);
   if (failed !== undefined) return `“${failed.title}” did not pass.`;
-  return view.coverage?.comparison?.has_failed === true ? 'The comparison with production failed.' : null;
+  return comparison?.has_failed === true ? 'The comparison with production failed.' : null;
 }
 
 const hasFailedCheck = (view: RunView): boolean => describeFailedCheck(view) !== null;
@@ -126,13 +115,9 @@ const hasFailedCheck = (view: RunView): boolean => describeFailedCheck(view) !==
 function describeOmittedStep({ steps, coverage }: RunView): string | null {
   const taken = steps.filter(({ off_path }) => off_path !== true);
   const omitted = taken.find((step) =>
-    step.is_restore === true ? step.simulated : isVerification(step) && step.by_person === true,
+    step.is_restore === true ? step.simulated : step.verb === 'compare' && step.by_person === true,
   );
-  if (omitted !== undefined) return `“${omitted.title}” did not run.`;
-  const { health } = coverage ?? {};
-  return health === undefined || health.unknown === 0
-    ? null
-    : `${describeHealth(health)} ${health.problem ?? ''}`.trim();
+  return omitted === undefined ? describeOpenChecks(coverage?.health) : `“${omitted.title}” did not run.`;
 }
 
 export const isRecoveryVerified = (view: RunView): boolean =>

@@ -25,7 +25,7 @@ export interface Outcome extends Pick<HealthRow, 'result' | 'detail'> {
   /** Set for each of a script's own results. */
   name?: string;
   /** `unreachable` means that no connection was made. */
-  cause?: 'unreachable' | 'missing-program';
+  cause?: 'unreachable';
 }
 
 /** An old address can have been given to another server of the site. */
@@ -38,7 +38,5 @@ export const unknown = (detail: string): Outcome => ({ result: 'unknown', detail
 export const skipped = (detail: string): Outcome => ({ result: 'skipped', detail });
 export const unreachable = (detail: string): Outcome => ({ ...failed(detail), cause: 'unreachable' });
 
-export const missingProgram = (program: string, { machine }: Client): Outcome => ({
-  ...unknown(`It needs the program ${program} on ${machine}.`),
-  cause: 'missing-program',
-});
+export const missingProgram = (program: string, { machine }: Client): Outcome =>
+  unknown(`It needs the program ${program} on ${machine}.`);

@@ -7,9 +7,10 @@ import {
   listHealthChecks,
 } from '../../contract/health-checks.ts';
 import {
-  describeHealth,
+  describeOpenChecks,
   FAILS_ON_PRODUCTION,
   type HealthRow,
+  judgeChecks,
   RESULT_LABELS,
   summariseHealth,
 } from '../../contract/health-results.ts';
@@ -120,8 +121,8 @@ export const runClientChecks: Runner<'client-checks'> = async (context) => {
   for (const row of rows) context.print(describeRow(row));
   // In a rehearsal, a check without a result leaves the system unverified. In a live run, the operator must decide.
   const summary = summariseHealth(rows);
-  if (summary.failed === 0 && (!isLive || summary.unknown === 0)) return {};
-  return { problem: `${describeHealth(summary)} ${summary.problem ?? ''}` };
+  const problem = describeOpenChecks(summary);
+  return problem === null || (!isLive && judgeChecks(summary) === 'unknown') ? {} : { problem };
 };
 
 type Values = TaskContext['values'];

@@ -49,8 +49,6 @@ async function request(check: Exclude<ClientCheck, { script: string }>, site: Ch
 async function attempt(check: ClientCheck, site: CheckedSite): Promise<Outcome[]> {
   if ('script' in check) return checkScript(check, site);
   const outcome = await request(check, site);
-  // Nobody has asked for this check, so it must not demand a program.
-  if (outcome.cause === 'missing-program' && check.proposed === true) return [skipped(outcome.detail)];
   const { inside } = site.client;
   if (outcome.cause !== 'unreachable' || inside === undefined) return [outcome];
   // A firewall can name an interface or a client address that the sandbox does not have.

@@ -71,7 +71,7 @@ export const RESULT_STATUS: Readonly<Record<RunResult | 'verified', StatusLabel>
 
 const CONFIRMED_KINDS: ReadonlySet<string> = new Set(['manual', 'decide', 'approve', 'notify', 'attest']);
 
-type Judged = Pick<StepView, 'kind' | 'simulated' | 'by_hand' | 'assertions' | 'unjudged' | 'differs' | 'walked'>;
+type Judged = Pick<StepView, 'kind' | 'simulated' | 'by_hand' | 'is_verified' | 'check_result' | 'differs' | 'walked'>;
 
 export const WALK_STATUS: Readonly<Record<WalkAnswer, StatusLabel>> = {
   done: { word: WALK_LABELS.done, shape: 'confirmed', tone: 'green' },
@@ -79,17 +79,19 @@ export const WALK_STATUS: Readonly<Record<WalkAnswer, StatusLabel>> = {
   failed: { word: WALK_LABELS.failed, shape: 'failed', tone: 'red' },
 };
 
-function manualVerificationLabel({ assertions, unjudged }: Judged): string {
-  return assertions.length > 0 && unjudged === undefined ? 'verified' : 'not verified';
-}
-
 /** Automated results and manual confirmations always use different icons. */
 function doneLabel(step: Judged): StatusLabel {
   if (step.simulated) return { word: 'Simulated', shape: 'sim', tone: 'violet' };
   if (step.differs === 'not-ready') return { word: 'Differences', shape: 'failed', tone: 'red' };
   if (step.differs === 'at-risk') return { word: 'Differences', shape: 'needs', tone: 'amber' };
+  if (step.check_result === 'failed') return { word: 'Done manually, check failed', shape: 'failed', tone: 'red' };
+  if (step.check_result === 'unknown') return RESULT_STATUS.inconclusive;
   if (step.by_hand === true)
-    return { word: `Done manually, ${manualVerificationLabel(step)}`, shape: 'confirmed', tone: 'green' };
+    return {
+      word: `Done manually, ${step.is_verified === true ? 'verified' : 'not verified'}`,
+      shape: 'confirmed',
+      tone: 'green',
+    };
   return CONFIRMED_KINDS.has(step.kind)
     ? { word: 'Done, confirmed', shape: 'confirmed', tone: 'green' }
     : { word: 'Done, automated', shape: 'sensed', tone: 'green' };

@@ -3,6 +3,8 @@ import type { RunView, StepView } from '../../../electron/contract/run.ts';
 import { type HealthCheckAnswer, NOTHING_SAID } from '../../../electron/contract/closing.ts';
 import type { ComparisonRow } from '../../../electron/contract/production-comparison.ts';
 import { judgeRun, servicesStillDown } from '../../../electron/contract/run/outcome.ts';
+import { type HealthResult, summariseHealth } from '../../../electron/contract/health-results.ts';
+import { proposed } from '../../support/health-rows.ts';
 import { FULL_REHEARSAL, runView, stepView } from '../../support/run-view.ts';
 import { ROWS, sampleComparison, summaryOf } from '../../support/sample-comparison.ts';
 
@@ -109,7 +111,9 @@ describe('the exit status and the count in the audit pack', () => {
   const closedAs = (said: HealthCheckAnswer): Partial<RunView> => ({
     closing: { ...NOTHING_SAID, works: { ampora: said }, by: 'Nina', at: '2026-09-15T02:00:00Z', unattended: false },
   });
-  const CHECK = { is_health_check: true };
+  const checked = (result: HealthResult): Partial<RunView> => ({
+    coverage: { ...FULL_REHEARSAL, scope: 'live', health: summariseHealth([proposed('SMTP', result)]) },
+  });
 
   it.each<[string, Partial<RunView>, number, string]>([
     ['a rebuild without a health check', compared(ROWS.site), 0, 'passed'],
@@ -122,27 +126,16 @@ describe('the exit status and the count in the audit pack', () => {
     ],
     ['data that was not compared', compared(ROWS.site, ['files']), 0, 'inconclusive'],
     ['a skipped step beside the decisive one', before({ state: 'skipped' }), 0, 'passed'],
-    ['a check that failed before its fallback passed', before({ ...CHECK, state: 'failed' }, CHECK), 0, 'passed'],
+    ['a check that does not apply', checked('skipped'), 0, 'passed'],
     ['a failed comparison', compared(ROWS.service), 1, 'failed'],
     ['an overridden comparison', before({ verb: 'compare', state: 'overridden' }), 1, 'failed'],
-    ['an overridden check', before({ ...CHECK, state: 'overridden' }, CHECK), 1, 'failed'],
-    ['a check that was left failed', before({ ...CHECK, state: 'failed' }), 1, 'failed'],
-    [
-      'a check that nobody ran',
-      before({ ...CHECK, state: 'skipped', attempts: 0, by_person: true }),
-      1,
-      'inconclusive',
-    ],
+    ['a failed check, although every step succeeded', checked('failed'), 1, 'failed'],
+    ['a check without a result', checked('unknown'), 1, 'inconclusive'],
     ['a simulated restore', before({ is_restore: true, simulated: true }), 1, 'inconclusive'],
     ['a simulated decisive step', { steps: steps({}, { simulated: true }) }, 1, 'inconclusive'],
     ['a system that was closed as partly working', closedAs('partly'), 1, 'inconclusive'],
     ['a system that was closed as down', closedAs('no'), 1, 'failed'],
-    [
-      'a failed check and a good word',
-      { ...before({ ...CHECK, state: 'overridden' }), ...closedAs('yes') },
-      1,
-      'failed',
-    ],
+    ['a failed check and a good word', { ...checked('failed'), ...closedAs('yes') }, 1, 'failed'],
   ])('with %s', (_, view, status, grade) => {
     const outcome = judgeRun(live(view));
     expect(outcome && [outcome.exit, outcome.grade]).toEqual([status, grade]);

@@ -97,12 +97,12 @@ it('does not take an open port for a mail server', async () => {
   expect(await resultOf({ protocol: 'imap', port: otherPort })).toMatch(/^failed The exchange with/u);
 });
 
-it('blames the laptop for a missing client, and only if the user has asked for the check', async () => {
+it('blames the laptop for a missing client, also of a proposed check', async () => {
   const bare = { ...laptop, env: { PATH: folder } };
   const client = createLaptopClient((request) => runOnLaptop(bare, request), REAL_NAMES);
   const needs = 'It needs the program smbclient on this laptop.';
   expect(await resultOf({ protocol: 'smb' }, { client })).toBe(`unknown ${needs}`);
-  expect(await resultOf({ protocol: 'smb', proposed: true }, { client })).toBe(`skipped ${needs}`);
+  expect(await resultOf({ protocol: 'smb', proposed: true }, { client })).toBe(`unknown ${needs}`);
 });
 
 function addScript(text: string, variables: Record<string, string> = {}) {

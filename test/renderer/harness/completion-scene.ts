@@ -63,6 +63,7 @@ function runOf(system: string, scene: string): RunView {
     number: 1,
     title: 'Run the health check',
     verb: 'health-check',
+    is_health_check: true,
   });
   const compare = stepView({ id: 'compare', phase: 'compare', number: 2, title: 'Compare with production' });
   const cutover = stepView({

@@ -228,7 +228,7 @@ function judgeRebuild(run: RunState, { front }: Runbook): ProbeResult {
   if (comparison?.has_failed === true) return fail(`The system was rebuilt from ${used}, but differs from production.`);
   const { health } = measureCoverage(run);
   if (health !== undefined && health.unknown > 0)
-    return unknown('not-started', `The system was rebuilt from ${used}, but ${describeHealth(health)} ${next}`);
+    return unknown('not-started', `The system was rebuilt from ${used}. ${describeHealth(health)} ${next}`);
   const stepOf = (verb: RebuildVerb) => order.findLast(({ plan }) => plan.block.at?.verb === verb);
   const healthCheck = stepOf('health-check');
   const check = healthCheck ?? stepOf('compare');

@@ -1,6 +1,12 @@
 /** Verifies the item "Switch DNS": the names of the new sites must resolve to their new addresses, and serve users. */
 import { isIP } from 'node:net';
-import { describeHealth, hasOpenChecks, type HealthRow, summariseHealth } from '../../../contract/health-results.ts';
+import {
+  describeHealth,
+  describeOpenChecks,
+  hasOpenChecks,
+  type HealthRow,
+  summariseHealth,
+} from '../../../contract/health-results.ts';
 import { mergeRecords } from '../../../contract/handover-lists.ts';
 import { type DnsRecord, isNameRecord, type NameRecord } from '../../../contract/rebuild.ts';
 import { iso, pluralize } from '../../../contract/wording.ts';
@@ -81,7 +87,7 @@ async function checkHealth(
 function withHealth(ofNames: ItemResult, rows: readonly HealthRow[]): ItemResult {
   if (rows.length === 0) return ofNames;
   const summary = summariseHealth(rows);
-  const text = `${ofNames.text} ${describeHealth(summary)} ${summary.problem ?? ''}`.trim();
+  const text = `${ofNames.text} ${describeOpenChecks(summary) ?? describeHealth(summary)}`;
   return { ...ofNames, text, state: hasOpenChecks(summary) ? 'failed' : 'done' };
 }
 

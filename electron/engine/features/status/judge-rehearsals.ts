@@ -10,7 +10,12 @@ import type { Finding } from '../../../contract/findings.ts';
 import { actionFor, createFinding, type FindingDraft } from '../../findings/create-finding.ts';
 import { findingsOfComparison } from '../../findings/of-comparison.ts';
 import type { VerdictFacts } from './verdict-facts.ts';
-import { describeHealth, type HealthSummary } from '../../../contract/health-results.ts';
+import {
+  describeHealth,
+  describeOpenChecks,
+  hasOpenChecks,
+  type HealthSummary,
+} from '../../../contract/health-results.ts';
 
 const REHEARSAL_VALID_DAYS = 90;
 /** A rehearsal this far in the future was recorded with a different clock setting, so its age is unknown. */
@@ -56,15 +61,16 @@ function listDifferences(facts: VerdictFacts): Finding[] {
   return [lost];
 }
 
-function findFailure({ system, attempts, now }: VerdictFacts): FindingDraft | null {
-  const attempt = findFailedRehearsal(attempts);
+/** A system that is only a plan has its own finding for that. */
+function findFailure({ system, attempts, now, plan }: VerdictFacts): FindingDraft | null {
+  const attempt = plan === undefined ? findFailedRehearsal(attempts) : undefined;
   if (attempt === undefined) return null;
   const { snapshot: id, failed_step: step, health } = attempt.coverage;
   return {
     code: 'rehearsal-failed',
     level: 'not-ready',
     subject: step ?? 'Rehearsal',
-    text: `The rehearsal of snapshot ${id ?? ''} failed ${formatAgo(attempt.at, now)}${step === null ? '' : ` at “${step}”`}.`,
+    text: `The rehearsal${id === null ? '' : ` of snapshot ${id}`} failed ${formatAgo(attempt.at, now)}${step === null ? '' : ` at “${step}”`}.`,
     ...(health?.problem !== undefined && { evidence: health.problem }),
     since: attempt.at,
     action: actionFor(system, 'rehearse', 'Fix the rebuild of'),
@@ -74,7 +80,9 @@ function findFailure({ system, attempts, now }: VerdictFacts): FindingDraft | nu
 /** A failure counts until the same snapshot or a newer one passes, and only if no newer one had passed before. */
 function findFailedRehearsal(attempts: readonly Attempt[]): Attempt | undefined {
   const idOf = ({ coverage }: Attempt): string => coverage.snapshot ?? '';
-  const completed = attempts.filter(({ result, coverage }) => result !== 'failed' && coverage.untested_steps === 0);
+  const completed = attempts.filter(
+    ({ result, coverage }) => result !== 'failed' && coverage.untested_steps === 0 && !hasOpenChecks(coverage.health),
+  );
   return attempts.find(
     (one) =>
       one.result === 'failed' &&
@@ -166,8 +174,8 @@ function whyNotRehearsed(facts: VerdictFacts): string {
   if (last === undefined) return 'No full rehearsal has started the application yet.';
   if (last.result === 'outdated')
     return 'The runbook, the dependencies, the backups or the health check changed after the last full rehearsal.';
-  if (last.result === 'unchecked' && last.coverage.health !== undefined)
-    return `In the last rehearsal, ${describeHealth(last.coverage.health)} ${last.coverage.health.problem ?? ''}`.trim();
+  if (last.result === 'unchecked')
+    return `The last rehearsal does not count. ${describeOpenChecks(last.coverage.health) ?? ''}`;
   if (last.result === 'unconfirmed') {
     const advice = facts.hasHealthCheck ? WEAK_HEALTH_CHECK : NO_HEALTH_CHECK;
     return `${advice} ${whyNotCompared(last, facts)}`.trim();

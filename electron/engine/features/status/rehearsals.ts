@@ -12,7 +12,7 @@ import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summa
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Acceptances } from '../../findings/acceptances.ts';
 import type { NightlyRehearsal } from '../../rebuild/nightly-rehearsals.ts';
-import { hasOpenChecks } from '../../../contract/health-results.ts';
+import { hasOpenChecks, judgeChecks } from '../../../contract/health-results.ts';
 
 export interface Attempt {
   at: string;
@@ -46,7 +46,8 @@ export function listAttempts(
     const { coverage, mode, state, left_behind: leftBehind } = run;
     if (coverage === undefined || (hasSnapshots && !coverage.is_rebuild)) return [];
     // A live rebuild can fail because of its target. Only a rebuild selects a snapshot.
-    const hasFailed = mode === 'rehearsal' && coverage.failed_step !== null && coverage.snapshot !== null;
+    const hasRebuildFailed = coverage.failed_step !== null && coverage.snapshot !== null;
+    const hasFailed = mode === 'rehearsal' && (hasRebuildFailed || judgeChecks(coverage.health) === 'failed');
     const hasEnded = state === 'succeeded' && leftBehind === undefined;
     const at = run.finished_at ?? run.declared_at ?? '';
     const attempts = toAttempt({ at, coverage, time: recoveryTimeOf(run), hasFailed, hasEnded }, acceptances);

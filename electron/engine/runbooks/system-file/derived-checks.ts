@@ -186,7 +186,7 @@ function programsOfScripts({ block }: Step): string[] {
   return into === 'folder' && isOnLaptop ? FOLDER_PROGRAMS : [];
 }
 
-/** A check that the scan has proposed is left out if its client is missing. */
+/** The client of a proposed check is no requirement for a start. Without it, that check is not verified. */
 function programsOfClientChecks({ block }: Step, system: SystemFile): string[] {
   if (block.at?.verb !== 'client-checks') return [];
   return listClientChecks(system).flatMap((check) => (check.proposed === true ? [] : programsOfCheck(check)));

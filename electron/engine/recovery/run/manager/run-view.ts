@@ -36,6 +36,12 @@ import { defaultsOf } from '../../../runbooks/system-file/health-check-address.t
 import { listEffectiveRestorePoints } from '../rules/stale-restore-points.ts';
 import { listPutBackSteps } from '../rules/put-back.ts';
 import { Finding, mergeFindings } from '../../../../contract/findings.ts';
+import {
+  describeHealth,
+  describeOpenChecks,
+  type HealthSummary,
+  judgeChecks,
+} from '../../../../contract/health-results.ts';
 import { createFinding } from '../../../findings/create-finding.ts';
 import { findingsOfComparison } from '../../../findings/of-comparison.ts';
 import { findProbeSecrets } from '../steps/step-probe.ts';
@@ -106,6 +112,15 @@ function findUnrestored(runState: RunState, names: readonly string[] | undefined
   ];
 }
 
+/** Each run has its own, because an acceptance must not cover the next recovery. */
+function findOpenChecks({ id, created, aborted }: RunState, health: HealthSummary | undefined): Finding[] {
+  const text = describeOpenChecks(health);
+  if (health === undefined || text === null || aborted !== null) return [];
+  const level = judgeChecks(health) === 'failed' ? 'not-ready' : 'at-risk';
+  const draft = { code: 'health-check', level, subject: 'Health checks', text, brief: describeHealth(health) } as const;
+  return [createFinding(created.system, draft, id)];
+}
+
 function listFindings({ runState, journal }: RunViewSource, { system, copies, rebuild, coverage }: RunView): Finding[] {
   const compared = rebuild?.comparison === undefined ? [] : findingsOfComparison(system, rebuild.comparison);
   const ofBackups = copies.flatMap(({ name, suspect: text, findings = [] }) =>
@@ -121,7 +136,12 @@ function listFindings({ runState, journal }: RunViewSource, { system, copies, re
   );
   // The comparison has the later acceptances.
   const others = [...ofBackups, ...recorded].filter(({ id }) => !compared.some((one) => one.id === id));
-  return mergeFindings([...findUnrestored(runState, coverage?.not_restored), ...compared, ...others]);
+  return mergeFindings([
+    ...findUnrestored(runState, coverage?.not_restored),
+    ...findOpenChecks(runState, coverage?.health),
+    ...compared,
+    ...others,
+  ]);
 }
 
 function viewSite(runState: RunState): Pick<RunView, 'site'> {

@@ -4,11 +4,17 @@ import { IS_ISOLATED } from '../../../../contract/rebuild.ts';
 import type { RunCoverage } from '../../../../contract/recovery-time.ts';
 import { sum } from '../../../../contract/sum.ts';
 import type { SentData } from '../../../../contract/transfer-forecast.ts';
-import { runbookOf } from './plan.ts';
 import { comparisonOf, type RunState, stepAndCallers, type StepState } from './state.ts';
 import { actionsOf, isRebuild as rebuilds } from '../../../../contract/step.ts';
 import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
-import { listHealthReports, listImpliedHealth, summariseHealthOf } from './health-results.ts';
+import {
+  healthCheckOf,
+  isHealthCheck,
+  judgeChecksOfStep,
+  listHealthReports,
+  listImpliedHealth,
+  summariseHealthOf,
+} from './health-results.ts';
 import { lacksServer, listUnrestored } from './unrestored.ts';
 import { purposeOfVerb, SCRIPT_NOUNS } from '../../../../contract/team-scripts.ts';
 import { summariseWalk } from './walk.ts';
@@ -30,10 +36,6 @@ function isPartOfRecovery(run: RunState, step: StepState): boolean {
       ({ offPath, plan: { block } }) => !offPath && block.teardown !== true && (block.modes?.live ?? 'run') === 'run',
     )
   );
-}
-
-export function healthCheckOf(run: RunState, { plan }: StepState): 'content' | 'status' | undefined {
-  return runbookOf(run.plan, plan.scope).steps.find(({ id }) => id === plan.block.id)?.health_check;
 }
 
 type StepEnd = Pick<
@@ -93,6 +95,9 @@ export function measureCoverage(run: RunState): RunCoverage {
   const unrestored = listUnrestored(run);
   const health = summariseHealthOf(run);
   const walk = summariseWalk(run);
+  const failed = counted.find((step) =>
+    isHealthCheck(run, step) ? judgeChecksOfStep(run, step) === 'failed' : showsSystemFault(step),
+  );
   return {
     scope: run.mode === 'live' ? 'live' : scopeOfRehearsal(run, counted, { untested, hasStarted, isRebuild }),
     ...(walk && { walk }),
@@ -103,7 +108,7 @@ export function measureCoverage(run: RunState): RunCoverage {
     ...(isDemo ? { is_demo: true } : {}),
     snapshot: run.order.findLast(({ captures }) => 'snapshot_id' in captures)?.captures['snapshot_id'] ?? null,
     is_content_verified: isHealthy && healthCheckOf(run, healthCheck) === 'content',
-    failed_step: counted.find(showsSystemFault)?.plan.title ?? null,
+    failed_step: failed?.plan.title ?? null,
     ...(unrestored.length > 0 && { not_restored: unrestored }),
     ...(lacksServer(run) && { lacks_server: true }),
     ...(procedure === undefined ? {} : { procedure, depends_on: definition?.depends_on ?? [] }),

@@ -320,6 +320,7 @@ function applyIntent(run: RunState, step: StepState, data: RunEventOf<'step.inte
       output: null,
       captures: step.rowsDone.length > 0 ? step.captures : {},
       stopped: false,
+      hasFailed: false,
     });
   }
   if (data.purpose === 'work') {
@@ -363,6 +364,7 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
   step.said = data.said ?? null;
   if (step.byHand !== null) step.searched = undefined; // The program ran elsewhere, so its absence here is not the cause.
   step.survivors = data.survivors.map((pid) => ({ pid, what: 'could not be killed' }));
+  if (!data.ok) step.hasFailed ||= !step.stopped && (step.pasted !== null || hasStarted(step, data));
   if (!data.ok && step.byHand !== null)
     return halts(run, step, 'failed', `${step.byHand}; verification failed: ${data.reason ?? 'no reason given'}`, at);
   if (!data.ok) {
@@ -374,6 +376,9 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
   if (step.byHand !== null) run.lookout.push(describeManualCompletion(step));
   finish(run, step, 'succeeded', step.byHand, at);
 }
+
+const hasStarted = ({ missing }: StepState, { how }: RunEventOf<'step.result'>['data']): boolean =>
+  how !== 'not-started' && missing.length === 0;
 
 function kept<T>(inline: T | null, blob: BlobReference | null): InlineOrBlob<T> | null {
   if (inline !== null) return { inline };
@@ -410,7 +415,8 @@ function doneManually(
   step.undoing = null;
   step.pasted = pasted ?? null;
   if (verify === true) return toVerify(run, step, at);
-  run.lookout.push(`${stepLabel(step)}: done manually, not verified by Blackstart`);
+  step.confirmed = false;
+  run.lookout.push(describeManualCompletion(step));
   finish(run, step, 'succeeded', step.byHand, at);
 }
 
@@ -488,6 +494,7 @@ function repeats(run: RunState, step: StepState, reason: string, at: ClockReadin
     walked: null,
     called: null,
     rowsDone: [],
+    hasFailed: false,
     byHand: null,
     pasted: null,
     unjudged: [],

@@ -66,6 +66,7 @@ export interface StepState {
   state: StepStatus;
   reason: string | null;
   failure?: string | undefined; // why it had failed when it was overridden
+  hasFailed: boolean; // its last attempt ran to its end and failed, whatever the operator decided then
   waitingFor: WaitingFor | null;
   waitingSince: ClockReading | null;
   waitingDetail: string | null;
@@ -255,6 +256,7 @@ export function newStepState(plan: PlannedStep): StepState {
     offPath: false,
     abandonedByGoto: false,
     reoffered: false,
+    hasFailed: false,
     byHand: null,
     pasted: null,
     unjudged: [],

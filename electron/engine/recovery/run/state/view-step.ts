@@ -30,6 +30,7 @@ import { ONLY_IF_NEEDED } from '../../../../contract/rebuild.ts';
 import { asListItems } from '../../../../contract/run/confirm-statement.ts';
 import { symptomRelevance } from '../../../checks/readiness/symptom-relevance.ts';
 import { confirmsFirst, viewBlank, viewEntered } from './step-parameters.ts';
+import { isVerifiedManually } from './describe-step.ts';
 import { isWalked } from './walk.ts';
 
 export interface RunViewSources {
@@ -187,7 +188,7 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     ...placeInRebuild(run, step),
     ...(restoresService(run.plan, plan) ? { restores_service: true } : {}),
     ...(step.isSkippedByPerson && step.state === 'skipped' ? { by_person: true } : {}),
-    ...(step.byHand === null ? {} : { by_hand: true }),
+    ...(step.byHand === null ? {} : { by_hand: true, is_verified: isVerifiedManually(step) }),
     ...substitution(run, step),
     undoable:
       plan.block.undo !== undefined &&

@@ -27,12 +27,18 @@ import { viewExercise } from './tabletop/view-exercise.ts';
 import { type RunViewSources, toSpan, viewStep, fillAtRoot } from './view-step.ts';
 import { describeCreatedRole, isRoleFixed } from '../../../../contract/run/created-roles.ts';
 import { summariseTabletop } from './tabletop/summarise-tabletop.ts';
-import { healthCheckOf, measureCoverage } from './coverage.ts';
+import { measureCoverage } from './coverage.ts';
 import { formatClusterAddress } from '../../../../contract/cluster-address.ts';
 import { formatHostAddress } from '../../../../contract/host-address.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { effectOf, ProductionComparison } from '../../../../contract/production-comparison.ts';
-import { listHealthReports, listImpliedHealth, loadHealthReport } from './health-results.ts';
+import {
+  isHealthCheck,
+  judgeChecksOfStep,
+  listHealthReports,
+  listImpliedHealth,
+  loadHealthReport,
+} from './health-results.ts';
 import { findJobsOnlyCheck, lacksServer, listOmittedRestores, listRestores } from './unrestored.ts';
 import { isWalked, plannedExtraMs } from './walk.ts';
 
@@ -69,8 +75,9 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
       const view = viewStep(run, step, { sources, now, forecast, spans: spans.get(step.plan.path) ?? [] });
       if (isWalked(run, step)) view.is_walked = true;
       if (restores.has(step)) view.is_restore = true;
-      if (step.plan.block.is_health_check === true || healthCheckOf(run, step) !== undefined)
-        view.is_health_check = true;
+      if (isHealthCheck(run, step)) view.is_health_check = true;
+      const checked = judgeChecksOfStep(run, step);
+      if (checked !== undefined) view.check_result = checked;
       if (omitted.has(step)) return { ...view, shortfall: 'not-restored' };
       if (isJobsOnly && (view.verb === 'load-images' || view.verb === 'install'))
         return { ...view, shortfall: 'partial' };

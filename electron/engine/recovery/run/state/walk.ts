@@ -6,6 +6,7 @@ import { coveredMs, type RunState, type StepState } from './state.ts';
 import type { StepBlock } from '../../../../contract/step.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import type { RunEventOf } from '../../../../contract/run/events.ts';
+import { judgeChecksOfStep } from './health-results.ts';
 import { finish } from './step-transitions.ts';
 
 export const isWalked = ({ created }: RunState, { plan }: StepState): boolean =>
@@ -35,12 +36,6 @@ export function isForPeople(block: StepBlock): boolean {
   }
 }
 
-function hasFailed({ walked, plan, state, attempts }: StepState): boolean {
-  if (walked !== null) return walked.answer === 'failed';
-  const isGivenUp = state === 'overridden' || state === 'failed' || (state === 'skipped' && attempts > 0);
-  return plan.block.is_health_check === true && isGivenUp;
-}
-
 /** Returns undefined unless the run is an attended rehearsal with steps for people. */
 export function summariseWalk(run: RunState): WalkSummary | undefined {
   if (!run.order.some((step) => isWalked(run, step))) return undefined;
@@ -54,7 +49,7 @@ export function summariseWalk(run: RunState): WalkSummary | undefined {
   const all = run.stretches.filter(({ from }) => from.wall <= end);
   const others = all.filter(({ step }) => !paths.has(step));
   return {
-    has_failed: run.order.some(hasFailed),
+    has_failed: run.order.some((step) => step.walked?.answer === 'failed' || judgeChecksOfStep(run, step) === 'failed'),
     planned_s: sum(planned.map(({ plan }) => optionalSeconds(plan.block.budget) ?? 0)),
     discussed_s: Math.round(coveredMs(all, run.last) - coveredMs(others, run.last)) / 1000,
     unplanned_steps: notDone.length - planned.length,

@@ -109,7 +109,7 @@ async function runHealthRows(runner: RowRunner, rows: readonly RowStep[]): Promi
     const title = own[0]?.action?.health_check?.title;
     if (title === undefined) continue;
     const name = runner.describe(title);
-    const result = outcome.ok ? 'passed' : 'failed';
+    const result = outcome.ok ? 'passed' : outcome.how === 'not-started' ? 'unknown' : 'failed';
     results.push({ check: name, name, origin: 'user', result, detail: outcome.reason ?? '' });
   }
   await recordHealth(context, execution.step.plan.path, { rows: results });
