@@ -58,7 +58,7 @@ export function describeDifferences({ rows }: Pick<ProductionComparison, 'rows'>
 }
 
 /** Returns the latest comparison among the results of a system's checks, with today's acceptances. */
-export function backupComparisonOf(checks: readonly CheckResult[]): ProductionComparison | null {
+export function backupComparisonOf(checks: readonly Pick<CheckResult, 'evidence'>[]): ProductionComparison | null {
   const all = checks.flatMap(({ evidence }) => ComparedEvidence.safeParse(evidence).data?.production_comparison ?? []);
   return all.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at)).at(-1) ?? null;
 }

@@ -359,3 +359,6 @@ export const KEPT_TEXTS = {
   columns: ['Original', 'Kept as'],
   putBack: 'To put the previous data back, stop the application, do this on the target, and start it again',
 };
+
+/** Captured by `verify-data`: the restored databases that it could not examine, and why. */
+export const UNEXAMINED = 'unexamined';

@@ -133,6 +133,8 @@ export const RestoredPoint = z.object({
   sha256: z.string().nullable(),
   amount: z.string(),
   kept: z.string().nullable(),
+  /** Says which data the backup is known to lack. The run is then incomplete. */
+  lacks: z.string().exactOptional(),
   /** What this laptop sent to the target, after compression, and how long that took. A resumed transfer counts the rest. */
   sent_bytes: z.int().exactOptional(),
   sent_ms: z.int().exactOptional(),
@@ -220,52 +222,75 @@ export const describeLateBackup = (isFromFuture = false): typeof LATE_BACKUP =>
   isFromFuture ? FUTURE_BACKUP : LATE_BACKUP;
 
 /**
- * Returns the data loss in seconds, or null for a backup taken after the incident started or an untested WAL archive.
+ * Returns the data loss in seconds. It is null for a backup that lacks data or was taken after the incident started, and
+ * for an untested WAL archive.
  */
 export function secondsLostWith(
-  copy: Pick<OfferedRestorePoint, 'made_at' | 'newest_at' | 'has_wal_archive'>,
+  copy: Pick<OfferedRestorePoint, 'made_at' | 'newest_at' | 'has_wal_archive' | 'findings'>,
   outage: number,
 ): number | null {
-  if (isLateBackup(copy, outage) || (copy.has_wal_archive && copy.newest_at === null)) return null;
+  if (isLateBackup(copy, outage) || (copy.has_wal_archive ? copy.newest_at === null : lacksData(copy))) return null;
   return Math.max(0, Math.round((outage - Date.parse(copy.newest_at ?? copy.made_at)) / 1000));
 }
 
 /** Explains why `secondsLostWith` returned null. */
-export const whyLossUnknown = (
-  copy: Pick<OfferedRestorePoint, 'made_at' | 'is_from_future'>,
+export function whyLossUnknown(
+  copy: Pick<OfferedRestorePoint, 'made_at' | 'is_from_future' | 'has_wal_archive'>,
   outage: number,
-): { short: string; warning: string } =>
-  isLateBackup(copy, outage)
-    ? describeLateBackup(copy.is_from_future)
-    : { short: 'data loss unknown', warning: 'The data loss is unknown because the WAL archive has not been tested.' };
-
-const RESTORE_POINT_STATUS_LABELS: Readonly<Record<RestorePointTestStatus, string>> = {
-  proven: RESULT_WORDS.verified,
-  outdated: `${RESULT_WORDS.verified} (outdated)`,
-  failed: RESULT_WORDS.failed,
-  none: RESULT_WORDS.inconclusive,
-};
+): { short: string; warning: string } {
+  if (isLateBackup(copy, outage)) return describeLateBackup(copy.is_from_future);
+  const cause = copy.has_wal_archive ? 'the WAL archive has not been tested' : 'the backup lacks data';
+  return { short: 'data loss unknown', warning: `The data loss is unknown because ${cause}.` };
+}
 
 /** Older versions of restic record no size. */
 export const describeBackupSize = ({ size }: OfferedRestorePoint): string =>
   size === 0 ? 'size unknown' : formatBytes(size);
 
-export const TAMPERING_LABELS = { tampered: 'Signs of tampering', suspect: 'Suspect' } as const;
-
 type WithFindings = Pick<OfferedRestorePoint, 'findings'>;
 
 export const findingsOfPoint = ({ findings = [] }: WithFindings): Finding[] => findingsFor('restore-points', findings);
 
-export const lacksData = (point: WithFindings): boolean =>
-  findingsOfPoint(point).some(({ level }) => level === 'not-ready');
+export const listLosses = (point: WithFindings): Finding[] =>
+  findingsOfPoint(point).filter(({ level }) => level === 'not-ready');
+
+export const lacksData = (point: WithFindings): boolean => listLosses(point).length > 0;
+
+/**
+ * Worst first.
+ * - `tampered`: its own test found signs of ransomware.
+ * - `failed`: its test failed for another reason.
+ * - `suspect`: it may have passed its test, but is later than the last clean backup of its host.
+ * - `incomplete`: it can be restored, but lacks data that production had.
+ */
+export const PointStatus = z.enum(['tampered', 'failed', 'suspect', 'incomplete', 'untested', 'verified']);
+export type PointStatus = z.infer<typeof PointStatus>;
+
+export const POINT_STATUS_LABELS: Readonly<Record<PointStatus, string>> = {
+  tampered: 'Signs of tampering',
+  suspect: 'Suspect',
+  failed: RESULT_WORDS.failed,
+  incomplete: RESULT_WORDS.incomplete,
+  untested: RESULT_WORDS.inconclusive,
+  verified: RESULT_WORDS.verified,
+};
+
+/**
+ * The one judgement of a restore point.
+ * @param isBeforeSigns Its WAL archive is only replayed to a time before the attack.
+ */
+export function judgeRestorePoint(copy: OfferedRestorePoint, isBeforeSigns = false): PointStatus {
+  const { standing, suspect, is_tampered } = copy;
+  if (is_tampered === true) return isBeforeSigns ? 'untested' : 'tampered';
+  if (standing === 'failed') return 'failed';
+  if (suspect !== undefined && !isBeforeSigns) return 'suspect';
+  if (lacksData(copy)) return 'incomplete';
+  return standing === 'none' ? 'untested' : 'verified';
+}
 
 export function describeRestorePointStatus(copy: OfferedRestorePoint): string {
-  const { standing, suspect, is_tampered } = copy;
-  if (is_tampered === true) return TAMPERING_LABELS.tampered;
-  if (suspect === undefined && standing !== 'failed' && lacksData(copy)) return RESULT_WORDS.incomplete;
-  return suspect === undefined || standing === 'failed'
-    ? RESTORE_POINT_STATUS_LABELS[standing]
-    : TAMPERING_LABELS.suspect;
+  const status = judgeRestorePoint(copy);
+  return `${POINT_STATUS_LABELS[status]}${status === 'verified' && copy.standing === 'outdated' ? ' (outdated)' : ''}`;
 }
 
 /** Returns its findings, or else the result of its test. */

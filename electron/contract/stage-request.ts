@@ -87,5 +87,8 @@ export const PHYSICAL_FORM = 'physical';
 /** Captured by the last action: the name under which the previous data is preserved, or `nothing`. */
 export const PREVIOUS = 'previous';
 
+/** Captured with the facts: what the backup is known to lack. */
+export const LACKS = 'lacks';
+
 /** More would only share the same link, and each needs memory on the laptop. */
 export const MAX_PARALLEL_RESTORES = 3;

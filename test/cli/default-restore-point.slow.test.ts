@@ -40,6 +40,13 @@ it.each([
   expect(created).toMatchObject([{ data: { proceeded_not_ready: reason } }]);
 });
 
+it('stops unattended if every backup is from after the incident start', async () => {
+  const cli = await prepare();
+  const refused = await cli.run(...RECOVER, '--incident-start', '2026-02-20T12:00:00Z');
+  expect(refused.status, refused.stderr).toBe(5);
+  expect(existsSync(join(cli.folder, 'live'))).toBe(false);
+});
+
 it('stops unattended if only a backup from after the incident start has not failed', async () => {
   const cli = await prepare();
   const path = join(cli.folder, 'backups', copyOfDay(1));

@@ -147,7 +147,7 @@ it('runs the other backup jobs after one has failed, except those that may prune
     backup: { destination: null, run, may_prune },
   });
   const paused = [
-    job('dump', 'exit 3', false),
+    job('dump', 'echo Fatal: the disk is full >&2; exit 3', false),
     job('prune', `touch ${at('pruned')}`, true),
     job('copy', `touch ${at('copied')}`, false),
   ];
@@ -155,7 +155,9 @@ it('runs the other backup jobs after one has failed, except those that may prune
   await cli.run('normal', 'release', '--all', '--yes');
   const { status, stderr } = await cli.run('normal', 'verify', '--back-up', '--yes', '--runbooks', at('books'));
   expect([status, existsSync(at('copied')), existsSync(at('pruned'))]).toEqual([EXIT.bad, true, false]);
-  expect(stderr).toMatch(/dump failed.*code 3.*prune was not run/su);
+  expect(stderr).toMatch(/dump failed.*code 3.*prune was not run.*the disk is full/su);
+  expect(await states()).toMatchObject({ backup: 'failed' });
+  expect((await cli.run('normal')).stdout).not.toContain('the disk is full');
 });
 
 it('asks only for a lookup of the records that the recovery has switched', async () => {

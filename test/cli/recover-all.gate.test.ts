@@ -138,7 +138,7 @@ it('keeps a new server for another attempt and for its other systems, unless tol
     '--runbook',
     'wiki',
     '--incident-start',
-    '1 h ago',
+    'now',
     '--by',
     'Kim',
   );

@@ -25,7 +25,7 @@ useCheapScryptStandIn();
 let lab: SshLab;
 let cli: CommandFolder;
 const books = (): string[] => ['--runbooks', join(cli.folder, 'shop')];
-const LIVE = ['--operator', 'Kim', '--incident-start', new Date().toISOString()];
+const LIVE = ['--operator', 'Kim', '--incident-start', 'now'];
 const ANYWAY = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
 
 function write(server: object, steps: object[], system: object = {}): void {

@@ -1,5 +1,6 @@
 /** Tests that no output of a recovery claims data whose restore did not run. */
 import { execFileSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -9,6 +10,7 @@ import { commandFolder } from '../support/command-folder.ts';
 import { ENROLL, OPERATOR_ENV } from '../support/hosts/operator.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { openFolder } from '../support/till.ts';
 
 useCheapScryptStandIn();
 
@@ -19,15 +21,19 @@ const MEDIA = { id: 'media', kind: 'restore', backup: 'media', on: 'media', veri
 const OWN_COMMAND = { id: 'media', kind: 'run', run: ['false', '{{media}}'], budget: '1m' };
 const OPEN = { id: 'open', kind: 'manual', confirm: 'It is open.', budget: '1m', restores_service: true };
 
+/** A checksum list that names a file which is not in the archive. */
+const SUMS = `${'0'.repeat(64)}  gone.txt\n`;
+
 /** @param answer What the operator does when the step `media` fails. */
-async function recover(steps: Parameters<typeof runbookText>[1], answer: string) {
+async function recover(steps: Parameters<typeof runbookText>[1], answer: string, files = ['page.txt']) {
   const cli = commandFolder(OPERATOR_ENV);
   onTestFinished(() => cli.remove());
   const at = (name: string): string => join(cli.folder, name);
   cli.write('page.txt', 'Saved');
+  cli.write('SHA256SUMS', `${hash('sha256', 'Saved')}  page.txt\n${SUMS}`);
   const made = new Date(Date.now() - 3_600_000);
   for (const archive of [at('pages.tar'), at('media.tar')]) {
-    execFileSync('tar', ['-cf', archive, '-C', cli.folder, 'page.txt']);
+    execFileSync('tar', ['-cf', archive, '-C', cli.folder, ...files]);
     utimesSync(archive, made, made);
   }
   const system = {
@@ -64,6 +70,21 @@ it.each([
   const report = readFileSync(file, 'utf8');
   expect(report).toContain('Not restored: media.');
   expect(stdout + report).not.toMatch(/within the|\d h met/u);
+});
+
+it('calls a recovery and a rehearsal from a backup that lacks a file incomplete, and records that', async () => {
+  const { cli, status, run } = await recover([{ ...MEDIA, when: 'with_media' }], 'skip', ['page.txt', 'SHA256SUMS']);
+  expect([status, readFileSync(join(cli.folder, 'pages/page.txt'), 'utf8')]).toEqual([1, 'Saved']);
+  expect(run).toMatchObject({ coverage: { not_restored: ['part of backup pages'] }, rpo: { met: null } });
+  const { stdout } = await cli.run('incident', 'show', run.incident?.id ?? '');
+  expect(stdout).toMatch(/Recovery incomplete[^]*Data loss: Not restored/u);
+  const folder = openFolder(cli);
+  const results = [...folder.journal.events({ types: ['check.result'] })].map(({ data }) => data['evidence']);
+  await folder.close();
+  expect(results).toContainEqual(expect.objectContaining({ fault: 'incomplete' }));
+  const rehearsed = await cli.run('rehearse', 'book', '--runbooks', join(cli.folder, 'books'), '--json');
+  expect(rehearsed.json()).toMatchObject({ run: { coverage: { not_restored: ['part of backup pages'] } } });
+  expect(rehearsed.status).toBe(1);
 });
 
 it.each([

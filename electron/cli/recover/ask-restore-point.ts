@@ -6,7 +6,7 @@ import {
   secondsLostWith,
   warnOfNewerMatch,
   whyLossUnknown,
-  lacksData,
+  judgeRestorePoint,
 } from '../../contract/restore-points.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 import { LATEST, type SystemOutlook } from '../../contract/incident-start.ts';
@@ -154,9 +154,8 @@ async function askBackup(
   if (warning !== null) questions.say(joinLines(draft.about(system, warning)));
   const outage = Date.parse(draft.incidentStart());
   const isSound =
-    slot.chosen.suspect === undefined &&
+    judgeRestorePoint(slot.chosen) === 'verified' &&
     slot.chosen.standing === 'proven' &&
-    !lacksData(slot.chosen) &&
     !isLateBackup(slot.chosen, outage);
   const copy =
     ((isSound || wantsLatest) && warning === null) || slot.copies.length === 1

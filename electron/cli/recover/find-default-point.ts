@@ -1,5 +1,4 @@
 /** Tests the default restore point before a recovery starts, so that one that fails gives way to an earlier one. */
-import { isLateBackup } from '../../contract/restore-points.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 import { LATEST } from '../../contract/incident-start.ts';
@@ -9,9 +8,9 @@ import {
   listRestorePoints,
   proposeRestorePoint,
   type RestoreTimeline,
-  selectRestorePoint,
 } from '../../contract/restore-timeline.ts';
 import { pickBackups } from '../../contract/timeline/pick-backups.ts';
+import { describeLateness } from '../../contract/timeline/select-for-system.ts';
 import { findNextTest, keyOfRestorePoint, listUntested } from '../../contract/timeline/test-points.ts';
 import { systemName } from '../../contract/wording.ts';
 import type { IncidentPlan } from '../../engine/features/start-incident/plan-incident.ts';
@@ -45,9 +44,9 @@ export async function findDefaultPoint(
   if (!keepsLatest(plan, options)) request.restore_point = undefined;
   const isInherited = plan.joined !== undefined && commonRestorePoint(plan.joined) !== null;
   if (request.restore_point === LATEST ? plan.timeline.signs.length > 0 : isInherited) return;
-  if (plan.is_attack && !isAttended && overrides.length === 0) refuseLateBackups(plan);
+  if (plan.is_attack && !isAttended && overrides.length === 0) refuseLateBackups(draft, plan);
   const tested = isWorthTesting(plan, options) ? await replanAfterTests(draft, plan, options, isAttended) : plan;
-  if (!isAttended) refuseLateFallback(draft, tested);
+  if (!isAttended) refuseLateBackups(draft, tested);
 }
 
 /** The name of a base backup does not say where its WAL archive stops, so the default restore point still applies. */
@@ -144,30 +143,23 @@ function keepsLatest(plan: IncidentPlan, { attack, backups = [] }: RunOptions): 
   return !needsResult(plan) && !needsLocation(timeline) && proposeRestorePoint(timeline, plan) === latest;
 }
 
-function refuseLateBackups(plan: IncidentPlan): void {
-  const at = proposeRestorePoint(plan.timeline, plan);
-  const warnings = at === null ? [] : selectRestorePoint(plan.timeline, at, plan.outage_at).warnings;
-  const late = warnings.find(({ code }) => code === 'late');
-  if (late === undefined) return;
-  throw new EngineError('waiting', `No restore point is from before the attack. ${late.text}`, {
-    hint: 'Name a folder with older backups with --backups, or select a restore point with --restore-point TIME.',
-  });
-}
-
-/** Only a person can decide between backups that have failed and one that may hold the damage. */
-function refuseLateFallback(draft: StartDraft, plan: IncidentPlan): void {
+/** Only a person can decide to replace the live data with a backup that may hold the damage. */
+function refuseLateBackups(draft: StartDraft, plan: IncidentPlan): void {
   const at = proposeRestorePoint(plan.timeline, plan);
   if (at === null) return;
-  const start = Date.parse(plan.outage_at);
   for (const system of plan.timeline.systems) {
     const given = draft.paramsOf(system.system);
-    for (const { track, point } of pickBackups(system, Date.parse(at)).backups) {
-      if (!isLateBackup(point, start) || (track.param !== null && track.param in given)) continue;
-      const earlier = track.points.filter((one) => !isLateBackup(one, start));
-      if (earlier.length === 0 || earlier.some(({ status }) => status !== 'failed')) continue;
+    for (const picked of pickBackups(system, Date.parse(at)).backups) {
+      const { track, point } = picked;
+      const isSelected = (track.param !== null && track.param in given) || RECOVERY_TIME in given;
+      // A wrong clock must not stop a recovery.
+      const isMisdated = point.is_from_future === true && !plan.is_attack;
+      const late = describeLateness(picked, Date.parse(plan.outage_at));
+      if (late === null || isSelected || isMisdated) continue;
+      const lack = `has no usable restore point from before the ${plan.is_attack ? 'attack' : 'incident'}`;
       throw new EngineError(
         'waiting',
-        `Backup “${track.title}” of ${systemName(system.system)}: every restore point from before the incident has failed its test, and ${point.name} may contain the damage. Nothing was changed.`,
+        `Backup “${track.title}” of ${systemName(system.system)} ${lack}. ${point.name} ${late} Nothing was changed.`,
         { hint: `Name a folder with other backups with --backups, or accept it with --restore-point ${at}.` },
       );
     }

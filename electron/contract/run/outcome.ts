@@ -231,7 +231,10 @@ function describeFailure(view: RunView, said: HealthCheckAnswer | null): string 
     return `The run was aborted ${when} ${name} was ${goal}.${reason}`;
   }
   if (view.left_behind !== undefined) return 'The sandbox was not fully removed.';
-  if (view.coverage?.not_restored !== undefined) return describeUnrestored(view.coverage.not_restored);
+  const losses = new Set(view.restored.flatMap(({ lacks }) => lacks ?? []));
+  const { not_restored: unrestored } = view.coverage ?? {};
+  if (unrestored !== undefined) return [describeUnrestored(unrestored), ...losses].join(' ');
+  // Earlier releases recorded only this finding.
   const corrupt = view.findings?.filter(({ code }) => code === 'corrupt-files') ?? [];
   if (corrupt.length > 0) return corrupt.map(({ text }) => text).join(' ');
   if (hasFailedComparison(view.coverage))

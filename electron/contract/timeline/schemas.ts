@@ -1,31 +1,14 @@
 /** The data of the restore point timeline, and of a selection from it. */
 import { z } from 'zod';
-import { OfferedRestorePoint, TAMPERING_LABELS } from '../restore-points.ts';
+import { OfferedRestorePoint, POINT_STATUS_LABELS, PointStatus } from '../restore-points.ts';
 import { CoveredRange } from '../point-in-time.ts';
 import { Timestamp } from '../scalars.ts';
 import { DatedSnapshot } from '../snapshot-pairing.ts';
 import { Suspicion } from '../suspicion.ts';
 import { Mode } from '../vocabulary.ts';
 import type { Finding } from '../findings.ts';
-import { RESULT_WORDS } from '../results.ts';
 
-/**
- * Worst first.
- * - `tampered`: its own test found signs of ransomware.
- * - `failed`: its test failed for another reason.
- * - `suspect`: it may have passed its test, but is later than the last clean backup of its host.
- * - `incomplete`: it can be restored, but lacks data that production had.
- */
-export const PointStatus = z.enum(['tampered', 'failed', 'suspect', 'incomplete', 'untested', 'verified']);
-export type PointStatus = z.infer<typeof PointStatus>;
-
-export const POINT_STATUS_LABELS: Readonly<Record<PointStatus, string>> = {
-  ...TAMPERING_LABELS,
-  failed: RESULT_WORDS.failed,
-  incomplete: RESULT_WORDS.incomplete,
-  untested: RESULT_WORDS.inconclusive,
-  verified: RESULT_WORDS.verified,
-};
+export { POINT_STATUS_LABELS, PointStatus };
 
 /** One copy of a backup, with the runbook and the check that test it. */
 export const RestorePointToTest = z.strictObject({

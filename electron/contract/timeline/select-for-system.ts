@@ -93,26 +93,28 @@ function secondsLost({ track, point, dataAt }: PickedBackup, walTarget: number |
   return secondsLostWith(isReplayKnown ? { ...point, newest_at: iso(dataAt) } : point, outage);
 }
 
+/** Returns the rest of a sentence about a backup whose data is from after the incident start, or else null. */
+export function describeLateness({ track, point, dataAt }: PickedBackup, outage: number): string | null {
+  if (isLateBackup(point, outage))
+    return point.is_from_future === true
+      ? "is dated in the future. This laptop's clock may be wrong."
+      : 'was taken after the incident started and may contain the damage.';
+  const isReplayedPast = track.wal !== null && dataAt > outage + ROUNDING_MS;
+  return isReplayedPast ? 'is replayed past the incident start and may contain the damage.' : null;
+}
+
 function warnOfBackup({ system, suspicions }: TimelineSystem, picked: PickedBackup, outage: number): Warning[] {
   const { track, point, status, dataAt, isSuspect, isTooLate } = picked;
   const subject = `Backup “${track.title}” of ${systemName(system)} from ${formatUtcDateTime(iso(dataAt))}`;
   const suspicion = findSuspicion(suspicions, dataAt) ?? findSuspicion(suspicions, Infinity);
   const why = suspicion === undefined ? '' : describeSuspicion(suspicion);
-  const late =
-    point.is_from_future === true
-      ? "is dated in the future. This laptop's clock may be wrong."
-      : 'was taken after the incident started and may contain the damage.';
+  const late = describeLateness(picked, outage);
   const all: [applies: boolean, ...Warning][] = [
     [status === 'tampered', 'tampered', `${subject} shows signs of tampering. ${point.note}`],
     [isSuspect && status !== 'tampered', 'suspect', `${subject} is suspect. ${why}`],
     [status === 'failed', 'failed', `${subject} failed its restore test. ${point.note}`],
     [isTooLate, 'none-early', `${subject} is later than the restore point, but no earlier one exists.`],
-    [isLateBackup(point, outage), 'late', `${subject} ${late}`],
-    [
-      track.wal !== null && !isLateBackup(point, outage) && dataAt > outage + ROUNDING_MS,
-      'late',
-      `${subject} is replayed past the incident start and may contain the damage.`,
-    ],
+    [late !== null, 'late', `${subject} ${late}`],
     [status === 'untested', 'untested', `${subject} is not verified.`],
   ];
   // The note of a failed test is its finding.

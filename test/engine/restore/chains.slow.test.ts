@@ -68,7 +68,7 @@ describe('an incremental tar -g chain', () => {
   it.each([
     ['without its full archive', `rm ${FULL}`, 'fail', 'its full archive is missing'],
     ['without an increment that added a file', `rm ${SECOND}`, 'fail', `an archive after ${FULL} is missing`],
-    ['without an increment that only modified a file', `rm ${THIRD}`, 'warn', `gap between ${SECOND} and ${LAST}`],
+    ['without an increment that only modified a file', `rm ${THIRD}`, 'fail', `gap between ${SECOND} and ${LAST}`],
     ['with a truncated full archive', `cut ${FULL}`, 'fail', `depends on ${FULL}`],
     ['with a truncated increment', `cut ${THIRD}`, 'fail', `depends on ${THIRD}`],
     ['with an emptied increment', `: > ${THIRD}`, 'fail', `depends on ${THIRD}`],

@@ -74,6 +74,14 @@ describe('the verdict on a tree', () => {
     expect(judge(tree, { now: NOW }).parts).toHaveLength(1);
   });
 
+  it.each([
+    ['fails an empty database', 'sqlite', {}, ['fail', 'empty']],
+    ['accepts one whose table needs no row', 'sqlite', { rows: [{ table: 'orders', min: 0 }] }, ['pass', 'restored']],
+    ['accepts an empty folder', 'tar', {}, ['pass', 'restored']],
+  ] as const)('in a check %s', (_, engine, { rows = [] }: { rows?: readonly { table: string; min: 0 }[] }, verdict) => {
+    expect(verdictOn(restored(0, {}, { engine }), { isCheck: true, rows: [...rows] })).toEqual(verdict);
+  });
+
   it('fails an empty database, unless it may be unused', () => {
     expect(verdictOn(restored(0))).toEqual(['fail', 'empty']);
     expect(verdictOn(archiveWith(restored(0), { sniffed: 'database' }))).toEqual(['fail', 'empty']);

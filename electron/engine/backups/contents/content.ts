@@ -1,6 +1,7 @@
 /** Content types of a restored backup: tables with rows, collections with documents, or folders with files. */
 import type { CountedTable, Units } from '../../../contract/restore-test.ts';
 import { countOf, formatBytes } from '../../../contract/wording.ts';
+import { faultEmpty, type FoundFault } from '../core/fault.ts';
 import { type FileList, listChildren } from '../core/file-list.ts';
 import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
 import { escapePattern } from '../names/series.ts';
@@ -41,7 +42,7 @@ export interface Content {
 }
 
 /** Frameworks populate these tables even in an unused database. */
-const BOOKKEEPING =
+export const BOOKKEEPING =
   /(?:^|[._])(?:migrations?(?:_lock|_versions)?|schema_(?:version|history)|alembic_version|ar_internal_metadata|databasechangelog(?:lock)?|goose_db_version|sequelizemeta|efmigrationshistory|django_content_type|auth_permission|litestream_seq)$/iu;
 
 export function summarizeTables(
@@ -53,6 +54,9 @@ export function summarizeTables(
   const items = isEmpty && total > 0 ? `no ${item}s except migration history` : countOf(total, item, `${item}s`);
   return { isEmpty, amount: `${countOf(tables.length, group, `${group}s`)} with ${items}` };
 }
+
+export const faultNoData = (amount: string): FoundFault =>
+  faultEmpty(`the backup is empty: ${amount}. Check the source and options of the backup job`);
 
 /** Creates a content type that uses `list` to count each table or collection. */
 export function databaseContent(

@@ -2,6 +2,7 @@
  * Types for backups that depend on earlier ones. The format decides which backups are required, and
  * `read/read-chain.ts` finds, fetches and verifies them.
  */
+import type { Caveats } from '../core/caveats.ts';
 import { faultCorrupt, type FoundFault } from '../core/fault.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import type { BackupInput } from '../core/backup-input.ts';
@@ -35,15 +36,13 @@ export interface ChainSource {
   createFolder(): string;
 }
 
-export interface Chain<Reader> {
+export interface Chain<Reader> extends Caveats {
   /** Sorted oldest first. */
   dependsOn: EarlierBackup[];
   /** Replaces the format's default reader and reads the merged state of the chain. */
   reader?: Reader;
   /** A file with the merged state, which is read instead of the backup. */
   path?: string;
-  /** A sentence without a trailing full stop. */
-  warning?: string | undefined;
   note?: string | undefined;
 }
 

@@ -10,6 +10,7 @@ import { recordEvidence, recordProtection } from '../nightly/record-protection.t
 import { refreshSystem } from '../refresh/refresh-system.ts';
 import { installReadOnlyAccess } from '../servers/install-access.ts';
 import { refreshInventories } from '../servers/refresh-inventory.ts';
+import { isContentCheck } from '../status/first-new-backup.ts';
 import { recheckSnapshot } from '../status/recheck-snapshot.ts';
 import { listChecksToRun } from '../status/prerequisite-checks.ts';
 import { findItem } from './find-item.ts';
@@ -81,5 +82,6 @@ export async function verifyNewBackups(
   const reports = files.flatMap(({ runbooks }) => runbooks.map((runbook) => folder.readiness.view(runbook)));
   return reports
     .flatMap(({ checks }) => checks)
-    .filter(({ kind, outcome }) => kind === 'backup' && (outcome === 'fail' || outcome === 'unknown'));
+    .filter((check) => check.kind === 'backup' || isContentCheck(check))
+    .filter(({ kind, outcome }) => outcome === 'fail' || (kind === 'backup' && outcome === 'unknown'));
 }

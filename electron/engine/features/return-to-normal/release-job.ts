@@ -62,7 +62,7 @@ export async function releaseJob(
   );
 }
 
-/** Returns what our release script has reported. Other output can quote the site's secrets, so it is never shown. */
+/** Returns what our release script has reported. Other output can quote the site's secrets, so it is never recorded. */
 export function readOwnMessages(stderr: string): string {
   const messages = stderr.match(/(?<=^blackstart:) .*/gmu) ?? [];
   return messages.join('').slice(0, MAX_MESSAGES_LENGTH).toWellFormed();

@@ -2,8 +2,10 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { listBackupJobs, type NormalItem } from '../../../contract/return-to-normal.ts';
 import { DAY_MS, joinWithAnd, toSentence } from '../../../contract/wording.ts';
+import { findErrorLine } from '../../backups/core/run-program.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readNewSites, recordSiteEvent, type SiteJournal } from '../../recovery/incident/new-sites.ts';
+import { recordEvidence } from '../nightly/record-protection.ts';
 import { findNormalList } from './find-item.ts';
 import { createRequest, readOwnMessages } from './release-job.ts';
 
@@ -38,9 +40,10 @@ export async function runBackupJobs(folder: DataFolder, { incident, by, signal, 
   const sites = readNewSites(journal);
   const failures: { rebuild: string; text: string; hint: string }[] = [];
   for (const { id, job, systems } of requireBackupJobs(journal, incident)) {
-    const rebuild = sites.find(({ system }) => systems.includes(system))?.rebuild;
+    const site = sites.find(({ system }) => systems.includes(system));
     const command = job?.backup?.run;
-    if (rebuild === undefined || job === undefined || command === undefined) continue;
+    if (site === undefined || job === undefined || command === undefined) continue;
+    const { rebuild } = site;
     if (job.backup?.may_prune !== false && failures.some((failure) => failure.rebuild === rebuild)) {
       failures.push({ rebuild, text: `${job.name} was not run, because it may prune.`, hint: '' });
       continue;
@@ -48,11 +51,16 @@ export async function runBackupJobs(folder: DataFolder, { incident, by, signal, 
     onJob(job.name);
     const request = createRequest(folder, rebuild, command);
     recordSiteEvent(journal, { type: 'normal.backing-up', data: { rebuild, item: id } }, by);
-    const { ok, reason, stderr } = await folder.runTool({ ...request, timeoutMs: DAY_MS, signal });
+    const { ok, reason, stdout, stderr } = await folder.runTool({ ...request, timeoutMs: DAY_MS, signal });
     signal.throwIfAborted();
     if (ok) continue;
     const text = `${job.name} failed on ${job.site}. ${toSentence(reason ?? 'It was stopped')}`;
-    const hint = readOwnMessages(stderr.text).trim() || `To see the cause, run “${command}” on ${job.site} as root.`;
+    recordEvidence(folder, site, { item: 'backup', state: 'failed', text });
+    // The job's output can quote the site's secrets, so it is shown but not recorded.
+    const error = findErrorLine(stderr.text) ?? findErrorLine(stdout.text);
+    const cause = error === null ? '' : `Its error: ${toSentence(error)} `;
+    const hint =
+      readOwnMessages(stderr.text).trim() || `${cause}To see all output, run “${command}” on ${job.site} as root.`;
     failures.push({ rebuild, text, hint });
   }
   if (failures.length === 0) return;

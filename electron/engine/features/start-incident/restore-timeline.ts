@@ -1,9 +1,8 @@
 /** Builds the restore point timeline of the systems that an incident recovers. */
-import { type OfferedRestorePoint, lacksData } from '../../../contract/restore-points.ts';
+import { judgeRestorePoint, type OfferedRestorePoint } from '../../../contract/restore-points.ts';
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import {
   createTimeline,
-  type PointStatus,
   type RestoreTimeline,
   type TimelinePoint,
   type TimelineRequest,
@@ -134,17 +133,8 @@ function listPoints(copies: readonly OfferedRestorePoint[], ofArchive: readonly 
         ...(copy.is_from_future === true ? { is_from_future: copy.is_from_future } : {}),
         ...(copy.findings && { findings: copy.findings }),
         note: isEarlier && copy.is_tampered === true ? '' : note,
-        status: statusOf(copy, isEarlier),
+        status: judgeRestorePoint(copy, isEarlier),
       };
     })
     .sort((a, b) => Date.parse(a.made_at) - Date.parse(b.made_at));
-}
-
-function statusOf(copy: OfferedRestorePoint, isBeforeSigns: boolean): PointStatus {
-  const { standing, suspect, is_tampered } = copy;
-  if (is_tampered === true) return isBeforeSigns ? 'untested' : 'tampered';
-  if (standing === 'failed') return 'failed';
-  if (suspect !== undefined && !isBeforeSigns) return 'suspect';
-  if (lacksData(copy)) return 'incomplete';
-  return standing === 'none' ? 'untested' : 'verified';
 }

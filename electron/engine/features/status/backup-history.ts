@@ -86,7 +86,7 @@ export function findRecoverablePoint(backup: SystemBackup): RecoverablePoint | n
   return points.toSorted((a, b) => a.at - b.at).at(-1) ?? null;
 }
 
-function findLatestResult({ marks }: SystemBackup): RestoreTestMark | null {
+function findLatestResult({ marks }: Pick<SystemBackup, 'marks'>): RestoreTestMark | null {
   let latest: RestoreTestMark | null = null;
   for (const mark of marks) if (latest === null || supersedes(mark, latest)) latest = mark;
   return latest;
@@ -129,10 +129,7 @@ export function toHistory(
   const byDay = Map.groupBy(marks, (mark) => mark.at.slice(0, 10));
   const nights = Array.from({ length: NIGHTS }, (_, index) => {
     const day = iso(now - (NIGHTS - 1 - index) * DAY_MS).slice(0, 10);
-    // A nightly run may also test an older backup. Use the day's last result for the latest backup.
-    const mark = (byDay.get(day) ?? [])
-      .toSorted((a, b) => (madeAt(a) || Infinity) - (madeAt(b) || Infinity) || 0)
-      .at(-1);
+    const mark = findLatestResult({ marks: byDay.get(day) ?? [] }) ?? undefined;
     return {
       day,
       state: stateOf(mark, suspicions),

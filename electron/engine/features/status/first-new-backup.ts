@@ -1,5 +1,7 @@
 /** Tells from the recorded checks whether the backups that a rebuilt system has written are verified. */
+import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
+import { SNAPSHOT_CHECK_PREFIX } from '../../../contract/prerequisites.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { isRestoredLevel } from '../../backups/core/levels.ts';
@@ -11,7 +13,11 @@ export interface FirstNewBackup {
   text: string;
 }
 
+type RecordedResult = Pick<CheckResult, 'outcome' | 'summary' | 'evidence' | 'checked_at'>;
+type NamedResult = RecordedResult & Pick<CheckResult, 'id' | 'kind'>;
+
 const NOT_TESTED: FirstNewBackup = { state: 'waiting', text: 'No backup of the new site has been tested yet.' };
+const VERIFIED: FirstNewBackup = { state: 'verified', text: 'A backup of the new site is verified.' };
 /** Many backups are dated to the second. */
 const PRECISION_MS = 1000;
 
@@ -24,15 +30,34 @@ export function findFirstNewBackup(
   runbooks: readonly Runbook[],
   sinceMs: number,
 ): FirstNewBackup {
-  const checks = runbooks.flatMap((runbook) => readiness.view(runbook).checks).filter(({ kind }) => kind === 'backup');
-  if (checks.length === 0) return { state: 'not-needed', text: 'The system has no backups.' };
-  const results = checks.map((check) => judgeNewBackup(check, sinceMs));
-  const open = results.find(({ state }) => state === 'failed') ?? results.find(({ state }) => state === 'waiting');
-  return open ?? { state: 'verified', text: 'A backup of the new site is verified.' };
+  const checks = runbooks.flatMap((runbook) => readiness.view(runbook).checks);
+  return judgeNewBackups(checks, sinceMs);
+}
+
+export function judgeNewBackups(checks: readonly NamedResult[], sinceMs: number): FirstNewBackup {
+  const tests = checks.filter(({ kind }) => kind === 'backup');
+  if (tests.length === 0) return { state: 'not-needed', text: 'The system has no backups.' };
+  const ofTests = tests.map((check) => judgeNewBackup(check, sinceMs));
+  const ofContents = checks.filter(isContentCheck).map((check) => judgeNewContent(check, sinceMs));
+  return findOpen(ofTests) ?? findOpen(ofContents) ?? VERIFIED;
+}
+
+const findOpen = (results: readonly FirstNewBackup[]): FirstNewBackup | undefined =>
+  results.find(({ state }) => state === 'failed') ?? results.find(({ state }) => state === 'waiting');
+
+/** This check compares what the backups contain with production. */
+export const isContentCheck = ({ id }: Pick<CheckResult, 'id'>): boolean => id === `${SNAPSHOT_CHECK_PREFIX}backups`;
+
+function judgeNewContent(check: RecordedResult, sinceMs: number): FirstNewBackup {
+  const { outcome, summary, checked_at: at } = check;
+  const madeAt = backupComparisonOf([check])?.backup_at ?? at;
+  if (madeAt === null || Date.parse(madeAt) < sinceMs - PRECISION_MS)
+    return { state: 'waiting', text: 'The new backup has not been compared with production yet.' };
+  return outcome === 'fail' ? { state: 'failed', text: summary } : VERIFIED;
 }
 
 export function judgeNewBackup(
-  { outcome, summary, evidence, checked_at: at }: Pick<CheckResult, 'outcome' | 'summary' | 'evidence' | 'checked_at'>,
+  { outcome, summary, evidence, checked_at: at }: RecordedResult,
   sinceMs: number,
 ): FirstNewBackup {
   if (at === null || Date.parse(at) < sinceMs || outcome === 'overridden') return NOT_TESTED;

@@ -7,7 +7,7 @@ import { checkTarget, type RestoreRequest, restoreToTarget } from '../../checks/
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { describeNearest } from '../../detection/recognise/select-for-time.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
-import { warnOfSuspicion } from './warn-of-suspicion.ts';
+import { warnOfSuspicion, withKnownLoss } from './known-faults.ts';
 
 /**
  * A corrupt backup, a server that rejects the data and a cancelled restore are returned as results.
@@ -32,7 +32,8 @@ export async function restoreBackup(folder: DataFolder, request: RestoreRequest)
     // A missing newer backup matters for a restore just as it does for a restore test.
     const missing = copy === backup.copies[0] ? (backup.warnings ?? []) : [];
     const warnings = [...warnOfSuspicion(folder, request, copy), ...missing];
-    const outcome = warnings.length > 0 && result.outcome === 'pass' ? 'warn' : result.outcome;
+    const warned = warnings.length > 0 && result.outcome === 'pass' ? 'warn' : result.outcome;
+    const { outcome, summary } = withKnownLoss(folder, request, copy, { ...result, outcome: warned });
     record('restore.ended', { outcome, written: result.written });
     const notes = [...warnings, ...(time === undefined ? [] : describeNearest(backup, copy, time)), ...result.notes];
     const recovered =
@@ -42,6 +43,7 @@ export async function restoreBackup(folder: DataFolder, request: RestoreRequest)
       ...result,
       copy,
       outcome,
+      summary,
       notes,
       ...(recovered ? { recovered_to: time } : {}),
     });

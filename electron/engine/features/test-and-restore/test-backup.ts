@@ -12,7 +12,7 @@ import { findOwnBackup } from '../nightly/own-backups.ts';
 import { testRestorePointByCheck, testWithKeptChecks, type RestorePointsRequest } from '../nightly/test-by-check.ts';
 import { searchRestorePoints, type SearchRequest } from '../nightly/search-restore-points.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
-import { warnOfSuspicion } from './warn-of-suspicion.ts';
+import { warnOfSuspicion } from './known-faults.ts';
 
 export interface BackupTestRequest extends Omit<PickRequest, 'words'> {
   /** The auditor's seed, which selects the restore point. If omitted, `copy` is used, and then the latest. */

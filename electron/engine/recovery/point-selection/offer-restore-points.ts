@@ -21,14 +21,7 @@ import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
 import { fillTemplate, valuesFilledInto, variablesIn } from '../../base/shell/template.ts';
 import { type RestorePointUse, listRestorePointUses, type RunToRestore } from './restore-point-uses.ts';
-import {
-  indexMarks,
-  isFaulty,
-  matchesRestorePoint,
-  isRestoreTest,
-  type RestoreTestMark,
-  timeOfMark,
-} from './test-results.ts';
+import { isFaulty, matchesRestorePoint, isRestoreTest, type RestoreTestMark } from './test-results.ts';
 import { hasWalArchive, RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import { describeCoverage, describeUncovered } from '../../databases/postgres/replay/covered-ranges.ts';
 import { latestTimeOf, selectForTime, type TimeLimit } from '../../detection/recognise/select-for-time.ts';
@@ -37,7 +30,6 @@ import { earliestLimit, limitOfValue, readTimeLimit } from '../../restore/step/t
 import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { Suspicions } from './spread-suspicion.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
-import { concernsSystem } from '../../backups/core/restore-scope.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { mayRunOnTarget } from '../../../contract/target-fetch.ts';
 import {
@@ -51,8 +43,7 @@ import {
   selectableLocationsOf,
 } from '../../detection/recognise/backup-locations.ts';
 import { isFile } from '../../base/files/file-access.ts';
-import { mergeFindings } from '../../../contract/findings.ts';
-import { type ComparedPoint, findingsOfTest } from './point-findings.ts';
+import { type ComparedPoint, indexResults } from './point-findings.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 type Found = RecognisedBackup | ProbeResult;
@@ -417,22 +408,10 @@ function judge(listing: Listing, { use, value, limit, marks, compared, suspicion
   // A check has read the first location, so its result says nothing about another copy of a repository.
   const place = { at: listing.at, check: listing.isFurther ? null : (use.check?.id ?? null) };
   const hasWal = hasWalArchive(listing.engine ?? use.check?.engine, listing.wal);
-  const allMarksOf = indexMarks(marks, place);
-  const marksOf = (copy: DatedRestorePoint): RestoreTestMark[] =>
-    allMarksOf(copy).filter(({ evidence }) => concernsSystem(evidence, use.check ?? {}, use.runbook));
-  // Signs of ransomware at the end of a WAL archive do not count against a recovery that stops before them.
-  const applies = (mark: RestoreTestMark): boolean =>
-    !hasWal || mark.fault !== 'ransomware' || timeOfMark(mark) <= (limit?.at ?? Infinity);
-  const markOf = (copy: DatedRestorePoint): RestoreTestMark | null => marksOf(copy).findLast(applies) ?? null;
-  const { system } = use.runbook.front;
-  const ofSystem = compared.filter((one) => one.system === system);
-  const findingsOf = (copy: DatedRestorePoint, mark: RestoreTestMark | null): Pick<OfferedRestorePoint, 'findings'> => {
-    const findings = mergeFindings([
-      ...(mark === null ? [] : findingsOfTest(system, copy.name, mark)),
-      ...ofSystem.flatMap((one) => (matchesRestorePoint(one.mark, copy, place) ? one.findings : [])),
-    ]);
-    return findings.length === 0 ? {} : { findings };
-  };
+  const { markOf, findingsOf } = indexResults(
+    { marks, compared },
+    { place, reader: use, replayedTo: hasWal ? (limit?.at ?? Infinity) : null },
+  );
   // Like the restore step, check both the time in the name and the time found by reading the backup.
   const earlyOf = (copies: readonly DatedRestorePoint[]): readonly DatedRestorePoint[] => {
     if (limit === null) return copies;
@@ -463,6 +442,7 @@ function judge(listing: Listing, { use, value, limit, marks, compared, suspicion
   const shown = [...new Set([...others, ...(meant === undefined ? [] : [meant])])];
   const copies = shown.map((copy, index): OfferedRestorePoint => {
     const mark = markOf(copy);
+    const findings = findingsOf(copy, mark);
     const standing = standingOf(mark, use.check?.expires ?? '7d', now);
     const { files_bytes, database_bytes, restore_sizes } = mark ?? {};
     const madeAt = mark?.made_at ?? copy.made_at;
@@ -477,7 +457,7 @@ function judge(listing: Listing, { use, value, limit, marks, compared, suspicion
       made_at: madeAt,
       ...identifyContent(copy, mark),
       standing,
-      ...findingsOf(copy, mark),
+      ...(findings.length > 0 && { findings }),
       note: (mark?.summary ?? compareSize(copy, shown.slice(index + 1, index + 6))).slice(0, 500),
       proven_at: standing === 'proven' || standing === 'outdated' ? (mark?.at ?? null) : null,
       newest_at: latestOf(copy),

@@ -3,16 +3,30 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { ComparedBackup, ComparedEvidence } from '../../../contract/backup-comparison.ts';
 import { factsOf, findOldestPart, caveatsOf, warnOfData } from '../../../contract/backup-facts.ts';
-import type { Finding } from '../../../contract/findings.ts';
+import type { ProbeOf } from '../../../contract/check.ts';
+import { type Finding, mergeFindings } from '../../../contract/findings.ts';
+import { listLosses } from '../../../contract/restore-points.ts';
+import type { DatedRestorePoint } from '../../../contract/restore-test.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { concernsSystem } from '../../backups/core/restore-scope.ts';
 import { SNAPSHOT_CHECK_PREFIX } from '../../../contract/prerequisites.ts';
-import { Evidence } from '../../../contract/readiness.ts';
+import { type BackupFault, Evidence } from '../../../contract/readiness.ts';
 import { formatRoughDuration, HOUR_MS } from '../../../contract/wording.ts';
 import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 import { readFullEvidence } from '../../checks/readiness/full-evidence.ts';
 import { applyAcceptances, readAcceptances } from '../../findings/acceptances.ts';
 import { createFinding, type FindingDraft } from '../../findings/create-finding.ts';
 import { findingsOfComparison } from '../../findings/of-comparison.ts';
-import { isFaulty, madeAtOfMark, type RestoreTestMark, toMark } from './test-results.ts';
+import {
+  indexMarks,
+  isFaulty,
+  madeAtOfMark,
+  matchesRestorePoint,
+  readRestoreTestMarks,
+  type RestoreTestMark,
+  timeOfMark,
+  toMark,
+} from './test-results.ts';
 
 /** The mark only identifies the restore point. */
 export interface ComparedPoint {
@@ -84,13 +98,17 @@ function toFinding(system: string, copy: string, { subject, text, ...rest }: Pro
 export const findingsOfCaveats = (system: string, copy: string, caveats: readonly string[]): Finding[] =>
   caveats.map((text) => toFinding(system, copy, { level: 'at-risk', subject: 'Test warning', text }));
 
-export const findingsOfCorruption = (system: string, copy: string, caveats: readonly string[]): Finding[] =>
-  caveats.map((text) =>
-    toFinding(system, copy, { code: 'corrupt-files', level: 'not-ready', subject: 'Corrupt files', text }),
-  );
+export const TAMPERED = 'Its restore test found signs of ransomware.';
+
+export const findingOfLoss = (system: string, copy: string, text: string, isCorrupt = false): Finding =>
+  toFinding(system, copy, {
+    level: 'not-ready',
+    text,
+    ...(isCorrupt ? { code: 'corrupt-files', subject: 'Corrupt files' } : { subject: 'Missing data' }),
+  });
 
 /** Signs of ransomware are left to `suspect`, because they depend on the time that is recovered to. */
-export function findingsOfTest(system: string, copy: string, mark: RestoreTestMark): Finding[] {
+function findingsOfTest(system: string, copy: string, mark: RestoreTestMark): Finding[] {
   const { outcome, summary: text, fault, isDoubted } = mark;
   if (fault === 'ransomware' || outcome === 'pass') return [];
   if (isFaulty(mark)) return [toFinding(system, copy, { level: 'not-ready', subject: 'Restore test', text })];
@@ -105,6 +123,69 @@ export function findingsOfTest(system: string, copy: string, mark: RestoreTestMa
     ...findingsOfCaveats(system, copy, caveatsOf(warnings)),
   ];
 }
+
+export interface KnownResults {
+  marks: readonly RestoreTestMark[];
+  compared: readonly ComparedPoint[];
+}
+
+export const readKnownResults = (journal: JournalReader): KnownResults => ({
+  marks: readRestoreTestMarks(journal),
+  compared: readComparedPoints(journal),
+});
+
+/** How a backup is restored. */
+interface PointUse {
+  /** The backup's location and the ID of its check. */
+  place: { at: string; check: string | null };
+  /** Without it, the results of every system count. */
+  reader?: { runbook: Runbook; check: ProbeOf<'backup'> | undefined };
+  /** Set if a WAL archive is replayed, to this time. */
+  replayedTo: number | null;
+}
+
+/** Returns a function that looks up the test result and the findings of a restore point. */
+export function indexResults({ marks, compared }: KnownResults, { place, reader, replayedTo }: PointUse) {
+  const marksOf = indexMarks(marks, place);
+  const system = reader?.runbook.front.system;
+  const isOwn = ({ evidence }: RestoreTestMark): boolean =>
+    reader === undefined || concernsSystem(evidence, reader.check ?? {}, reader.runbook);
+  // Signs of ransomware at the end of a WAL archive do not count against a recovery that stops before them.
+  const applies = (mark: RestoreTestMark): boolean =>
+    replayedTo === null || mark.fault !== 'ransomware' || timeOfMark(mark) <= replayedTo;
+  const ofSystem = compared.filter((one) => system === undefined || one.system === system);
+  const markOf = (copy: DatedRestorePoint): RestoreTestMark | null =>
+    marksOf(copy).findLast((mark) => isOwn(mark) && applies(mark)) ?? null;
+  const findingsOf = (copy: DatedRestorePoint, mark: RestoreTestMark | null): Finding[] =>
+    mergeFindings([
+      ...(mark === null ? [] : findingsOfTest(system ?? '', copy.name, mark)),
+      ...ofSystem.flatMap((one) => (matchesRestorePoint(one.mark, copy, place) ? one.findings : [])),
+    ]);
+  return { markOf, findingsOf };
+}
+
+/** A restore that succeeds has disproved any other fault, such as a wrong key. */
+const FAULTS_OF_DATA: ReadonlySet<unknown> = new Set<BackupFault>(['empty', 'wrong-content', 'incomplete', 'too-old']);
+
+/** Returns what earlier tests and comparisons have found missing or changed in a restore point that was restored. */
+export function findKnownLoss(known: KnownResults, use: PointUse, copy: DatedRestorePoint): Finding[] {
+  const { markOf, findingsOf } = indexResults(known, use);
+  const mark = markOf(copy);
+  if (mark?.fault === 'ransomware') return [findingOfLoss(use.reader?.runbook.front.system ?? '', copy.name, TAMPERED)];
+  // The tests have replayed the archive to another time, so they have seen other data.
+  if (use.replayedTo !== null) return [];
+  return listLosses({ findings: findingsOf(copy, FAULTS_OF_DATA.has(mark?.fault) ? mark : null) });
+}
+
+const MAX_LOSS_LENGTH = 1000;
+
+/** Returns undefined if there is no loss. */
+export const summarizeLosses = (losses: readonly Pick<Finding, 'text'>[]): string | undefined =>
+  losses
+    .map(({ text }) => text)
+    .join(' ')
+    .slice(0, MAX_LOSS_LENGTH)
+    .toWellFormed() || undefined;
 
 /** Every restore point grows too old. That is only its fault if a dump in it was already old when it was made. */
 function findOldPart(mark: RestoreTestMark): Problem[] {

@@ -2,6 +2,8 @@
 import type { ProbeOf } from '../../../contract/check.ts';
 import type { CountedTable } from '../../../contract/restore-test.ts';
 import { countOf } from '../../../contract/wording.ts';
+import { faultNoData, summarizeTables } from '../../backups/contents/content.ts';
+import type { FoundFault } from '../../backups/core/fault.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { isTable, matchesPath, pathPattern } from '../../backups/names/selection.ts';
 import { foldersAround } from '../../backups/streamed/entry-tree.ts';
@@ -55,6 +57,25 @@ export function describeFewRows(
   });
   return sentences.length === 0 ? null : sentences.join(' ');
 }
+
+/**
+ * A database needs rows, unless the system file says how many each table must have.
+ * @param tables Empty if the rows could not be counted.
+ */
+export function findRowFault(demands: Demands, tables: readonly CountedTable[]): FoundFault | null {
+  if (tables.length === 0) return null;
+  if ((demands.rows ?? []).length === 0) {
+    const { isEmpty, amount } = summarizeTables(tables, { group: 'table', item: 'row' });
+    return isEmpty ? faultNoData(amount) : null;
+  }
+  const shortfall = describeFewRows(demands, tables);
+  return shortfall === null ? null : faultUnmet(shortfall);
+}
+
+export const faultUnmet = (shortfall: string): FoundFault => ({
+  fault: 'wrong-content',
+  detail: `the backup does not meet the requirements in the system file. ${shortfall}`,
+});
 
 /** A part can be a database inside the dump that `only` selects. */
 const isInside = (only: string, part: string): boolean => only === '.' || matchesPath(only, part);

@@ -19,6 +19,8 @@ export interface Wording {
   isPart?: boolean | undefined;
   /** A runbook check shows only its summary, so the summary must list any unverified levels. */
   isCheck?: boolean | undefined;
+  /** The check says what the database must contain, which may be nothing. */
+  hasDemands?: boolean | undefined;
 }
 
 type LevelResults = Pick<OpenedNode, 'label' | 'wanted' | 'levels' | 'facts'>;

@@ -1,8 +1,9 @@
 /** Computes the verdict for one tree node, including the effect of its parts. */
 import { isVerified } from '../../../contract/nightly.ts';
+import { faultNoData } from '../../backups/contents/content.ts';
 import { hasOnlySystemData, ONLY_SYSTEM_DATA } from '../../backups/contents/system-dumps.ts';
 import { type Caveats, joinCaveats } from '../../backups/core/caveats.ts';
-import { backupFailed, faultEmpty } from '../../backups/core/fault.ts';
+import { backupFailed } from '../../backups/core/fault.ts';
 import {
   findLoss,
   firstFailed,
@@ -109,7 +110,11 @@ function judgeRestored(
     setRestored({ ...restored, ...joinCaveats([restored, ofFiles, ...content.gaps, caveatsOfParts(ofParts)]) });
   // After a partial restore on this laptop, a failed query is not evidence of a bad backup.
   if (unproven?.isPartial !== true) {
-    const asserted = judgeAsserted(content, counts, wording);
+    // A system may have an empty folder or cache, and a restore step accepts one.
+    const { isFiles = false, isLoose = false } = FORMATS[node.engine].content;
+    const mayBeEmpty = wording.isCheck === true && (isFiles || isLoose || wording.hasDemands === true);
+    const isEmpty = counts.isEmpty && !counts.isOnlyRoles && !mayBeEmpty;
+    const asserted = isEmpty ? levelFailed('counting', faultNoData(counts.amount)) : judgeAsserted(content, wording);
     if (asserted !== null) climb.levels.asserted = { ...asserted, ms: content.ms };
     if (wording.isCheck === true) Object.assign(climb.facts, factsOfAnswers(content));
     if (key !== null && asserted?.ok !== false) {
@@ -163,19 +168,8 @@ interface JudgedCounts extends ContentCounts {
   isOnlyRoles: boolean;
 }
 
-/**
- * A runbook check is decided by its own queries, so an empty backup does not fail it. Returns null if there were no
- * queries.
- */
-function judgeAsserted(content: NodeContent, counts: JudgedCounts, { isCheck }: Wording): LevelResult | null {
-  const { answers, cut } = content;
-  if (counts.isEmpty && !counts.isOnlyRoles && isCheck !== true)
-    return levelFailed(
-      'counting',
-      faultEmpty(
-        `the restore succeeded, but the backup is empty: ${counts.amount}. Check the source and options of the backup job`,
-      ),
-    );
+/** Returns null if there were no queries. */
+function judgeAsserted({ answers, cut }: NodeContent, { isCheck }: Wording): LevelResult | null {
   const failed = answers.find(({ ok }) => !ok);
   if (failed !== undefined) {
     const { title, found, failure } = failed;

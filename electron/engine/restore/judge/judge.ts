@@ -12,7 +12,7 @@ import { type PartDemands, withRestoredParts } from './judge-restored-parts.ts';
 import { listWarnings } from './list-warnings.ts';
 import { warnOfData } from '../../../contract/backup-facts.ts';
 
-export interface Demands extends PartDemands, Pick<BackupSpec, 'rows' | 'only'> {
+export interface Demands extends PartDemands, Pick<BackupSpec, 'rows' | 'only' | 'assert'> {
   /** A runbook check is decided by its own queries, and its summary omits counts. */
   isCheck?: boolean | undefined;
   /** A sentence that lists the `holds` and `only` paths missing from the backup. */
@@ -31,7 +31,8 @@ export function judge(tree: BackupNode, demands: Demands): NodeVerdict {
 
 function findFirstFault(tree: BackupNode, demands: Demands): NodeVerdict {
   const { isCheck, missingPaths = null, together = [] } = demands;
-  const verdict = judgeNode(tree, { isCheck }, demands);
+  const hasDemands = demands.assert !== undefined || (demands.rows ?? []).length > 0;
+  const verdict = judgeNode(tree, { isCheck, hasDemands }, demands);
   if (verdict.evidence.reason === 'cancelled' && isCheck !== true)
     return { ...verdict, summary: 'The restore test was cancelled.' };
   const demanded = withMissing(verdict, [describeFewRows(demands, verdict.tables), missingPaths]);

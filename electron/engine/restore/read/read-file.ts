@@ -1,4 +1,5 @@
 /** Reads a backup that is one file or folder: fetch, verify checksums, decrypt, unpack, inspect, restore. */
+import { type Caveats, joinCaveats } from '../../backups/core/caveats.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import { unpackCompanions } from '../../detection/restore-points/companion-files.ts';
 import { detectOtherContent } from '../../detection/restore-points/detect-other-content.ts';
@@ -74,7 +75,7 @@ interface LocalTask extends FileTask {
   sources: readonly Pick<VerifiedStream, 'verify' | 'adopt' | 'facts' | 'waitedMs'>[];
   /** Returns the result of a checksum or authenticated encryption that covers every byte, once it is known. */
   outside: () => LevelResult | null;
-  chainWarning?: string | undefined;
+  ofChain?: Caveats;
 }
 
 /** @param next creation time of the next older backup in the series */
@@ -166,7 +167,7 @@ async function addWal(task: LocalTask): Promise<void> {
     task.spec.wal === undefined
       ? undefined
       : await task.reader.readWithWal?.(task, await pathOfInput(task.input, task.context));
-  if (warning !== null) await inspectAndSettle({ ...task, chainWarning: warning ?? task.chainWarning });
+  if (warning !== null) await inspectAndSettle({ ...task, ofChain: joinCaveats([task.ofChain ?? {}, { warning }]) });
 }
 
 /** Readers that need to seek get a decompressed file. All others decompress on the fly. */
@@ -197,11 +198,11 @@ async function unpack(task: LocalTask): Promise<void> {
 function addChain(task: LocalTask): Promise<void> {
   return withChain(task, task.found.location, (chain) => {
     if (chain === null) return addWal(task);
-    const { reader = task.reader, path: input = task.input, streams, warning } = chain;
+    const { reader = task.reader, path: input = task.input, streams } = chain;
     const hasFolders = chain.dependsOn.some(({ folder }) => folder !== undefined);
     const outside = () => (!hasFolders && streams.every(({ proof }) => proof?.ok === true) ? task.outside() : null);
     const sources = [...task.sources, ...streams];
-    return addWal({ ...task, reader, input, sources, outside, chainWarning: warning });
+    return addWal({ ...task, reader, input, sources, outside, ofChain: chain });
   });
 }
 
@@ -317,7 +318,7 @@ function noteInspection(task: LocalTask, inspection: BackupInspection): boolean 
   if (dumpedFrom !== undefined) reading.note({ dumped_from: `${dumpedFrom.name} ${dumpedFrom.series ?? ''}`.trim() });
   if (stated !== undefined) noteTime(task, dateBackup({ name: found.name, fileMs: found.mtimeMs, stated }));
   dating.isOlderThanNext = next !== null && dating.madeAt.atLatest < next.at;
-  if (!reading.set('listed', { ...listed, warning: task.chainWarning ?? listed.warning })) return false;
+  if (!reading.set('listed', { ...listed, ...joinCaveats([listed, task.ofChain ?? {}]) })) return false;
   if (intact?.ok === false) return reading.set('intact', intact);
   if (reading.wants('intact') || outside !== null)
     reading.set(

@@ -1,10 +1,11 @@
 /** Builds the user-facing result of a restore. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupRestore } from '../../../contract/restore.ts';
-import { countOf, formatBytes } from '../../../contract/wording.ts';
+import { countOf, formatBytes, toSentence } from '../../../contract/wording.ts';
 import { summarizeTables } from '../../backups/contents/content.ts';
 import { isUnusable } from '../../backups/core/fault.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
+import { findRowFault } from '../judge/judge-demands.ts';
 import { partOf, type RestoreTarget } from '../plan/opened-path.ts';
 import type { LevelFinding } from './stage-backup.ts';
 import { programOfTarget, type BackupRestoreRequest, type Staged } from './staged.ts';
@@ -23,6 +24,13 @@ export const describeFinding = ({ part, summary }: LevelFinding): string =>
 /** Describes a finding about data that is restored anyway. */
 export const describeCaveat = (finding: LevelFinding): string =>
   `${finding.outcome === 'unknown' ? 'Not verified: ' : ''}${describeFinding(finding)}`;
+
+/** Returns undefined unless a restore delivers data that fails its test. */
+export const describeLoss = (findings: readonly LevelFinding[]): string | undefined =>
+  findings
+    .filter(({ outcome }) => outcome === 'fail')
+    .map(describeFinding)
+    .join(' ') || undefined;
 
 export const NOTHING_WRITTEN = ' Nothing was written.';
 
@@ -63,24 +71,19 @@ export function concludeRestore(
     files === null || tables.length > 0
       ? counted.amount
       : `${countOf(files.count, 'file', 'files')} (${formatBytes(files.bytes)})`;
-  const damaged = findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
-  const warnings = [
-    ...findings.filter(({ outcome }) => outcome === 'warn' || outcome === 'unknown').map(describeCaveat),
-    ...(tables.length > 0 && counted.isEmpty
-      ? ['The restored tables are empty. Check that this is the right backup.']
-      : []),
-  ];
+  const warnings = findings.filter(({ outcome }) => outcome === 'warn' || outcome === 'unknown').map(describeCaveat);
+  const isOneTable = staged.some((one) => one.kind === 'database' && one.table !== null);
+  const empty = findRowFault({}, tables);
+  if (empty !== null && isOneTable) warnings.push('The restored table is empty. Check that this is the right backup.');
+  const loss = describeLoss(findings) ?? (empty === null || isOneTable ? undefined : toSentence(empty.detail));
   const recovered = staged.flatMap(({ way }) => describeRecovery(way.at(-1)?.evidence ?? {}));
   const done = `Restored ${amount} to ${target.at}.`;
   const state = findings.some(isUnusable) ? 'corrupt' : 'incomplete';
   const sound = warnings.length > 0 ? 'warn' : 'pass';
   return {
-    outcome: damaged.length > 0 ? 'fail' : delivery.fault === null ? sound : 'unknown',
+    outcome: loss === undefined ? (delivery.fault === null ? sound : 'unknown') : 'fail',
     written: delivery.written,
-    summary: [
-      delivery.fault ?? done,
-      ...(damaged.length > 0 ? [`However, the backup is ${state}.`, ...damaged] : []),
-    ].join(' '),
+    summary: `${delivery.fault ?? done}${loss === undefined ? '' : ` However, the backup is ${state}. ${loss}`}`,
     parts: staged.map(({ way }) => partOf(way)).filter((part) => part !== ''),
     files,
     tables: tables.map(({ name, rows }) => ({ name, rows })),

@@ -7,4 +7,6 @@ export interface PreparedInput {
   notes: string[];
   /** The warnings that apply to the restored data. */
   caveats?: string[];
+  /** Says which data the backup was found to lack. */
+  loss?: string | undefined;
 }

@@ -106,7 +106,8 @@ async function restoreAndVerify(
   const database = await examineDatabase(commands, order, facts.target_time !== undefined);
   const kept = await commands.swap(requestOf(order));
   if (kept !== undefined) database.caveats.push(`The data directory of the previous restore point is kept in ${kept}.`);
-  return withDatabase(describeRestore(step, facts, replay), database);
+  const loss = listed.outcome === 'fail' ? listed.summary : undefined;
+  return { ...withDatabase(describeRestore(step, facts, replay), database), loss };
 }
 
 async function restoreOrCleanUp(

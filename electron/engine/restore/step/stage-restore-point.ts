@@ -1,22 +1,22 @@
 /** Reads a backup in full through all layers, evaluates it, and prepares the input files for the standard commands. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { CountedTable, DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { ADDRESSING } from '../../../contract/databases.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import { FILES, summarizeTables } from '../../backups/contents/content.ts';
+import { FILES } from '../../backups/contents/content.ts';
 import { backupTitle } from '../../detection/restore-points/detect-content.ts';
 import { BY_FILE_TIME } from '../../backups/names/made-at.ts';
-import { backupFailed, isUnusable } from '../../backups/core/fault.ts';
+import { backupFailed, describeFault, type FoundFault, isUnusable } from '../../backups/core/fault.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
-import { describeFewRows, WantedPaths } from '../judge/judge-demands.ts';
+import { faultUnmet, findRowFault, WantedPaths } from '../judge/judge-demands.ts';
 import { buildSpec } from '../../detection/recognise/build-spec.ts';
 import { sealedFolderOf } from '../../backups/sources/kit/copy-index.ts';
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
 import { databaseContentOf } from '../../detection/formats/database-contents.ts';
 import { severalDatabases } from '../staging/choose-parts.ts';
-import { describeCaveat, describeFinding, explainNothingStaged } from '../staging/conclude-restore.ts';
+import { describeCaveat, describeFinding, describeLoss, explainNothingStaged } from '../staging/conclude-restore.ts';
 import { stageOnTargetFirst } from './stage-on-target.ts';
 import { isPhysical, stagePhysically } from './stage-physically.ts';
 import { stageVeleroClaim } from './stage-velero-claim.ts';
@@ -122,12 +122,7 @@ async function stageThroughLaptop(
     const staged = chooseStaged(staging.staged, findings, asked);
     if ('outcome' in staged) return staged;
     const missing = findMissing(staged, order, staging.archivesLeft > 0 ? null : wanted);
-    if (missing !== null)
-      return backupFailed(
-        'wrong-content',
-        `${copy.name} does not meet the requirements in the system file. ${missing}`,
-        {},
-      );
+    if (missing !== null) return backupFailed(missing.fault, describeFault(copy.name, missing.detail), {});
     const { into, owner } = order;
     const input =
       staged.kind === 'database' && into !== 'folder'
@@ -143,8 +138,11 @@ async function stageThroughLaptop(
             context,
           )
         : await finishFiles(staged, order, restore.receiver, context);
-    const caveats = staging.nodes.flatMap(({ node }) => caveatsOf(listWarnings(node)));
-    return { ...describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now()), caveats };
+    // The summary of a loss has the warnings of its level.
+    const sound = staging.nodes.filter((_, index) => findings[index]?.outcome !== 'fail');
+    const caveats = sound.flatMap(({ node }) => caveatsOf(listWarnings(node)));
+    const described = describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
+    return { ...described, caveats, loss: describeLoss(findings) };
   } finally {
     await removeRestoredFolder(scratchDir);
   }
@@ -164,7 +162,7 @@ function deliveryOf({ order, restore, time }: Choice, folder: string): DumpDeliv
     undo: isDisposable ? 'discard' : undo,
     accepts(tables, madeMs) {
       const isTooRecent = time !== undefined && madeMs !== null && madeMs >= Date.parse(time);
-      return !isTooRecent && findFewRows(tables ?? [], order) === null;
+      return !isTooRecent && findRowFault(order.backup, tables ?? []) === null;
     },
   };
 }
@@ -197,16 +195,10 @@ function chooseStaged(
 }
 
 /** @param wanted null if the paths may be in an unopened archive */
-function findMissing(staged: Staged, order: StageRequest, wanted: WantedPaths | null): string | null {
+function findMissing(staged: Staged, order: StageRequest, wanted: WantedPaths | null): FoundFault | null {
   const missing = wanted?.describeMissing() ?? null;
-  return missing ?? (staged.kind === 'database' ? findFewRows(staged.tables, order) : null);
-}
-
-function findFewRows(tables: readonly CountedTable[], { backup }: StageRequest): string | null {
-  if (tables.length === 0) return null;
-  if ((backup.rows ?? []).length > 0) return describeFewRows(backup, tables);
-  const { isEmpty, amount } = summarizeTables(tables, { group: 'table', item: 'row' });
-  return isEmpty ? `The backup is empty: ${amount}.` : null;
+  if (missing !== null) return faultUnmet(missing);
+  return staged.kind === 'database' ? findRowFault(order.backup, staged.tables) : null;
 }
 
 interface Reading {

@@ -91,7 +91,7 @@ async function testAndCompare(spec: BackupSpec, context: BackupContext, request:
   if (counts === undefined || (counts.database ?? counts.files) === undefined || context.signal.aborted) return verdict;
   // A failed backup has incomplete counts, so it is only checked for signs of ransomware.
   const isComplete = isVerified(outcome);
-  if (isComplete && isCheck === true && spec.assert === undefined && isEmpty(counts))
+  if (isComplete && isCheck === true && spec.assert === undefined && isEmptyCache(counts))
     return {
       ...verdict,
       outcome: 'warn',
@@ -199,7 +199,8 @@ const stampOf = ({ dated_by, made_at }: NodeVerdict['evidence']) => (dated_by ==
 const timeOf = (tree: BackupNode, { clock }: BackupContext): number =>
   (tree.state === 'opened' ? tree.timing?.at : undefined) ?? clock.now();
 
-const isEmpty = ({ database }: Counts): boolean => database?.tables.every(({ rows }) => rows === 0) === true;
+const isEmptyCache = ({ database }: Counts): boolean =>
+  database?.isLoose === true && database.tables.every(({ rows }) => rows === 0);
 
 async function openAndJudge(
   given: BackupSpec,

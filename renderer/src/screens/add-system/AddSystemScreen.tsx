@@ -14,10 +14,12 @@ import { ADD_SYSTEM } from './texts.ts';
 import { AnswersForm } from './AnswersForm.tsx';
 import { AddRunbooks } from '../runbooks/AddRunbooks.tsx';
 
-export function AddSystemScreen({ route, home }: ScreenProps<'add-system'>) {
+export function AddSystemScreen({ route }: ScreenProps<'add-system'>) {
   const query = useQuery('add.view', {});
   useEngineEvents(({ event }) => event === 'add.changed' && query.reload());
   const view = query.result;
+  // The start page's data may be from before the first check, so the verdicts are requested once that has ended.
+  const home = useQuery('home.view', view?.added == null || view.is_working ? null : {}).result;
   const task = useTask('add');
   // What is left from another system is not shown, but work in progress always is.
   const [leftOver, setLeftOver] = useState<string | null>(null);

@@ -10,6 +10,7 @@ import {
   warnOfNewerMatch,
   explainRestorePoint,
   findingsOfPoint,
+  judgeRestorePoint,
   lacksData,
 } from '../../../../electron/contract/restore-points.ts';
 import { Button } from '../../components/Buttons.tsx';
@@ -19,11 +20,11 @@ import { COPIES, LOCATE } from './texts.ts';
 import './start.css';
 
 const FEW = 3;
-const TONES = { proven: 'green', outdated: 'amber', none: 'amber', failed: 'red' } as const;
 
 function toneOf(copy: OfferedRestorePoint) {
   if (copy.standing === 'failed' || lacksData(copy)) return 'red';
-  return copy.suspect !== undefined || findingsOfPoint(copy).length > 0 ? 'amber' : TONES[copy.standing];
+  const isSound = judgeRestorePoint(copy) === 'verified' && findingsOfPoint(copy).length === 0;
+  return isSound && copy.standing === 'proven' ? 'green' : 'amber';
 }
 
 interface RestorePointChoiceProps {

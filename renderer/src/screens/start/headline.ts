@@ -14,7 +14,7 @@ export function judgePoint(
   const has = (...codes: string[]): boolean => warnings.some(({ code }) => codes.includes(code));
   if (!is_clean) return 'unclean';
   if (has('failed')) return 'failed';
-  if (has('unlisted', 'none-early', 'wal-gap')) return 'incomplete';
+  if (has('incomplete', 'unlisted', 'none-early', 'wal-gap')) return 'incomplete';
   if (has('untested')) return 'untested';
   if (signs.length === 0) return 'verified';
   return last_clean !== null && Date.parse(last_clean) === Date.parse(at) ? 'last-clean' : 'clean';

@@ -282,6 +282,14 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     expect(all.filter(({ ok, stderr }) => !ok || stderr.text !== '')).toEqual([]);
   });
 
+  it('queues many queries instead of logging in again', async () => {
+    await run(['true']);
+    const logins = host.logins();
+    const all = await Promise.all(Array.from({ length: 30 }, () => run(['sleep', '0.3'], { timeoutMs: 60_000 })));
+    expect(all.filter(({ ok }) => !ok)).toEqual([]);
+    expect(host.logins()).toBe(logins);
+  });
+
   it('shares its connection with a session, which ends at once when it is stopped', async () => {
     const { sshSocket: socket } = await ssh.runTool(toolRequest(there().with(-1, '')));
     const logins = host.logins();

@@ -9,6 +9,7 @@ import {
   scrollTo,
   withSelection,
 } from '../../../../renderer/src/screens/start/timeline/timeline-layout.ts';
+import { oneOfEachCode } from '../../../support/findings.ts';
 import { attackTimeline, backupTime } from '../../harness/start-scene.ts';
 
 const timeline = attackTimeline(30, 90);
@@ -22,6 +23,18 @@ it('labels only the last clean restore point as such, and no untested one as ver
     'last-clean',
     'untested',
   ]);
+});
+
+it('neither calls an incomplete restore point verified nor estimates its data loss', () => {
+  const findings = oneOfEachCode('shop')
+    .filter(({ code }) => code === 'backup-differs')
+    .map((finding) => ({ ...finding, level: 'not-ready' as const }));
+  const incomplete = structuredClone(timeline);
+  for (const point of incomplete.systems.flatMap(({ tracks }) => tracks).flatMap((track) => track.points))
+    if (point.status === 'verified') Object.assign(point, { status: 'incomplete', findings });
+  const selection = selectRestorePoint(incomplete, backupTime(2), outage);
+  expect(judgePoint(incomplete, selection)).toBe('incomplete');
+  expect(selection).toMatchObject({ lost_s: null, meets_rpo: null });
 });
 
 it('compares the greatest data loss with the RPO', () => {

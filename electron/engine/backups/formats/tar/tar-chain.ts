@@ -4,6 +4,7 @@
  */
 import { posix } from 'node:path';
 import { countOf, DAY_MS } from '../../../../contract/wording.ts';
+import type { Caveats } from '../../core/caveats.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { FoundFault } from '../../core/fault.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
@@ -20,10 +21,9 @@ export interface TarLink {
   supplies: ReadonlyMap<string, string>;
 }
 
-export interface TarChain {
+export interface TarChain extends Caveats {
   /** Sorted oldest first. */
   links: TarLink[];
-  warning?: string | undefined;
   note?: string | undefined;
 }
 
@@ -134,7 +134,7 @@ function judgeTrace(trace: Trace, series: readonly string[], source: ChainSource
   if (missing.length === 0) {
     const excluded = countOf(unresolved.length, 'listed file was', 'listed files were');
     const note = unresolved.length === 0 ? undefined : `${excluded} never archived, apparently because of --exclude.`;
-    return { links, warning: describeGap(trace, series), note };
+    return { links, loss: describeGap(trace, series), note };
   }
   const lost = `${countOf(missing.length, 'listed file was', 'listed files were')} not found in any archive`;
   const packedKinds = new Set(all.flatMap(({ packed }) => [...packed].map(kindOf)));
@@ -142,7 +142,11 @@ function judgeTrace(trace: Trace, series: readonly string[], source: ChainSource
     missing.every((name) => !packedKinds.has(kindOf(name))) &&
     (isFull(first) ? areConsecutiveDays(archives.map(({ name }) => name)) : first.level === 'doubtful');
   if (mayBeExcluded)
-    return { links, warning: `${lost}. Unless the backup job excludes them, an earlier archive is missing` };
+    return {
+      links,
+      warning: `${lost}. Unless the backup job excludes them, an earlier archive is missing`,
+      loss: describeGap(trace, series),
+    };
   const what = isFull(first) ? `an archive after ${first.name}` : 'its full archive';
   return missingLink(source, `the archive is incremental, and ${what} is missing: ${lost}`);
 }
@@ -154,7 +158,7 @@ function describeGap({ links, archives }: Trace, series: readonly string[]): str
   const gap = findGapInNames(series, series.indexOf(archives.at(-1)?.name ?? '') + 1);
   return gap === null
     ? undefined
-    : `The chain has a gap between ${gap[0]} and ${gap[1]}. If an archive was created in between, its changes are lost`;
+    : `The chain has a gap between ${gap[0]} and ${gap[1]}. Changes in the missing archive are lost. Put it back, or take a full backup`;
 }
 
 // tar lists excluded files exactly like unchanged ones. These heuristics distinguish a full archive with exclusions

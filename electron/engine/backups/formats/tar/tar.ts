@@ -35,8 +35,8 @@ export const tar: SequentialFormat = {
   async findChain(input, source, context) {
     const chain = await findTarChain(input, source, context);
     if (chain === null || 'fault' in chain) return chain;
-    const { links, warning, note } = chain;
-    return { dependsOn: links.map(({ backup }) => backup), reader: readerOf(links), warning, note };
+    const { links, ...remarks } = chain;
+    return { dependsOn: links.map(({ backup }) => backup), reader: readerOf(links), ...remarks };
   },
 };
 

@@ -6,6 +6,7 @@ import type { HostKey } from '../../../../contract/host-key.ts';
 import { findProgram } from '../find-program.ts';
 import type { RunTool, ToolOutcome, ToolRequest } from '../tool.ts';
 import { answerTimeoutSignal } from '../../platform/answer-timeout.ts';
+import { Slots } from '../../platform/slots.ts';
 import { loginVariables } from './client-config.ts';
 import { Connection, type ConnectionSetting } from './connection.ts';
 import type { CommandInput } from './host-scripts.ts';
@@ -21,6 +22,8 @@ export interface SshDeps {
 }
 
 const SSH_FAILED = 255;
+/** sshd allows a connection ten sessions. The control shell has one, and the rest is left for transfers. */
+const MAX_SESSIONS = 6;
 const RETRY_MS = 1_000;
 const LONGEST_RETRY_MS = 10_000;
 /** Inline input must fit into a pipe's buffer. Otherwise the host would block if the program does not read it. */
@@ -92,6 +95,8 @@ export class SshTransport {
   /** The hosts that have answered, by `hostOnOccasion`. */
   readonly #answered = new Set<string>();
   readonly #login: Record<string, string>;
+  /** The sessions of each connection. */
+  readonly #sessions = new Map<string, Slots>();
 
   constructor(deps: SshDeps) {
     this.#deps = deps;
@@ -109,7 +114,17 @@ export class SshTransport {
     this.#connections.close();
   }
 
+  /** A transfer or a command without a time limit can depend on another command, so neither waits for a session. */
+  async #takeSession({ stages, stdin, timeoutMs, signal }: ToolRequest): Promise<(() => void) | null> {
+    if (stages.length > 1 || timeoutMs === undefined || (stdin !== undefined && 'stream' in stdin)) return null;
+    const host = JSON.stringify(stages[0]?.slice(2, -1));
+    const sessions = this.#sessions.get(host) ?? new Slots(MAX_SESSIONS);
+    this.#sessions.set(host, sessions);
+    return sessions.take(signal ?? new AbortController().signal);
+  }
+
   async #run(request: ToolRequest): Promise<ToolOutcome> {
+    const releaseSession = await this.#takeSession(request);
     const begun = performance.now();
     const held: Held = { connections: [], stages: new Map() };
     try {
@@ -127,6 +142,7 @@ export class SshTransport {
       };
     } finally {
       for (const connection of held.connections) connection.release();
+      releaseSession?.();
     }
   }
 

@@ -3,6 +3,7 @@ import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { literal } from '../sql.ts';
+import { BOOKKEEPING, faultNoData } from '../../../backups/contents/content.ts';
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
 import { FaultError } from '../../../backups/core/fault.ts';
 import { inputOf, TargetUnable } from '../../../backups/target-restore/target-commands.ts';
@@ -35,12 +36,9 @@ const HALF_DROPPED = report(
   'pg_database WHERE datconnlimit = -2',
 );
 
-const NO_ROWS = report(
-  'Lacking',
-  'the database %s has no rows',
-  'current_database()',
-  `${TABLES} HAVING sum(pg_relation_size(oid)) = 0`,
-);
+/** A table keeps its size after a DELETE, so the largest ones are asked for a row. */
+const FIND_ROWS = `SELECT format('SELECT ''Filled: yes'' FROM %s LIMIT 1', oid::regclass) FROM ${TABLES} AND pg_relation_size(oid) > 0
+  AND relname !~* ${literal(BOOKKEEPING.source)} ORDER BY pg_relation_size(oid) DESC LIMIT 200 \\gexec`;
 
 const OF_ANY_BACKUP = [
   report(
@@ -102,14 +100,14 @@ function requireRows({ table, min }: NonNullable<StageRequest['backup']['rows']>
  * @throws TargetUnable, or FaultError if the database lacks required rows
  */
 export async function examineDatabase(
-  commands: HostCommands,
-  { target, backup: { rows = [] } }: StageRequest,
+  commands: Pick<HostCommands, 'ask'>,
+  { target, backup: { rows = [] } }: { target: string; backup: Pick<StageRequest['backup'], 'rows'> },
   hasTargetTime: boolean,
 ): Promise<ExaminedDatabase> {
   const statements = [
     ...(hasTargetTime ? [HALF_DROPPED] : []),
     ...OF_ANY_BACKUP,
-    ...(rows.length === 0 ? [NO_ROWS] : rows.flatMap(requireRows)),
+    ...(rows.length === 0 ? [FIND_ROWS] : rows.flatMap(requireRows)),
     ...PAUSE_SUBSCRIPTIONS,
   ];
   const input = inputOf(Buffer.from(`${statements.join('\n')}\n`));
@@ -118,10 +116,15 @@ export async function examineDatabase(
   if (identifier === undefined) throw new TargetUnable('the restored server did not answer. Check its log');
   const lacking = printed('Lacking');
   if (lacking !== undefined) throw new FaultError(lacking, 'wrong-content');
+  const tables = countOf(Number(printed('Tables')), 'table', 'tables');
+  if (rows.length === 0 && printed('Filled') === undefined) {
+    const { detail, fault } = faultNoData(`the database ${toDisplayName(target)} has ${tables} with no rows`);
+    throw new FaultError(detail, fault);
+  }
   const unlogged = printed('Unlogged');
   const subscriptions = printed('Subscriptions');
   return {
-    amount: `${countOf(Number(printed('Tables')), 'table', 'tables')} with ${formatBytes(Number(printed('Size')))}`,
+    amount: `${tables} with ${formatBytes(Number(printed('Size')))}`,
     identifier,
     caveats: [
       ...(unlogged === undefined ? [] : [`These tables are unlogged, so they are empty: ${toDisplayName(unlogged)}.`]),

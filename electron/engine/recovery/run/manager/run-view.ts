@@ -46,7 +46,7 @@ import { createFinding } from '../../../findings/create-finding.ts';
 import { findingsOfComparison } from '../../../findings/of-comparison.ts';
 import { findProbeSecrets } from '../steps/step-probe.ts';
 import { describeUnrestored } from '../../../../contract/recovery-time.ts';
-import { findJobsOnlyCheck } from '../state/unrestored.ts';
+import { findJobsOnlyCheck, listLeftOut } from '../state/unrestored.ts';
 import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { listAtStepParams } from '../state/step-parameters.ts';
 import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
@@ -102,8 +102,9 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
   };
 }
 
-function findUnrestored(runState: RunState, names: readonly string[] | undefined): Finding[] {
-  if (names === undefined || runState.aborted !== null) return [];
+function findUnrestored(runState: RunState): Finding[] {
+  const names = listLeftOut(runState);
+  if (names.length === 0 || runState.aborted !== null) return [];
   const text = describeUnrestored(names);
   const evidence = findValue(findJobsOnlyCheck(runState)?.captures ?? {}, 'jobs_only_warning');
   const draft = { code: 'not-restored', level: 'not-ready', subject: 'Missing data', text } as const;
@@ -137,7 +138,7 @@ function listFindings({ runState, journal }: RunViewSource, { system, copies, re
   // The comparison has the later acceptances.
   const others = [...ofBackups, ...recorded].filter(({ id }) => !compared.some((one) => one.id === id));
   return mergeFindings([
-    ...findUnrestored(runState, coverage?.not_restored),
+    ...findUnrestored(runState),
     ...findOpenChecks(runState, coverage?.health),
     ...compared,
     ...others,

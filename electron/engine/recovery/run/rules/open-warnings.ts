@@ -1,8 +1,8 @@
 /**
  * Lists warnings about parameters that do not match the server, a stale snapshot, an invalid certificate, a wrong clock,
- * lost file attributes and unused data on the target. They remain on the run and in its report until the cause is fixed.
+ * unexamined databases, lost file attributes and unused data on the target. They remain on the run and in its report until the cause is fixed.
  */
-import { HEALTH_CERTIFICATE } from '../../../../contract/rebuild.ts';
+import { HEALTH_CERTIFICATE, UNEXAMINED } from '../../../../contract/rebuild.ts';
 import { runbookOf } from '../state/plan.ts';
 import { type RunState, valuesInScope } from '../state/state.ts';
 import { describeHostMismatch } from '../../../runbooks/system-file/health-check-address.ts';
@@ -14,7 +14,8 @@ import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task
 import { findJobsOnlyCheck } from '../state/unrestored.ts';
 
 export function listOpenWarnings(runState: RunState): string[] {
-  if (runState.mode !== 'live') return listLostAttributes(runState);
+  const unexamined = runState.order.flatMap(({ captures }) => captures[UNEXAMINED] ?? []);
+  if (runState.mode !== 'live') return [...unexamined, ...listLostAttributes(runState)];
   const values = valuesInScope(runState, '');
   const mismatch = describeHostMismatch(runbookOf(runState.plan, ''), values);
   const certificate = findValue(values, HEALTH_CERTIFICATE) ?? findValue(values, 'certificate_warning');
@@ -22,6 +23,7 @@ export function listOpenWarnings(runState: RunState): string[] {
   const ofCheck = [readValue(values, 'snapshot_age_warning'), readValue(values, 'clock_warning')];
   const warnings = [mismatch ?? '', ...ofCheck, certificate ?? '', obstacle];
   return [
+    ...unexamined,
     ...warnings.filter((text) => text !== ''),
     ...listStaleRestorePoints(runState).map(describeStaleRestorePoint),
     ...listLostAttributes(runState),

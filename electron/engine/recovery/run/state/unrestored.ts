@@ -102,7 +102,13 @@ export function listOmittedRestores(run: RunState): Restore[] {
   return listOpenRestores(run).filter(({ step }) => isSettled(step) || run.aborted !== null || isWithheld(run, step));
 }
 
-export function listUnrestored(run: RunState): string[] {
+export function listLeftOut(run: RunState): string[] {
   const names = [...listOmittedRestores(run).map(({ name }) => name), ...missingServicesOf(run).split(' ')];
   return [...new Set(names)].filter((name) => name !== '');
+}
+
+/** A restore that has succeeded still lacks what its backup lacks. */
+export function listUnrestored(run: RunState): string[] {
+  const incomplete = [...run.restoredCopies.values()].filter(({ lacks }) => lacks !== undefined);
+  return [...listLeftOut(run), ...new Set(incomplete.map(({ backup }) => `part of backup ${backup}`))];
 }

@@ -1,6 +1,9 @@
 /** Follows one read of a step's backup. If it fails, this tells a lost store from a corrupt one, and names the way out. */
 import { hash } from 'node:crypto';
 import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/restore-test.ts';
+import type { Finding } from '../../../../contract/findings.ts';
+import { hasWalArchive } from '../../../../contract/point-in-time.ts';
+import type { BackupFault } from '../../../../contract/readiness.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
 import { checkIdOfBackup } from '../../../../contract/system.ts';
@@ -11,6 +14,8 @@ import type { StepRestore } from '../../../restore/step/step-restore.ts';
 import { type CheckVerdict, repositoryUnavailable, unknown } from '../../../backups/core/outcome.ts';
 import { planChecks } from '../../../checks/readiness/plan-checks.ts';
 import { nameInRecord } from '../../../checks/readiness/recorded-checks.ts';
+import type { PreparedInput } from '../../../restore/staging/prepared-input.ts';
+import { findingOfLoss, findKnownLoss, readKnownResults } from '../../point-selection/point-findings.ts';
 import { MAX_TRANSFER_REPEATS } from '../rules/interrupted-transfer.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
@@ -19,6 +24,9 @@ import type { RunContext } from './run-context.ts';
 export const WAITING_FOR_STORE = 'Waiting for the store to answer again.';
 /** The advice must fit into the step's reason as well. */
 const MAX_SUMMARY_LENGTH = 700;
+
+/** A change of the system file or of a key does not fix these. */
+const LASTING_FAULTS: readonly BackupFault[] = ['damaged', 'cut-off', 'empty'];
 
 /** The backups that a step of this run has listed. */
 const ANSWERED = new WeakMap<RunContext, Map<string, RecognisedBackup>>();
@@ -70,25 +78,44 @@ export class BackupRead {
     };
   }
 
-  get hasCorruptFiles(): boolean {
-    return this.#corruption !== undefined;
+  /** Returns what the restored data is known to lack, and records what no test had found. */
+  listLosses({ facts, loss }: PreparedInput): Finding[] {
+    if (this.#selected === null) return [];
+    const { backup, copy } = this.#selected;
+    const { runState, folderJournal } = this.#context;
+    const reader = this.#findCheck();
+    const known = findKnownLoss(
+      readKnownResults(folderJournal),
+      {
+        place: { at: backup.source.at, check: this.#isUsualLocation(backup) ? (reader.planned?.id ?? null) : null },
+        reader,
+        replayedTo: hasWalArchive(backup.engine, backup.source.wal) ? Date.parse(facts.newest_at ?? '') : null,
+      },
+      copy,
+    );
+    const isCorrupt = this.#corruption !== undefined;
+    if (loss === undefined || (!isCorrupt && known.some(({ code }) => code === 'backup-test'))) return known;
+    const summary = this.#markFailed(backup, copy, isCorrupt ? 'damaged' : 'incomplete', loss);
+    return [...known, findingOfLoss(runState.created.system, copy.name, summary, isCorrupt)];
   }
 
-  /** Records a corrupt restore point, and returns what the step reports. */
+  /** Records a faulty restore point, and returns what the step reports. */
   conclude(verdict: CheckVerdict): CheckVerdict {
     const { outcome, evidence } = verdict;
     const known = ANSWERED.get(this.#context)?.get(keyOf(this.#step));
     const isRepository = known?.engine === 'restic' || known?.engine === 'borg';
-    if (outcome !== 'fail' || !isRepository) return verdict;
-    if (evidence.fault === 'missing') {
+    if (outcome !== 'fail') return verdict;
+    if (isRepository && evidence.fault === 'missing') {
       const { reason, message } = repositoryUnavailable(known.source.at);
       return unknown(reason, message);
     }
-    if (evidence.fault !== 'damaged' || this.#selected === null) return verdict;
+    const fault = LASTING_FAULTS.find((one) => one === evidence.fault);
+    if (fault === undefined || this.#selected === null) return verdict;
     const { backup, copy } = this.#selected;
-    const summary = this.#context.redactor().text(verdict.summary).slice(0, MAX_SUMMARY_LENGTH);
-    this.#markFailed(backup, copy, summary);
-    if (this.#context.runState.mode !== 'live') return verdict;
+    // With a WAL archive, another time has other data.
+    if (hasWalArchive(backup.engine, backup.source.wal)) return verdict;
+    const summary = this.#markFailed(backup, copy, fault, verdict.summary);
+    if (!isRepository || fault !== 'damaged' || this.#context.runState.mode !== 'live') return verdict;
     // Without one of its files, a database is not intact.
     const corruption = this.#order.into === 'folder' ? this.#corruption : undefined;
     const sentences = [summary, ...this.#offerEarlier(backup, copy)];
@@ -109,22 +136,38 @@ export class BackupRead {
     return [`To take all data of this backup from ${named}, run \`${command}\`.`];
   }
 
-  /** The result of the backup's check only changes if the check would test this restore point. */
-  #markFailed(backup: RecognisedBackup, copy: DatedRestorePoint, summary: string): void {
-    const { runState, journal } = this.#context;
-    const runbook = runbookOf(runState.plan, this.#step.plan.scope);
+  #findCheck() {
+    const runbook = runbookOf(this.#context.runState.plan, this.#step.plan.scope);
     const { name } = this.#order;
     const defined = runbook.system?.definition.backups?.[name];
     const id = defined && checkIdOfBackup(name, defined);
-    const check = planChecks(runbook).checks.find((one) => one.id === id);
-    if (check === undefined) return;
-    const named = nameInRecord(check);
-    // The source's path is absolute, whereas the system file's may be relative.
-    const isUsualLocation = backup.source.at.endsWith(this.#order.backup.at.replace(/^[./]+|\/+$/gu, ''));
-    const isTested = isUsualLocation && copy === backup.copies[0];
-    const evidence = { fault: 'damaged', path: backup.source.at, snapshot: copy.name, made_at: copy.made_at };
+    const planned = planChecks(runbook).checks.find((one) => one.id === id);
+    return { runbook, check: planned?.block.kind === 'backup' ? planned.block : undefined, planned };
+  }
+
+  /** The source's path is absolute, whereas the system file's may be relative. */
+  #isUsualLocation({ source, pattern }: RecognisedBackup): boolean {
+    const written = this.#order.backup.at.replace(/^[./]+|\/+$/gu, '');
+    return source.at.endsWith(written) || pattern.endsWith(written);
+  }
+
+  /**
+   * The result of the backup's check only changes if the check would test this restore point.
+   * @returns the recorded summary
+   */
+  #markFailed(backup: RecognisedBackup, copy: DatedRestorePoint, fault: BackupFault, text: string): string {
+    const summary = this.#context.redactor().text(text).slice(0, MAX_SUMMARY_LENGTH).toWellFormed();
+    const { runbook, planned } = this.#findCheck();
+    if (planned === undefined) return summary;
+    const named = nameInRecord(planned);
+    const isTested = this.#isUsualLocation(backup) && copy === backup.copies[0];
+    const { at: path = backup.source.at, name: snapshot, size, made_at } = copy;
+    // A corrupt repository concerns every system that it has data of.
+    const scope = fault === 'damaged' ? {} : { judged_for: runbook.front.system };
+    const evidence = { fault, path, snapshot, size, made_at, ...scope };
     const result = { outcome: 'fail', summary, evidence, duration_ms: 0 };
     const data = { ...named, subjects: isTested ? named.subjects : [], ...result };
-    journal.append({ type: 'check.result', run: null, actor: 'engine', data });
+    this.#context.journal.append({ type: 'check.result', run: null, actor: 'engine', data });
+    return summary;
   }
 }

@@ -4,6 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Probe } from '../../../../contract/check.ts';
 import { EngineError } from '../../../../contract/errors.ts';
+import { UNEXAMINED } from '../../../../contract/rebuild.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { AssertionResult } from '../../../../contract/assertion.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
@@ -83,8 +84,10 @@ export function faultOf({ outcome, evidence, summary }: ProbeResult): { fault?: 
   return outcome !== 'fail' || fault === undefined ? {} : { fault: { kind: fault, words: summary.slice(0, 500) } };
 }
 
-/** Parses the values captured by restore test queries according to their declared types. */
+/** Returns what a rebuild's check has not examined, or the typed values that a restore test's queries have captured. */
 function capturesOf(probe: Probe, { evidence }: ProbeResult): Record<string, string> {
+  const { [UNEXAMINED]: unexamined } = evidence;
+  if (typeof unexamined === 'string') return { [UNEXAMINED]: unexamined.slice(0, 1000) };
   if (probe.kind !== 'backup') return {};
   const { captures } = factsOf(evidence);
   if (captures === undefined) return {};

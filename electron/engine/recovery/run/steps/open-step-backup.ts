@@ -12,7 +12,7 @@ import { engineOf, engineOfKind } from '../../../databases/registry.ts';
 import { databaseContentOf } from '../../../detection/formats/database-contents.ts';
 import { runbookOf } from '../state/plan.ts';
 import { requireStep, type StepState } from '../state/state.ts';
-import { PREVIOUS, type StageFact, type StageRequest } from '../../../../contract/stage-request.ts';
+import { LACKS, PREVIOUS, type StageFact, type StageRequest } from '../../../../contract/stage-request.ts';
 import { isRebuild, type StepAction, stageRequestOf } from '../../../../contract/step.ts';
 import { formatBytes, formatUtcDateTime } from '../../../../contract/wording.ts';
 import { removeWhenKilled } from '../../../base/tool/remove-when-killed.ts';
@@ -48,6 +48,7 @@ import { awaitsStore, BackupRead, WAITING_FOR_STORE } from './backup-read.ts';
 import { MAX_TRANSFER_REPEATS, repeatDelayMs } from '../rules/interrupted-transfer.ts';
 import { targetPolicyOf } from './target-policy.ts';
 import { findDatabaseHost } from './database-host.ts';
+import { summarizeLosses } from '../../point-selection/point-findings.ts';
 import { recordCaveats } from './record-findings.ts';
 
 /**
@@ -133,7 +134,8 @@ export async function openBackup(
     if ('outcome' in staged && staged.evidence.reason !== 'mismatch') return read.conclude(staged);
     if ('outcome' in staged || mismatches.length > 0) return fail(mismatches.join(' '));
     observer?.save();
-    await recordCaveats(context, step, staged, read.hasCorruptFiles);
+    const losses = read.listLosses(staged);
+    await recordCaveats(context, step, staged, losses);
     const facts = { ...staged.facts, ...ofStep };
     const { source = '', copy = '', made_at: madeAt = '', bytes, sha256 = '', amount = '' } = facts;
     const lines = [
@@ -141,7 +143,7 @@ export async function openBackup(
       `Read in full from ${source}.${sha256 === '' ? '' : ` SHA-256: ${sha256}.`}`,
     ];
     print(`${[...lines, ...staged.notes].join('\n')}\n`);
-    return { ...staged, facts };
+    return { ...staged, facts, loss: summarizeLosses(losses) };
   };
   return { restore: () => stagePinned(context, step, order, restore, reading), verify };
 }
@@ -304,7 +306,7 @@ export function restoreEvents(
   const order = stageRequestOf(plan.block);
   if (order === undefined) return [];
   const { captures } = requireStep(runState, plan.path);
-  const fact = (name: StageFact | typeof PREVIOUS): string => captures[`${order.prefix}_${name}`] ?? '';
+  const fact = (name: StageFact | typeof PREVIOUS | typeof LACKS): string => captures[`${order.prefix}_${name}`] ?? '';
   const step = plan.path;
   const isOfOlderPart = fact('newest_of') === 'copy' && Date.parse(fact('newest_at')) < Date.parse(fact('made_at'));
   const restored: RunEventBody = {
@@ -320,6 +322,7 @@ export function restoreEvents(
       sha256: fact('sha256') === '' ? null : fact('sha256'),
       amount: fact('amount'),
       kept: ['nothing', ''].includes(fact(PREVIOUS)) ? null : fact(PREVIOUS),
+      ...(fact(LACKS) !== '' && { lacks: fact(LACKS) }),
       ...(sent.bytes === 0
         ? {}
         : { sent_bytes: sent.bytes, sent_ms: sent.ms, sent_until: new Date(sent.until).toISOString() }),

@@ -2,7 +2,7 @@
 import type { Finding } from '../../../../contract/findings.ts';
 import type { RebuildVerb } from '../../../../contract/rebuild.ts';
 import type { PreparedInput } from '../../../restore/staging/prepared-input.ts';
-import { findingsOfCaveats, findingsOfCorruption } from '../../point-selection/point-findings.ts';
+import { findingsOfCaveats } from '../../point-selection/point-findings.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
@@ -24,18 +24,17 @@ export async function recordKnownFindings(context: RunContext, { plan }: StepSta
   await record(context, null, known ?? []);
 }
 
-/** A restore test examines more than a restore does, so its findings stand for these, unless it has missed corrupt files. */
+/** A restore test examines more than a restore does, so its warnings stand for those of the restore. */
 export async function recordCaveats(
   context: RunContext,
   { plan }: StepState,
   read: PreparedInput,
-  hasCorruptFiles: boolean,
+  losses: readonly Finding[],
 ): Promise<void> {
   const { mode, created, chosenCopies, findings } = context.runState;
   const { copy = '' } = read.facts;
   const isTested = [...chosenCopies.values()].some(({ name, proven_at }) => name === copy && proven_at !== null);
-  const caveats = isTested && !hasCorruptFiles ? [] : (read.caveats ?? []).map((text) => context.redactor().text(text));
-  const toFindings = hasCorruptFiles ? findingsOfCorruption : findingsOfCaveats;
-  if (mode === 'live' && (caveats.length > 0 || findings.has(plan.path)))
-    await record(context, plan.path, toFindings(created.system, copy, caveats));
+  const caveats = isTested ? [] : (read.caveats ?? []).map((text) => context.redactor().text(text));
+  const found = [...losses, ...findingsOfCaveats(created.system, copy, caveats)];
+  if (mode === 'live' && (found.length > 0 || findings.has(plan.path))) await record(context, plan.path, found);
 }

@@ -4,8 +4,10 @@
  */
 import { statSync } from 'node:fs';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
+import { listLosses } from '../../../../contract/restore-points.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
 import { hashFile } from '../../../base/files/hash-file.ts';
+import { summarizeLosses, TAMPERED } from '../../point-selection/point-findings.ts';
 import { listRunValues } from '../rules/run-values.ts';
 import type { RunContext } from './run-context.ts';
 import { measureLoss } from './step-result.ts';
@@ -13,9 +15,8 @@ import { listEffectiveRestorePoints } from '../rules/stale-restore-points.ts';
 
 export async function recordRestorePointsUsed(context: RunContext): Promise<void> {
   const { runState } = context;
-  for (const { slot, name, source, made_at, size, newest_at, has_wal_archive } of listEffectiveRestorePoints(
-    runState,
-  )) {
+  for (const point of listEffectiveRestorePoints(runState)) {
+    const { slot, name, source, made_at, size, newest_at, has_wal_archive } = point;
     const users = listRunValues(runState).find(({ path }) => path === slot)?.users ?? [];
     const steps = runState.order
       .filter(({ plan, offPath }) => users.includes(plan.path) && plan.block.kind === 'run' && !offPath)
@@ -37,10 +38,23 @@ export async function recordRestorePointsUsed(context: RunContext): Promise<void
       (newest_at !== null || !has_wal_archive)
         ? [{ type: 'rpo.measured', data: { step, ...loss, newest_of: newest_at === null ? 'copy' : 'row' } }]
         : [];
+    // These commands do not verify the backup, so every failed test stands.
+    const lacks = point.is_tampered ? TAMPERED : summarizeLosses(has_wal_archive ? [] : listLosses(point));
     await context.record(() => [
       {
         type: 'backup.restored',
-        data: { step, backup, copy: name, source, made_at, size, sha256, amount: '', kept: null },
+        data: {
+          step,
+          backup,
+          copy: name,
+          source,
+          made_at,
+          size,
+          sha256,
+          amount: '',
+          kept: null,
+          ...(lacks && { lacks }),
+        },
       },
       ...measured,
     ]);

@@ -4,7 +4,7 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { MAX_PARALLEL_RESTORES, PHYSICAL_FORM, type StageRequest } from '../../../../contract/stage-request.ts';
+import { LACKS, MAX_PARALLEL_RESTORES, PHYSICAL_FORM, type StageRequest } from '../../../../contract/stage-request.ts';
 import type { CheckVerdict } from '../../../backups/core/outcome.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { SentStream } from '../../../base/tool/sent-stream.ts';
@@ -103,7 +103,8 @@ async function stage(restore: Restore): Promise<ResultData> {
   // The reader has fallen back to a backup that cannot be streamed.
   if (existsSync(join(folder, STAGED.data))) await receiver.reset();
   const facts = { ...receiver.opened?.facts, ...verified.facts };
-  return resultOf(restore, { captures: captureFacts(context, request, facts) });
+  const lacks = { [`${request.prefix}_${LACKS}`]: verified.loss ?? '' };
+  return resultOf(restore, { captures: { ...captureFacts(context, request, facts), ...lacks } });
 }
 
 /** Runs the remaining actions. The gate holds the first that changes live data until all backups are verified. */

@@ -1,6 +1,7 @@
 /** Checks the data against the software during a rebuild, before the application starts. */
 import type { ProbeOf, RestoredTarget } from '../../../../contract/check.ts';
 import { needsOf } from '../../../../contract/links.ts';
+import { UNEXAMINED } from '../../../../contract/rebuild.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { DatabaseId } from '../../../../contract/databases.ts';
@@ -56,7 +57,8 @@ export async function verifyRestoredData(system: string, restored: Restored, hos
     ...(hasOthers ? [passed('The database that another system restores was not examined here.')] : []),
   ]);
   const outcome = result.outcome === 'unknown' ? 'warn' : result.outcome;
-  return { ...result, outcome, evidence: { ...result.evidence, snapshot: snapshot.id } };
+  const unexamined = problems.length > 0 && { [UNEXAMINED]: summarize(problems).summary };
+  return { ...result, outcome, evidence: { ...result.evidence, ...unexamined, snapshot: snapshot.id } };
 }
 
 async function sampleTarget(
