@@ -1,6 +1,7 @@
 /** Extends commander's Command with help examples and with actions that receive a session. */
-import { Command } from 'commander';
+import { Command, type Option } from 'commander';
 import type { ExitStatus } from '../contract/exit-codes.ts';
+import { formatOnBothClocks, zoneUnlessUtc } from '../contract/laptop-time.ts';
 import type { BasicSession, Session } from './session.ts';
 
 /** An action that returns nothing exits with 0. */
@@ -18,6 +19,8 @@ export class CliCommand extends Command {
 
   readonly notes: string[] = [];
 
+  readonly #times: { option: Option; keywords: readonly string[] }[] = [];
+
   /** @param action called with the session, the positional arguments and the options, in that order */
   handle<Given extends unknown[]>(action: (session: Session, ...given: Given) => Outcome | Promise<Outcome>): this {
     return this.handleBasic(async (session, ...given: Given) =>
@@ -29,7 +32,34 @@ export class CliCommand extends Command {
   handleBasic<Given extends unknown[]>(
     action: (session: BasicSession, ...given: Given) => Outcome | Promise<Outcome>,
   ): this {
-    return this.action((...given: Given) => this.runner(this, (session) => action(session, ...given)));
+    return this.action((...given: Given) =>
+      this.runner(this, async (session) => {
+        await this.#confirmTimes(session);
+        return action(session, ...given);
+      }),
+    );
+  }
+
+  /**
+   * Adds an option for a past time, which is validated before the command does anything.
+   * @param keywords the values that are not a time
+   */
+  timeOption(flags: string, description: string, keywords: readonly string[] = []): this {
+    const option = this.createOption(flags, description);
+    this.#times.push({ option, keywords });
+    return this.addOption(option);
+  }
+
+  /** Results are in UTC, so a laptop in another zone first shows each time on both clocks. */
+  async #confirmTimes({ terminal }: BasicSession): Promise<void> {
+    for (const { option, keywords } of this.#times) {
+      const text: unknown = this.getOptionValue(option.attributeName());
+      if (typeof text !== 'string' || keywords.includes(text)) continue;
+      const { parseTimeOption } = await import('./option-values.ts');
+      const name = `--${option.name()}`;
+      const at = Date.parse(parseTimeOption(name, text) ?? '');
+      if (zoneUnlessUtc(at) !== null && !terminal.json) terminal.progress(`${name}: ${formatOnBothClocks(at)}`);
+    }
   }
 
   /** Adds a paragraph to the help, below the options. */

@@ -14,6 +14,7 @@ import { editChecks } from '../engine/features/system-settings/edit-checks.ts';
 import { viewSettings } from '../engine/features/system-settings/view-settings.ts';
 import { type CheckOptions, readCheck } from './add-system/options.ts';
 import type { CliCommand } from './cli-command.ts';
+import { typedDuration } from './option-values.ts';
 import { actorName } from './keys-input.ts';
 import { printHealthRows } from './health-text.ts';
 import { readVariable } from './secret-input.ts';
@@ -74,7 +75,11 @@ export function withCheckListOptions(command: CliCommand): CliCommand {
     )
     .option('--expect-refusal', 'the page or the port must turn the client away')
     .option('--check-dns <zone>', "add a check of the zone's names that lead to your servers")
-    .option('--check-within <duration>', 'repeat the new check on a new site for this long (default: 30s)')
+    .option(
+      '--check-within <duration>',
+      'repeat the new check on a new site for this long (default: 30s)',
+      typedDuration,
+    )
     .option('--safe', 'the new check changes nothing, so it may also run on production')
     .repeatableOption('--mark-safe <check>', 'let a check run on production')
     .repeatableOption('--mark-unsafe <check>', 'keep a check away from production')

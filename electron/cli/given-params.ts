@@ -5,7 +5,7 @@ import { resolveParams } from '../engine/runbooks/format/params.ts';
 import type { Session } from './session.ts';
 import { requireValidParams } from '../engine/runbooks/format/invalid-params.ts';
 import { withParamsOfMode } from '../engine/recovery/prepare/open-values.ts';
-import { parseRecoveryTimeOption } from './option-values.ts';
+import { parseTimeOption } from './option-values.ts';
 import { RECOVERY_TIME } from '../contract/point-in-time.ts';
 import { takesNoTime } from '../engine/recovery/run/manager/start.ts';
 
@@ -31,7 +31,7 @@ export function readGivenParams(
 
 /** Turns `--time` into its parameter. */
 export function readTimeParam(runbook: Runbook, mode: Mode, text: string | undefined): Record<string, string> {
-  const time = parseRecoveryTimeOption(text);
+  const time = parseTimeOption('--time', text);
   if (time === undefined) return {};
   if (withParamsOfMode(runbook, mode).front.params?.[RECOVERY_TIME]?.type !== 'datetime') throw takesNoTime(runbook);
   return { [RECOVERY_TIME]: time };

@@ -2,11 +2,12 @@ import { InvalidArgumentError } from 'commander';
 import { existsSync } from 'node:fs';
 import type { z } from 'zod';
 import { EngineError } from '../contract/errors.ts';
-import { DAY_EXAMPLE, parseTypedDay, parseTypedTime, TIME_EXAMPLES } from '../contract/typed-time.ts';
-import { capitalize, toSentence, iso } from '../contract/wording.ts';
+import { parseTypedDuration, parseTypedPeriod } from '../contract/typed-duration.ts';
+import { DAY_EXAMPLE, parseTypedDay } from '../contract/typed-time.ts';
+import { capitalize, toSentence } from '../contract/wording.ts';
 import { isFolder } from '../engine/base/files/file-access.ts';
 import { hintForMissing } from '../engine/base/files/path-hint.ts';
-import { parseRecoveryTime, RECOVERY_TIME_EXAMPLES } from '../contract/point-in-time.ts';
+import { parseIncidentTime } from '../engine/recovery/incident/incident-times.ts';
 
 export const BY_OPTION = ['--by <name>', 'your name, recorded in the audit log (default: your username)'] as const;
 export const TRUST_OPTION = [
@@ -24,24 +25,26 @@ export function parseDayOption(option: string, text: string): string {
   throw new EngineError('usage', `${option}: ${read.problem}.`, { hint: DAY_EXAMPLE });
 }
 
-/** Parses a time option and returns milliseconds since the epoch. Throws like `parseDayOption`. */
-export function parseTimeOption(option: string, text: string): number {
-  const read = parseTypedTime(text, Date.now());
-  if ('at' in read) return read.at;
-  throw new EngineError('usage', `${option}: ${read.problem}.`, { hint: TIME_EXAMPLES });
-}
-
 export const TIME_OPTION = [
   '--time <time>',
   'point in time to recover to, with a time zone; without a WAL archive, the latest backup before it is used',
 ] as const;
 
-/** Parses `--time` to an RFC 3339 timestamp in UTC. Throws like `parseDayOption`. */
-export function parseRecoveryTimeOption(text: string | undefined): string | undefined {
-  if (text === undefined) return undefined;
-  const read = parseRecoveryTime(text, Date.now());
-  if ('at' in read) return iso(read.at);
-  throw new EngineError('usage', `--time: ${read.problem}.`, { hint: RECOVERY_TIME_EXAMPLES });
+/** Returns an RFC 3339 timestamp in UTC. Throws like `parseDayOption`. */
+export const parseTimeOption = (option: string, text: string | undefined): string | undefined =>
+  parseIncidentTime(option, text, Date.now()) ?? undefined;
+
+/** A commander option parser that returns the duration in runbook format. */
+export const typedDuration = (text: string): string =>
+  requireAmount(parseTypedDuration(text), 'duration such as 30m or 4h');
+
+/** Like `typedDuration`, but also accepts months and years. */
+export const typedPeriod = (text: string): string =>
+  requireAmount(parseTypedPeriod(text), 'period such as 90d, 6mo or 7y');
+
+function requireAmount(amount: string | null, expected: string): string {
+  if (amount === null) throw new InvalidArgumentError(`Expected a ${expected}.`);
+  return amount;
 }
 
 /** Returns a commander option parser for integers in the given range. */

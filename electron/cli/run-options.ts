@@ -4,6 +4,7 @@ import type { Runbook } from '../contract/runbook.ts';
 import type { Mode } from '../contract/vocabulary.ts';
 import type { CliCommand } from './cli-command.ts';
 import { readGivenParams, readTimeParam } from './given-params.ts';
+import { LAST_CLEAN, LATEST } from '../contract/incident-start.ts';
 import { appendParam, TIME_OPTION } from './option-values.ts';
 import { readClusterParams, readSnapshotParam, type RebuildOptions } from './rebuild-options.ts';
 import type { Session } from './session.ts';
@@ -39,12 +40,12 @@ export function withRunOptions(command: CliCommand, mode: Mode): CliCommand {
       'set a parameter of the runbook, such as a host or a path (repeatable)',
       appendParam,
     )
-    .option(
+    .timeOption(
       '--incident-start <time>',
-      'when the incident began, such as "10 min ago"; the recovery time counts from it',
+      'when the incident began, such as "14:30 +02:00" or "10 min ago"; the recovery time counts from it',
     )
     .option('--description <text>', 'incident description for the first page of the report')
-    .option('--declared-at <time>', 'when your organisation declared the disaster, for the report')
+    .timeOption('--declared-at <time>', 'when your organisation declared the disaster, for the report')
     .option('--operator <name>', 'operator name; must be registered for a live run');
   if (mode === 'live')
     command
@@ -52,9 +53,10 @@ export function withRunOptions(command: CliCommand, mode: Mode): CliCommand {
         '--to <address>',
         'new target: ssh://USER@HOST[:PORT] or kubernetes://CONTEXT/NAMESPACE; OLD=NEW for several hosts; or "in-place"',
       )
-      .option(
+      .timeOption(
         '--restore-point <time>',
         'one restore point for all backups and snapshots: a time, "latest" or "last-clean"',
+        [LATEST, LAST_CLEAN],
       )
       .repeatableOption(
         '--backups <location>',
@@ -71,7 +73,7 @@ export function withRunOptions(command: CliCommand, mode: Mode): CliCommand {
       .option('--kubeconfig <file>', 'kubeconfig of the new cluster (default: the one in the system file)');
   if (mode !== 'tabletop')
     command
-      .option(TIME_OPTION[0], `for one system: ${TIME_OPTION[1]}`)
+      .timeOption(TIME_OPTION[0], `for one system: ${TIME_OPTION[1]}`)
       .option('--snapshot <id>', 'rebuild from this snapshot, or "latest" (default: the one for the restore point)')
       .option(
         '--fetch-on-target',

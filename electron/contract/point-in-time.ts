@@ -1,26 +1,13 @@
-/** Point-in-time recovery: the time that a user asks for, and the times that a WAL archive covers. */
+/** Point-in-time recovery: the parameter for its time, and the times that a WAL archive covers. */
 import { z } from 'zod';
 import type { BackupFormatId } from './check.ts';
 import { Timestamp } from './scalars.ts';
-import { hasTimeZone, parseTypedTime, type TypedTime } from './typed-time.ts';
-import { formatUtcDateTime, iso } from './wording.ts';
 
 /** The parameter of a run that applies to all of its `restore` steps. */
 export const RECOVERY_TIME = 'recovery_time';
 
 /** @param path The name of a parameter, after the calls that lead to it. */
 export const isRecoveryTime = (path: string): boolean => path.split('/').at(-1) === RECOVERY_TIME;
-
-export const RECOVERY_TIME_EXAMPLES =
-  'Use a format such as "2026-04-25 14:30 UTC", "2026-04-25 16:30 +02:00" or "10 min ago".';
-
-/** The time zone is required, because an hour's difference restores the wrong data without any error. */
-export function parseRecoveryTime(text: string, now: number | null): TypedTime {
-  const read = parseTypedTime(text, now);
-  if ('problem' in read) return read;
-  if (!hasTimeZone(text)) return { problem: `"${text.trim()}" has no time zone` };
-  return now !== null && read.at > now ? { problem: `${formatUtcDateTime(iso(read.at))} is in the future` } : read;
-}
 
 /** Litestream is omitted because a replica is dated by its latest segment, which is already the recoverable time. */
 export function hasWalArchive(engine: BackupFormatId | null | undefined, wal: string | undefined): boolean {

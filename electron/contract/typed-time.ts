@@ -1,29 +1,26 @@
 /**
- * Parses dates and times as users type them and as Blackstart prints them. The default time zone is UTC. Ambiguous
- * input is rejected with both interpretations, because the wrong time would restore the wrong data.
+ * The parser for all dates and times that users type, which also reads them as Blackstart prints them. Ambiguous input
+ * is rejected with each interpretation, because the wrong time would restore the wrong data.
  */
 
 import { z } from 'zod';
-import { DAY_PATTERN } from './scalars.ts';
-import { DAY_MS } from './wording.ts';
+import { formatOnBothClocks, laptopZone } from './laptop-time.ts';
+import { DAY_PATTERN, durationSeconds, Timestamp } from './scalars.ts';
+import { parseTypedDuration } from './typed-duration.ts';
+import { iso } from './wording.ts';
 
 export type TypedTime = { at: number } | { problem: string };
 
-/** Example formats for error hints. */
-export const TIME_EXAMPLES = 'Use a format such as "2026-04-25 14:30 UTC", "14:30 today" or "10 min ago".';
+/** Example formats for error hints. They are valid in every time zone. */
+export const TIME_EXAMPLES = 'Use a format such as "2026-04-25 14:30 UTC", "2026-04-25 16:30 +02:00" or "10 min ago".';
 export const DAY_EXAMPLE = 'Use a format such as 2026-04-25.';
 
-const MINUTE_MS = 60_000;
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'] as const;
 const MONTH =
   '(jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sept?(?:ember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?)';
-const UNIT_MS: Readonly<Record<string, number>> = {
-  s: 1000,
-  m: MINUTE_MS,
-  h: 60 * MINUTE_MS,
-  d: DAY_MS,
-  w: 7 * DAY_MS,
-};
+const WEEKDAY =
+  /\b(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b[.,]?|^\s*(?:(?:mon|diens|donners|frei|sams|sonn)tag|mittwoch|(?:mo|di|mi|do|fr|sa|so)(?=[.,]))[.,]* /giu;
+const RELATIVE_DAYS = new Map(Object.entries({ yesterday: -1, today: 0, tomorrow: 1 }));
 /** German month names whose prefix differs from the English one. */
 const GERMAN_MONTHS: readonly (readonly [german: RegExp, english: string])[] = [
   [/\b(?:januar|jänner)\b/gu, 'jan'],
@@ -45,34 +42,76 @@ interface Day {
 }
 
 /**
- * @param now the reference for relative input, such as "today", "10 min ago" or a time without a date (its latest
- * occurrence); null disallows relative input
+ * A time without a zone is in `shownZone`. Without that, it is only accepted if the laptop's clock shows UTC.
+ * @param now the reference for relative input, such as "today", "10 min ago" or a time without a date; null disallows
+ * relative input
+ * @param shownZone the zone that the field or prompt names, or that a file format defines
  */
-export function parseTypedTime(text: string, now: number | null): TypedTime {
-  const plain = normaliseInput(text);
-  const digits = /^\d+(?:\.\d+)?$/u.test(plain) ? readDigits(plain) : undefined;
-  if (digits !== undefined) return digits ?? unknown(text);
-  const ago = now === null ? null : readAgo(plain);
-  if (ago !== null && now !== null) return ago > now ? unknown(text) : { at: now - ago };
-  const [clock, rest] = takeClock(plain);
-  const [offset, dayText] = takeZone(rest);
-  // "Yesterday" without a time of day is not specific enough.
-  if (clock === 'none' || offset === null || (clock === null && /^[a-z]+$/u.test(dayText))) return unknown(text);
-  if (dayText === '' && clock !== null && now !== null) {
-    const today = startOfDay(now) + clock - offset;
-    return { at: today > now ? today - DAY_MS : today };
+export function parseTypedTime(text: string, now: number | null, shownZone?: string): TypedTime {
+  const at = readUnixTime(text) ?? readAgo(text, now);
+  if (at !== null) return { at };
+  const [clock, rest] = takeClock(normaliseInput(text));
+  const [ownZone, dayText] = takeZone(rest);
+  // "Yesterday" lacks a time of day, and "Friday 14:30" a date.
+  const isVague = clock === null ? /^[a-z]*$/u.test(dayText) : dayText === '' && text.search(WEEKDAY) >= 0;
+  if (clock === 'none' || ownZone === 'none' || isVague) return unknown(text);
+  const zone = ownZone ?? shownZone;
+  const wall = readWallTime(dayText, clock, now, zone ?? laptopZone());
+  if (Array.isArray(wall)) return { problem: couldBe(dayText, wall) };
+  if (wall === null) return unknown(text);
+  const instants = listInstants(wall, zone ?? laptopZone());
+  const [only, repeated] = instants;
+  if (only !== undefined && repeated === undefined && (zone !== undefined || only.offsetNanoseconds === 0))
+    return { at: only.epochMilliseconds };
+  const spellings = instants.map((one) => spell(wall, one.offset));
+  const said = `"${text.trim()}"`;
+  if (zone === undefined) {
+    const local = only === undefined ? '' : `${spellings.join(' or ')} for this laptop's clock, or `;
+    return { problem: `${said} has no time zone: write ${local}${spell(wall, 'UTC')}` };
   }
-  const day = readDay(dayText, now);
-  if (Array.isArray(day)) return { problem: couldBe(dayText, day) };
-  const start = day === null ? null : resolveDay(day, now, 'past');
-  return start === null ? unknown(text) : { at: start + (clock ?? 0) - offset };
+  return only === undefined
+    ? { problem: `${said} does not exist in ${zone}, because the clocks were set forward` }
+    : { problem: `${said} occurs twice in ${zone}, because the clocks were set back: write ${spellings.join(' or ')}` };
 }
 
-/** Returns false if `parseTypedTime` would assume UTC. */
-export function hasTimeZone(text: string): boolean {
-  const plain = normaliseInput(text);
-  if (/^(?:\d{9,10}(?:\.\d+)?|\d{13})$/u.test(plain) || readAgo(plain) !== null) return true;
-  return /\u0001 ?(?:z\b|utc|gmt|[+-]\d{1,2}(?::?\d{2})?(?![\d-]))|(?:utc|gmt|\dz)$/u.test(takeClock(plain)[1]);
+/** Like `parseTypedTime`, for something that has happened. People round to the minute, so that much is tolerated. */
+export function parsePastTime(text: string, now: number, shownZone?: string): TypedTime {
+  const read = parseTypedTime(text, now, shownZone);
+  if ('problem' in read || read.at < now + 60_000) return read;
+  return {
+    problem: `${formatOnBothClocks(read.at)} is in the future: check its date, its zone and the laptop's clock`,
+  };
+}
+
+const spell = (wall: Temporal.PlainDateTime, zone: string): string =>
+  `"${wall.toString().replace('T', ' ').replace(/:00$/u, '')} ${zone}"`;
+
+/** A change of daylight saving time skips some times and repeats others, so there are up to two. */
+function listInstants(wall: Temporal.PlainDateTime, zone: string): Temporal.ZonedDateTime[] {
+  const earlier = wall.toZonedDateTime(zone, { disambiguation: 'earlier' });
+  const later = wall.toZonedDateTime(zone, { disambiguation: 'later' });
+  if (earlier.equals(later)) return [earlier];
+  return wall.equals(earlier.toPlainDateTime()) ? [earlier, later] : [];
+}
+
+const clockIn = (zone: string, now: number): Temporal.PlainDateTime =>
+  Temporal.Instant.fromEpochMilliseconds(now).toZonedDateTimeISO(zone).toPlainDateTime();
+
+/** Returns both interpretations of an ambiguous date, or null for an invalid one. */
+function readWallTime(
+  dayText: string,
+  clock: Temporal.PlainTime | null,
+  now: number | null,
+  zone: string,
+): Temporal.PlainDateTime | string[] | null {
+  const current = now === null ? null : clockIn(zone, now);
+  if (dayText === '' && clock !== null && current !== null) {
+    const today = current.withPlainTime(clock);
+    // A time that is a few hours ahead is more likely a mistake, or in another zone, than yesterday's.
+    return current.until(today).total('hours') > 12 ? today.subtract({ days: 1 }) : today;
+  }
+  const date = readDate(dayText, current?.toPlainDate() ?? null, 'past');
+  return date === null || Array.isArray(date) ? date : date.toPlainDateTime(clock ?? undefined);
 }
 
 /** `days` contains both interpretations of an ambiguous date such as 01/02/2026. */
@@ -86,12 +125,10 @@ export function parseTypedDay(text: string, now: number | null): TypedDayRead {
   const plain = normaliseInput(text);
   const [clock, withoutClock] = takeClock(plain);
   const dayText = clock === null ? plain : takeZone(withoutClock)[1];
-  const day = clock === 'none' ? null : /^\d+$/u.test(dayText) ? compactDay(dayText) : readDay(dayText, now);
-  if (Array.isArray(day)) return { problem: couldBe(text.trim(), day), days: day };
-  const start = day === null ? null : resolveDay(day, now, 'future');
-  return start === null
-    ? { problem: `"${text.trim()}" is not a valid date` }
-    : { day: new Date(start).toISOString().slice(0, 10) };
+  const today = now === null ? null : clockIn('UTC', now).toPlainDate();
+  const date = clock === 'none' ? null : readDate(dayText, today, 'future');
+  if (Array.isArray(date)) return { problem: couldBe(text.trim(), date), days: date };
+  return date === null ? { problem: `"${text.trim()}" is not a valid date` } : { day: date.toString() };
 }
 
 function couldBe(text: string, days: readonly string[]): string {
@@ -113,19 +150,17 @@ export const TypedDay = z
   })
   .refine((text) => 'day' in parseTypedDay(text, null), 'this date does not exist');
 
-const ISO = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(?:\.\d{1,9})?(?:Z|[+-]\d{2}:\d{2})$/u;
-
 /** A timestamp, normalised to the form `2026-04-25T14:30:00Z`. Input that is already in this format is unchanged. */
 export const TypedTimestamp = z
   .string()
   .overwrite((text) => {
-    const read = ISO.test(text) ? null : parseTypedTime(text, null);
-    return read !== null && 'at' in read ? new Date(read.at).toISOString().replace('.000Z', 'Z') : text;
+    const read = Timestamp.safeParse(text).success ? null : parseTypedTime(text, null);
+    return read !== null && 'at' in read ? iso(read.at).replace('.000Z', 'Z') : text;
   })
-  .refine(
-    (text) => ISO.test(text) && 'at' in parseTypedTime(text, null),
-    'expected a time such as 2026-04-25 14:30 UTC',
-  );
+  .superRefine((text, context) => {
+    const read = parseTypedTime(text, null);
+    if ('problem' in read) context.addIssue(`expected a time such as 2026-04-25 14:30 UTC, but ${read.problem}`);
+  });
 
 function unknown(text: string): TypedTime {
   const zone = /\b(?!utc|gmt)([a-z]{2,4}t)\b/iu.exec(text)?.[1];
@@ -135,119 +170,116 @@ function unknown(text: string): TypedTime {
 }
 
 /**
- * Lowercases the text and normalises spaces and dashes. Removes local times in brackets, weekday names and filler
- * words.
+ * Lowercases the text and normalises spaces and dashes. Removes weekday names, filler words, and a remark in brackets
+ * after a zone. Other brackets may hold the zone.
  */
 function normaliseInput(text: string): string {
   return GERMAN_MONTHS.reduce((words, [german, english]) => words.replace(german, english), text.toLowerCase())
-    .replace(/[\s\u00a0\u202f]+/gu, ' ')
+    .replace(/\s+/gu, ' ')
+    .trim()
     .replace(/[\u2010-\u2015\u2212]/gu, '-')
-    .replace(/\([^()]*\)\s*$/u, '')
+    .replace(/(?<=utc|gmt|\dz|(?::\d\d|utc|gmt) ?[+-][\d:]+) ?\([^()]*\)$/u, '')
     .replace(/(\d)t(\d)/gu, '$1 $2')
     .replace(
-      /^(\d{8}) (\d{2})(\d{2})(\d{2})?(?!\d)/u,
+      /^(\d{8}) ?(\d{2})(\d{2})(\d{2})?(?!\d)/u,
       (_, day: string, hour: string, minute: string, second = '00') => `${day} ${hour}:${minute}:${String(second)}`,
     )
-    .replace(/\b(?:mon|tue(?:s)?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b[.,]?/gu, ' ')
-    .replace(/^(?:(?:mon|diens|donners|frei|sams|sonn)tag|mittwoch|(?:mo|di|mi|do|fr|sa|so)(?=[.,]))[.,]* /gu, '')
-    .replace(/\b(?:at|on)\b|,/gu, ' ')
+    .replace(WEEKDAY, ' ')
+    .replace(/\b(?:at|on)\b|[,()]/gu, ' ')
     .replace(/ +/gu, ' ')
     .trim();
 }
 
-/**
- * Parses `20260425`, `202604251430`, or Unix time in seconds or milliseconds (9, 10 or 13 digits for times since 1973).
- * Returns null for any other number.
- */
-function readDigits(text: string): TypedTime | null {
-  const [whole = ''] = text.split('.');
-  if (whole.length === 10 || whole.length === 9) return { at: Math.round(Number(text) * 1000) };
-  if (text !== whole) return null;
-  if (whole.length === 13) return { at: Number(whole) };
-  if (![8, 12, 14].includes(whole.length)) return null;
-  const day = compactDay(whole.slice(0, 8));
-  const start = day === null ? null : resolveDay(day, null, 'past');
-  const clock = clockOf(whole.slice(8, 10), whole.slice(10, 12), whole.slice(12, 14));
-  return start === null || clock === null ? null : { at: start + clock };
+/** Parses Unix time in seconds or milliseconds, which has 9, 10 or 13 digits for times since 1973. */
+function readUnixTime(text: string): number | null {
+  if (/^\s*\d{13}\s*$/u.test(text)) return Number(text);
+  return /^\s*\d{9,10}(?:\.\d+)?\s*$/u.test(text) ? Math.round(Number(text) * 1000) : null;
 }
 
-function compactDay(text: string): Day | null {
-  const [, year = '', month = '', day = ''] = /^(\d{4})(\d{2})(\d{2})$/u.exec(text) ?? [];
-  return year === '' ? null : { year: Number(year), month: Number(month), day: Number(day) };
+/** Parses `10 min ago`, `1h30m ago` or `now`. */
+function readAgo(text: string, now: number | null): number | null {
+  if (text.trim().toLowerCase() === 'now') return now;
+  const duration = parseTypedDuration(/^(.*)ago$/iu.exec(text.trim())?.[1] ?? '');
+  if (duration === null || now === null) return null;
+  const at = now - durationSeconds(duration) * 1000;
+  return at < 0 ? null : at;
 }
 
-/** Parses `10 min ago`, `1h30m ago` or `now` to milliseconds before now. Returns null for anything else. */
-function readAgo(text: string): number | null {
-  if (text === 'now') return 0;
-  const said =
-    /^((?:\d+(?:\.\d+)? ?(?:s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:(?:ou)?rs?)?|d(?:ays?)?|w(?:eeks?)?)(?: and)? ?)+)ago$/u.exec(
-      text,
-    )?.[1];
-  if (said === undefined) return null;
-  return [...said.matchAll(/(\d+(?:\.\d+)?) ?([smhdw])/gu)].reduce(
-    (sum, [, amount = '', unit = '']) => sum + Number(amount) * (UNIT_MS[unit] ?? 0),
-    0,
-  );
+/** Temporal throws for a value that is out of range. */
+function ifValid<T>(create: () => T): T | null {
+  try {
+    return create();
+  } catch (thrown) {
+    if (thrown instanceof RangeError) return null;
+    throw thrown;
+  }
 }
 
-function clockOf(hour: string, minute: string, second: string, half?: string): number | null {
-  const hours = Number(hour || 0);
-  const minutes = Number(minute || 0);
-  const seconds = Number((second || '0').replace(',', '.'));
-  if (half !== undefined && (hours < 1 || hours > 12)) return null;
-  const full = half === undefined ? hours : (hours % 12) + (half === 'pm' ? 12 : 0);
-  return full > 23 || minutes > 59 || seconds >= 61
-    ? null
-    : Math.round((full * 3600 + minutes * 60 + Math.min(seconds, 59.999)) * 1000);
-}
-
-/**
- * Returns the time of day in milliseconds since midnight, and the remaining text. The time is null if absent and `none`
- * if invalid.
- */
-function takeClock(text: string): [clock: number | null | 'none', rest: string] {
+/** Returns the time of day and the remaining text. The time is null if absent and `none` if invalid. */
+function takeClock(text: string): [clock: Temporal.PlainTime | null | 'none', rest: string] {
   const found =
-    /(?<![\d:+.-])(\d{1,2})[:h](\d{2})(?::(\d{2}(?:[.,]\d{1,9})?))?(?: ?([ap])\.?m\b\.?)?(?: ?h\b)?/u.exec(text) ??
+    /(?<![\d:+.-])(\d{1,2})[:h](\d{2})(?::(\d{2}(?:\.\d{1,9})?))?(?: ?([ap])\.?m\b\.?)?(?: ?h\b)?/u.exec(text) ??
     /(?<![\d:+.-])(\d{1,2})()() ?([ap])\.?m\b\.?/u.exec(text);
   if (found === null) return [null, text];
-  const [whole, hour = '', minute = '', second = '', half] = found;
-  const clock = clockOf(hour, minute, second, half === undefined ? undefined : `${half}m`);
-  return [clock ?? 'none', `${text.slice(0, found.index)}${CLOCK}${text.slice(found.index + whole.length)}`];
+  const [whole, typedHour, minute, second, half] = found;
+  const rest = `${text.slice(0, found.index)}${CLOCK}${text.slice(found.index + whole.length)}`;
+  const hours = Number(typedHour);
+  if (half !== undefined && (hours < 1 || hours > 12)) return ['none', rest];
+  const hour = String(half === undefined ? hours : (hours % 12) + (half === 'p' ? 12 : 0)).padStart(2, '0');
+  return [ifValid(() => Temporal.PlainTime.from(`${hour}:${minute || '00'}:${second || '00'}`)) ?? 'none', rest];
 }
 
-/** Returns the UTC offset in milliseconds, and the remaining text. The offset is 0 if absent and null if invalid. */
-function takeZone(text: string): [offset: number | null, rest: string] {
-  const zone = /\u0001 ?(?:z\b|utc|gmt)? ?(?:([+-])(\d{1,2})(?::?(\d{2}))?(?![\d-]))?/u.exec(text);
-  const rest = text
-    .replace(zone?.[0] ?? CLOCK, ' ')
-    .replace(/(?: |(?<=\d))(?:utc|gmt|z)$/u, '')
-    .replace(/ +/gu, ' ')
-    .trim();
-  if (zone?.[1] === undefined) return [0, rest];
-  const minutes = Number(zone[2]) * 60 + Number(zone[3] ?? 0);
-  return [minutes > 14 * 60 ? null : (zone[1] === '-' ? -1 : 1) * minutes * MINUTE_MS, rest];
+/** Returns the time zone as Temporal names it, and the remaining text. The zone is null if absent and `none` if invalid. */
+function takeZone(text: string): [zone: string | null, rest: string] {
+  const [whole = CLOCK, name, utc, sign, hours = '', minutes = '00'] =
+    /\u0001 ?(?:([a-z]+\/[\w/+-]+)|(z\b|utc|gmt)? ?(?:([+-])(\d{1,2})(?::?(\d{2}))?(?![\d-]))?)/u.exec(text) ?? [];
+  const rest = text.replace(whole, ' ').replace(/ +/gu, ' ').trim();
+  const offset = sign === undefined ? undefined : `${sign}${hours.padStart(2, '0')}:${minutes}`;
+  const zone = name ?? offset;
+  if (zone === undefined) {
+    const dayText = rest.replace(/(?: |(?<=\d))(?:utc|gmt|z)$/u, '');
+    return [utc === undefined && dayText === rest ? null : 'UTC', dayText];
+  }
+  const known = Number(hours) > 14 ? null : ifValid(() => new Temporal.ZonedDateTime(0n, zone).timeZoneId);
+  return [known ?? 'none', rest];
 }
 
-/** Parses a date. Returns both interpretations if it is ambiguous, or null if it is invalid. */
-function readDay(text: string, now: number | null): Day | string[] | null {
-  if (now !== null && (text === 'today' || text === 'yesterday' || text === 'tomorrow'))
-    return dayOf(now + (text === 'today' ? 0 : text === 'yesterday' ? -DAY_MS : DAY_MS));
-  const iso = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})$/u.exec(text);
-  if (iso !== null) return { year: Number(iso[1]), month: Number(iso[3]), day: Number(iso[4]) };
-  if (/^\d{8}$/u.test(text)) return compactDay(text);
+/**
+ * Returns both interpretations of an ambiguous date, or null for an invalid one. A date without a year is its previous
+ * or next occurrence, depending on `towards`.
+ */
+function readDate(
+  text: string,
+  today: Temporal.PlainDate | null,
+  towards: 'past' | 'future',
+): Temporal.PlainDate | string[] | null {
+  const days = RELATIVE_DAYS.get(text);
+  if (days !== undefined) return today?.add({ days }) ?? null;
+  const day = readDay(text);
+  if (day === null || Array.isArray(day)) return day;
+  const dateIn = (year: number) => ifValid(() => Temporal.PlainDate.from({ ...day, year }, { overflow: 'reject' }));
+  if (day.year !== null) return day.year < 100 ? null : dateIn(day.year);
+  if (today === null) return null;
+  const dates = [-1, 0, 1].flatMap((years) => dateIn(today.year + years) ?? []);
+  if (towards === 'future') return dates.find((date) => today.until(date).days >= 0) ?? null;
+  // Tomorrow's date is today's in another zone, and not last year's.
+  return dates.findLast((date) => today.until(date).days <= 1) ?? null;
+}
+
+function readDay(text: string): Day | string[] | null {
+  const sorted = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})$/u.exec(text) ?? /^(\d{4})()(\d{2})(\d{2})$/u.exec(text);
+  if (sorted !== null) return { year: Number(sorted[1]), month: Number(sorted[3]), day: Number(sorted[4]) };
   const dotted = /^(\d{1,2})\. ?(\d{1,2})\. ?(\d{4})$/u.exec(text);
   if (dotted !== null) return { year: Number(dotted[3]), month: Number(dotted[2]), day: Number(dotted[1]) };
   const named = new RegExp(`^(\\d{1,2})(?:st|nd|rd|th|\\.)?[ -]?${MONTH}\\.?[ -]?(\\d{4})?$`, 'u').exec(text);
-  if (named !== null)
-    return { year: named[3] === undefined ? null : Number(named[3]), month: monthOf(named[2]), day: Number(named[1]) };
+  if (named !== null) return namedDay(named[3], named[2], named[1]);
   const american = new RegExp(`^${MONTH}\\.? ?(\\d{1,2})(?:st|nd|rd|th)?(?: (\\d{4}))?$`, 'u').exec(text);
-  if (american !== null)
-    return {
-      year: american[3] === undefined ? null : Number(american[3]),
-      month: monthOf(american[1]),
-      day: Number(american[2]),
-    };
-  return readSlashed(text);
+  return american === null ? readSlashed(text) : namedDay(american[3], american[1], american[2]);
+}
+
+function namedDay(year: string | undefined, name = '', day = ''): Day {
+  const month = MONTHS.findIndex((one) => name.startsWith(one)) + 1;
+  return { year: year === undefined ? null : Number(year), month, day: Number(day) };
 }
 
 /** European dates start with the day and US dates with the month, so only a number above 12 resolves the order. */
@@ -258,38 +290,7 @@ function readSlashed(text: string): Day | string[] | null {
   const b = Number(second);
   if (a > 12 || a === b) return { year: Number(year), month: b, day: a };
   if (b > 12) return { year: Number(year), month: a, day: b };
-  const iso = (month: number, day: number): string =>
+  const spellDay = (month: number, day: number): string =>
     `${year}-${String(month).padStart(2, '0')}-${String(day).padStart(2, '0')}`;
-  return [iso(b, a), iso(a, b)];
-}
-
-function monthOf(name = ''): number {
-  return MONTHS.findIndex((month) => name.startsWith(month)) + 1;
-}
-
-function dayOf(at: number): Day {
-  const date = new Date(at);
-  return { year: date.getUTCFullYear(), month: date.getUTCMonth() + 1, day: date.getUTCDate() };
-}
-
-function startOfDay(at: number): number {
-  return Math.floor(at / DAY_MS) * DAY_MS;
-}
-
-/**
- * Returns the start of the day, or null if the date does not exist. Without a year, it picks the previous or next
- * occurrence, depending on `towards`.
- */
-function resolveDay({ year, month, day }: Day, now: number | null, towards: 'past' | 'future'): number | null {
-  if (year === null) {
-    if (now === null) return null;
-    const thisYear = new Date(now).getUTCFullYear();
-    const today = startOfDay(now);
-    const near = resolveDay({ year: thisYear, month, day }, now, towards);
-    const isRight = near !== null && (towards === 'past' ? near <= today : near >= today);
-    return isRight ? near : resolveDay({ year: thisYear + (towards === 'past' ? -1 : 1), month, day }, now, towards);
-  }
-  const at = Date.UTC(year, month - 1, day);
-  const date = new Date(at);
-  return date.getUTCFullYear() === year && date.getUTCMonth() === month - 1 && date.getUTCDate() === day ? at : null;
+  return [spellDay(b, a), spellDay(a, b)];
 }

@@ -30,14 +30,6 @@ export function useNow(): number {
 }
 
 /**
- * Returns the time zone name, or null if the offset is zero. Checking the offset first avoids loading the time zone
- * data.
- */
-export function timeZoneName(instant: number): string | null {
-  return new Date(instant).getTimezoneOffset() === 0 ? null : Intl.DateTimeFormat().resolvedOptions().timeZone;
-}
-
-/**
  * Returns the exercise time in milliseconds.
  * @param received When the view was received, on the same clock as `now`.
  */

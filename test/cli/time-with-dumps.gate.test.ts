@@ -1,7 +1,7 @@
 /** Tests `--time` for backups without a WAL archive. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { errorOf } from '../support/command-folder.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
 import { restoreIn } from '../support/restore.ts';
@@ -17,6 +17,8 @@ it('takes the latest backup before the time, also in a called runbook, and says 
 
   const recover = (...more: string[]) =>
     cli.run('recover', 'after-attack', '--operator', KIM.name, '--proceed-not-ready', 'a test', '--json', ...more);
+  vi.stubEnv('TZ', 'Asia/Tokyo');
+  onTestFinished(() => void vi.unstubAllEnvs());
   for (const [given, why] of [
     ['2026-03-02 12:00', 'has no time zone'],
     ['2026-02-01 00:00 UTC', 'The oldest is from 2026-03-01'],

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { commandLines, formatShellScript } from '../../renderer/src/command-line.ts';
 import { parseRoles } from '../../renderer/src/screens/people/EnrolDialog.tsx';
 import { describeAssertion } from '../../electron/contract/describe-assertion.ts';
-import { timeZoneName } from '../../renderer/src/use-now.ts';
+import { zoneUnlessUtc } from '../../electron/contract/laptop-time.ts';
 import {
   formatAgainstTarget,
   formatHourMinute,
@@ -32,9 +32,9 @@ describe('formatted times', () => {
     const { TZ } = process.env;
     try {
       process.env['TZ'] = 'UTC';
-      expect(timeZoneName(NOW)).toBeNull();
+      expect(zoneUnlessUtc(NOW)).toBeNull();
       process.env['TZ'] = 'Europe/Berlin';
-      expect(timeZoneName(NOW)).toBe('Europe/Berlin');
+      expect(zoneUnlessUtc(NOW)).toBe('Europe/Berlin');
     } finally {
       if (TZ === undefined) delete process.env['TZ'];
       else process.env['TZ'] = TZ;

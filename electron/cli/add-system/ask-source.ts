@@ -12,13 +12,13 @@ import { readTemplate, rootBackupOf, sandboxServerOf } from './options.ts';
 import { isCluster } from '../../contract/cluster-address.ts';
 import { targetOfContext } from '../../engine/features/add-system/cluster-targets.ts';
 import { readSandbox } from './options.ts';
-import { parseRecoveryTimeOption } from '../option-values.ts';
+import { parseTimeOption } from '../option-values.ts';
 import { sourceOf } from '../prove/open-backup.ts';
 
 function readRootBackup({ session, options }: AddContext): RootBackup | undefined {
   const path = rootBackupOf(options);
   if (path === undefined) return undefined;
-  const time = parseRecoveryTimeOption(options.time);
+  const time = parseTimeOption('--time', options.time);
   return { source: sourceOf(session, path, options), time, sandbox: sandboxServerOf(options) };
 }
 

@@ -134,7 +134,7 @@ export function withAddOptions(command: CliCommand): CliCommand {
       '--database-login <data=login>',
       'administrator or ssh://USER@HOST of a database outside the cluster',
     )
-    .option('--time <time>', 'for a lost server, use the last restore point before this time')
+    .timeOption('--time <time>', 'for a lost server, use the last restore point before this time')
     .repeatableOption('--exclude <name=reason>', 'leave out a service, or data that needs no backup')
     .repeatableOption('--ignore <item=reason>', 'state why something on the server needs no protection')
     .option('--paused <names>', 'comma-separated services that stay stopped after a rebuild (default: the jobs)')

@@ -37,8 +37,8 @@ function openCommand(): CliCommand {
     .description('open an incident; recovery time for all its runs is measured from the incident start')
     .argument('<title>', 'short description of the incident')
     .choiceOption('--mode <mode>', 'mode for all runs in the incident', ['live', 'rehearsal'], 'live')
-    .option('--incident-start <time>', 'incident start time; optional for a rehearsal')
-    .option('--declared-at <time>', 'when your organisation declared the disaster, for the report')
+    .timeOption('--incident-start <time>', 'incident start time; optional for a rehearsal')
+    .timeOption('--declared-at <time>', 'when your organisation declared the disaster, for the report')
     .option('--runbook <id...>', 'runbooks of the affected systems, in recovery order')
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example(
@@ -136,7 +136,7 @@ function closeCommand(): CliCommand {
       'whether the systems are working again; prompted for in a terminal',
       HealthCheckAnswer.options,
     )
-    .option('--data-as-of <time>', 'time of the restored data, if the recovery did not measure it')
+    .timeOption('--data-as-of <time>', 'time of the restored data, if the recovery did not measure it')
     .repeatableOption('--open <text>', 'remaining work, saved as an action item')
     .example('blackstart incident close last --by "Priya Raman" --recovered yes')
     .handle(
@@ -226,8 +226,8 @@ function incidentCorrectCommand(): CliCommand {
   return new CliCommand('correct')
     .description('correct the incident start of a run, or state the time of its restored data')
     .runArgument()
-    .option('--incident-start <time>', 'actual incident start time; the audit log keeps both times')
-    .option('--data-as-of <time>', 'time of the restored data, if the run did not measure it')
+    .timeOption('--incident-start <time>', 'actual incident start time; the audit log keeps both times')
+    .timeOption('--data-as-of <time>', 'time of the restored data, if the run did not measure it')
     .requiredOption('--reason <text>', 'source of the corrected time, recorded in the audit log')
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example('blackstart incident correct last --incident-start "2 h ago" --reason "First alert" --by "Priya Raman"')

@@ -14,8 +14,7 @@ import { actorName, passphraseFromVariable, readKeyInput, readOrTypeShares, read
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
-import { BY_OPTION, wholeNumber, parseChoice, parseValue } from '../option-values.ts';
-import { Period } from '../../contract/scalars.ts';
+import { BY_OPTION, wholeNumber, parseChoice, parseTimeOption, typedPeriod } from '../option-values.ts';
 import {
   enrollRecoveryKey,
   requireBackups,
@@ -80,14 +79,14 @@ export function keysEnrollCommand(): CliCommand {
     .option('--algorithm <text>', 'key algorithm, for example AES-256')
     .option('--fingerprint <text>', 'public fingerprint, compared with the fingerprint found in backups')
     .option('--witnesses <n>', 'number of witnesses required for each verification (dual control)', wholeNumber())
-    .option('--every-share <period>', 'interval between share checks; default: 6mo')
-    .option('--every-quorum <period>', 'interval between key reconstruction tests; default: 1y')
+    .option('--every-share <period>', 'interval between share checks; default: 6mo', typedPeriod)
+    .option('--every-quorum <period>', 'interval between key reconstruction tests; default: 1y', typedPeriod)
     .option('--rotate', 'replace the enrolled key with a new one')
     .option('--reshare', 'enroll new shares of the same key')
     .option('--correct', 're-enroll the same key or shares to fix a typo in the enrollment')
     .option('--arn <arn>', 'for kms-wrapped: ARN of the wrapping key')
     .option('--key-version <version>', 'for kms-wrapped: version of the wrapping key')
-    .option('--last-unwrapped <time>', 'for kms-wrapped: when the key was last unwrapped online')
+    .timeOption('--last-unwrapped <time>', 'for kms-wrapped: when the key was last unwrapped online')
     .option(...BY_OPTION)
     .example(
       'blackstart keys enroll --key ampora-master --scheme vault --threshold 3 --shares 5 --from-dir /media/stick/shares --generated',
@@ -129,14 +128,14 @@ async function enroll(session: Session, options: EnrollOptions): Promise<Finishe
     publicKey: publicKey === undefined ? undefined : session.read(publicKey, SIZE_LIMITS.text),
     backups: options.backups === undefined ? undefined : backupsAt(session, options.backups),
     periods: {
-      ...(everyShare === undefined ? {} : { share: parseValue(Period, '--every-share', everyShare) }),
-      ...(everyQuorum === undefined ? {} : { quorum: parseValue(Period, '--every-quorum', everyQuorum) }),
+      ...(everyShare === undefined ? {} : { share: everyShare }),
+      ...(everyQuorum === undefined ? {} : { quorum: everyQuorum }),
     },
     total: options.shares,
     kms: {
       arn: options.arn ?? '',
       keyVersion: options.keyVersion ?? '',
-      lastUnwrappedAt: options.lastUnwrapped ?? null,
+      lastUnwrappedAt: parseTimeOption('--last-unwrapped', options.lastUnwrapped) ?? null,
     },
     by: actorName(options.by),
     as: kinds[0] ?? 'new',

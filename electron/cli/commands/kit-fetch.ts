@@ -29,12 +29,13 @@ export function kitFetchCommand(): CliCommand {
     .description(
       'fetch the snapshots and results of the nightly server; exits with 1 if a kit was refused or has changes to review',
     )
-    .option('--before <time>', 'after an attack, use only the kits from before this time')
+    .timeOption('--before <time>', 'after an attack, use only the kits from before this time')
     .option('--accept <id>', 'use the changed runbooks and secrets that an earlier fetch has shown under this ID')
     .option(...BY_OPTION)
     .example('blackstart kit fetch')
     .handle(async (session, options: { before?: string; accept?: string; by?: string }) => {
-      const before = options.before === undefined ? undefined : parseTimeOption('--before', options.before);
+      const time = parseTimeOption('--before', options.before);
+      const before = time === undefined ? undefined : Date.parse(time);
       const say = (...lines: string[]): void => session.terminal.line(...lines);
       const fetched = await fetchAndReview(session, await session.signing(), { ...options, before, mayAsk: true }, say);
       session.terminal.document(fetched);

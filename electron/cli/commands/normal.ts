@@ -20,7 +20,7 @@ import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../keys-input.ts';
 import { interruptible, STOP_SIGNALS } from '../interruptible.ts';
 import { printNormalList, withCommands } from '../normal-text.ts';
-import { BY_OPTION, parseValue } from '../option-values.ts';
+import { BY_OPTION, typedDuration } from '../option-values.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import { agrees, needsConsent, YES_OPTION } from '../consent.ts';
@@ -30,7 +30,7 @@ import { listOwnSystemFiles, listWholeServers } from '../../engine/data-folder/o
 import { describeServerKeys } from '../../contract/server-key.ts';
 import type { ListSource } from '../../engine/features/return-to-normal/list-preparation.ts';
 import { testReboot } from '../../engine/features/return-to-normal/test-reboot.ts';
-import { Duration, durationSeconds } from '../../contract/scalars.ts';
+import { durationSeconds } from '../../contract/scalars.ts';
 import { DNS_ITEM, rebootItem } from '../../engine/recovery/incident/normal-list.ts';
 import { describeFailback, describeSeeding, type FailoverPair } from '../../contract/failover.ts';
 import { failBack } from '../../engine/features/return-to-normal/failback/fail-back.ts';
@@ -269,14 +269,13 @@ function rebootCommand(): CliCommand {
   return new CliCommand('reboot')
     .description('reboot the new server, and check that its services start by themselves')
     .argument('<server>', 'its address, as shown in the list')
-    .option('--wait <duration>', 'how long to wait for the server and its services (default: 10m)')
+    .option('--wait <duration>', 'how long to wait for the server and its services (default: 10m)', typedDuration)
     .option(...YES_OPTION)
     .option(...INCIDENT_OPTION)
     .option(...BY_OPTION)
     .example('blackstart normal reboot root@new.example.com')
     .handle(async (session, server: string, options: Options & { wait?: string }) => {
-      const waitMs =
-        options.wait === undefined ? undefined : durationSeconds(parseValue(Duration, '--wait', options.wait)) * 1000;
+      const waitMs = options.wait === undefined ? undefined : durationSeconds(options.wait) * 1000;
       const folder = session.writer();
       const { incident } = requireList(folder.journal, options);
       const { item } = findItem(folder, incident, rebootItem(server));

@@ -17,7 +17,7 @@ import { parsePageFile, writePages } from '../prove/write-page.ts';
 import type { Session } from '../session.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
-import { parseRecoveryTimeOption, TIME_OPTION } from '../option-values.ts';
+import { parseTimeOption, TIME_OPTION } from '../option-values.ts';
 import { printSummary, type ProveOptions, testPaths } from '../prove/test-paths.ts';
 
 type Options = ProveOptions & RepeatedTestOptions & CompareOptions & { list?: boolean };
@@ -27,7 +27,7 @@ export function proveCommand(): CliCommand {
     .description('test a backup by restoring it on this laptop; no runbook required')
     .argument('[path...]', 'backup file, folder of dated backups, URL, or restic or Borg repository address')
     .option('--restore-point <name>', 'file or restore point to test (default: the latest)')
-    .option(...TIME_OPTION)
+    .timeOption(...TIME_OPTION)
     .repeatableOption(...HOST_KEY_OPTION)
     .option('--full-size <size>', 'size of the production backup when testing a sample, such as 300GB', parseSize)
     .option(
@@ -57,7 +57,7 @@ export function proveCommand(): CliCommand {
         if (options.bisect === true) return searchSinceWhen(session, paths[0] ?? '', named, signal);
         if (options.compare === undefined) {
           checkKeepOptions(options);
-          const time = parseRecoveryTimeOption(options.time);
+          const time = parseTimeOption('--time', options.time);
           return testPaths(session, paths, { ...command.optsWithGlobals<Options>(), time }, signal);
         }
         const proofs = await compareInTerminal(session, backupPaths, named, signal);

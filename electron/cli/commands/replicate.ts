@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 import type { Replication } from '../../contract/replication.ts';
-import { Period } from '../../contract/scalars.ts';
+import { typedPeriod } from '../option-values.ts';
 import { pluralize, formatBytes, formatUtcDateTime } from '../../contract/wording.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
@@ -49,9 +49,9 @@ export function replicateCommand(): CliCommand {
 }
 
 function readPeriod(text: string): string {
-  if (!Period.safeParse(text).success || /^0+\D/u.test(text))
-    throw new InvalidArgumentError('Expected a period such as 90d, 6mo or 7y.');
-  return text;
+  const period = typedPeriod(text);
+  if (!/[1-9]/u.test(period)) throw new InvalidArgumentError('Expected a period above zero.');
+  return period;
 }
 
 function progressLines(terminal: Terminal): (progress: { doing: string; done: number; total: number }) => void {

@@ -17,7 +17,7 @@ import { Questions, requireAnswer } from '../run-in-terminal/questions.ts';
 import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import { toPasteable } from '../own-command.ts';
-import { parseRecoveryTimeOption, TIME_OPTION } from '../option-values.ts';
+import { parseTimeOption, TIME_OPTION } from '../option-values.ts';
 import { withHostKeys } from '../add-system/ask-host-keys.ts';
 import { contextOf } from '../add-system/context.ts';
 
@@ -41,7 +41,7 @@ export function restoreCommand(): CliCommand {
     )
     .option('--only <table-or-path>', 'restore only this table, or the files matching this path or pattern')
     .option('--restore-point <name>', 'file or restore point to restore (default: the latest)')
-    .option(...TIME_OPTION)
+    .timeOption(...TIME_OPTION)
     .repeatableOption(...HOST_KEY_OPTION)
     .option('--by <name>', 'your name, recorded in the audit log (default: your username)');
   return withSourceOptions(command)
@@ -52,7 +52,7 @@ export function restoreCommand(): CliCommand {
         throw new EngineError('usage', path === '' ? 'No backup specified.' : '--only must not be empty.', {
           hint: 'Check that the shell variables in your command are set.',
         });
-      const time = parseRecoveryTimeOption(options.time);
+      const time = parseTimeOption('--time', options.time);
       const target = parseTarget(options.to, session.path);
       session.shareFolder();
       return interruptible(STOP_SIGNALS, async (signal) => {

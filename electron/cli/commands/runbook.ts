@@ -7,7 +7,7 @@ import { existingManifestVersion, signRunbooks, verifyRunbooks } from '../../eng
 import { formatRunbookSchema } from '../../engine/runbooks/format/schema.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
-import { wholeNumber, parseTimeOption, requireFolder, TRUST_OPTION } from '../option-values.ts';
+import { wholeNumber, parseDayOption, requireFolder, TRUST_OPTION } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
 import { runbookAddCommand, runbookRemoveCommand } from './runbook-add.ts';
@@ -83,7 +83,7 @@ function lintCommand(): CliCommand {
     .option('--at <date>', 'check due dates as of this date (default: today)')
     .example('blackstart runbook lint runbooks --at 2026-12-01')
     .handle(({ terminal, path, reader }, paths: string[], { at }: { at?: string }) => {
-      const day = at === undefined ? new Date() : new Date(parseTimeOption('--at', at));
+      const day = at === undefined ? new Date() : new Date(parseDayOption('--at', at));
       // Linting must also work where the data folder cannot be read.
       const installed = (): Dependencies => attempt(() => readDependencies(reader().library)) ?? new Map();
       const report = lintPaths(paths.map(path), { platforms: PLATFORM_STEPS, at: day, installed });

@@ -1,9 +1,9 @@
 /** Options shared by `prove --all` and `timer set`. */
 import { InvalidArgumentError } from 'commander';
 import { WebhookService } from '../../contract/nightly.ts';
-import { Duration, durationSeconds } from '../../contract/scalars.ts';
+import { durationSeconds } from '../../contract/scalars.ts';
 import type { CliCommand } from '../cli-command.ts';
-import { wholeNumber } from '../option-values.ts';
+import { typedDuration, wholeNumber } from '../option-values.ts';
 
 export function withNightlyOptions(command: CliCommand): CliCommand {
   return command
@@ -26,6 +26,7 @@ export function withNightlyOptions(command: CliCommand): CliCommand {
 }
 
 function parseTimeLimit(text: string): number {
-  if (Duration.safeParse(text).success && durationSeconds(text) > 0) return durationSeconds(text);
-  throw new InvalidArgumentError('Expected a duration such as 30m or 4h.');
+  const seconds = durationSeconds(typedDuration(text));
+  if (seconds === 0) throw new InvalidArgumentError('Expected a duration above zero.');
+  return seconds;
 }

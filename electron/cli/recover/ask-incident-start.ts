@@ -1,8 +1,7 @@
 /** Prompts for the time from which the recovery time is measured. */
-import { toEnvelope } from '../../contract/errors.ts';
-import { TIME_EXAMPLES } from '../../contract/typed-time.ts';
-import { formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
-import { parseIncidentTime } from '../../engine/recovery/incident/incident-times.ts';
+import { formatOnBothClocks } from '../../contract/laptop-time.ts';
+import { parsePastTime, TIME_EXAMPLES } from '../../contract/typed-time.ts';
+import { formatDuration, iso } from '../../contract/wording.ts';
 import type { Questions } from '../run-in-terminal/questions.ts';
 import type { StartDraft } from './start-draft.ts';
 
@@ -12,7 +11,7 @@ export async function askIncidentStart(draft: StartDraft, { isScripted }: { isSc
   const { outage } = await draft.outlook();
   if (outage?.is_own === true) {
     questions.say(
-      `This is another attempt for the incident that started at ${formatUtcDateTime(outage.outage_at)}. The start time is unchanged.`,
+      `This is another attempt for the incident that started at ${formatOnBothClocks(Date.parse(outage.outage_at))}. The start time is unchanged.`,
     );
     request.outage_at = outage.outage_at;
   } else if (request.outage_at === undefined && isScripted)
@@ -28,17 +27,15 @@ export async function askIncidentStartTime(questions: Questions): Promise<string
   for (;;) {
     const typed = (await questions.line('Incident start (UTC): ')).trim();
     const now = Date.now();
-    try {
-      const at = parseIncidentTime('Incident start', typed === '' ? undefined : typed, now);
-      if (at === null) continue;
-      const ago = formatDuration(Math.max(0, Math.round((now - Date.parse(at)) / 1000)));
+    if (typed === '') continue;
+    const read = parsePastTime(typed, now, 'UTC');
+    if ('at' in read) {
+      const ago = formatDuration(Math.max(0, now - read.at) / 1000);
       questions.say(
-        `Incident started at ${formatUtcDateTime(at)}, ${ago} ago. You can change this later with "incident correct".`,
+        `Incident started at ${formatOnBothClocks(read.at)}, ${ago} ago. You can change this later with "incident correct".`,
       );
-      return at;
-    } catch (thrown) {
-      const { message, hint = '' } = toEnvelope(thrown);
-      questions.say(`${message} ${hint}`);
+      return iso(read.at);
     }
+    questions.say(`Incident start: ${read.problem}. ${TIME_EXAMPLES}`);
   }
 }

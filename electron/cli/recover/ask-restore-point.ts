@@ -22,7 +22,8 @@ import {
   PointStatus,
   type RestorePoint,
 } from '../../contract/restore-timeline.ts';
-import { parseTypedTime } from '../../contract/typed-time.ts';
+import { formatOnBothClocks } from '../../contract/laptop-time.ts';
+import { parsePastTime } from '../../contract/typed-time.ts';
 import { formatDataLoss, formatUtcDateTime, iso, systemName } from '../../contract/wording.ts';
 import { describeFailedTests } from '../../contract/timeline/test-points.ts';
 import { listOverrides, testCopy, testPoint } from './find-default-point.ts';
@@ -121,7 +122,13 @@ async function chooseTime(draft: StartDraft, timeline: RestoreTimeline, isAfterT
     const said = (await questions.line(`Number or time (Enter for ${enter}; p and a number to test one): `)).trim();
     if (said === '') return;
     const [, isTest, number] = /^(p)? *(\d{1,4})$/iu.exec(said) ?? [];
-    const at = number === undefined ? readTime(timeline, said) : points[Number(number) - 1]?.at;
+    if (number === undefined) {
+      const read = parsePastTime(said, Date.now());
+      questions.say(`  ${'at' in read ? formatOnBothClocks(read.at) : `${read.problem}.`}`);
+      if ('at' in read) return void (request.restore_point = snapToRestorePoint(timeline, iso(read.at)));
+      continue;
+    }
+    const at = points[Number(number) - 1]?.at;
     if (at === undefined) questions.say(`  "${said}" is neither a time nor a number from 1 to ${points.length}.`);
     else if (isTest === undefined) return void (request.restore_point = at);
     else return chooseTime(draft, await testPoint(draft, () => at), true);
@@ -130,11 +137,6 @@ async function chooseTime(draft: StartDraft, timeline: RestoreTimeline, isAfterT
 
 const lastCleanAfterSigns = ({ signs, last_clean }: RestoreTimeline): string | null =>
   signs.length === 0 ? null : last_clean;
-
-function readTime(timeline: RestoreTimeline, text: string): string | undefined {
-  const read = parseTypedTime(text, Date.now());
-  return 'at' in read ? snapToRestorePoint(timeline, iso(read.at)) : undefined;
-}
 
 /** Prompts for a backup that the restore point does not settle, or that a newer file of another series may replace. */
 async function askBackup(

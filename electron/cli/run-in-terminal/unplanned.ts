@@ -192,7 +192,7 @@ export async function askStatus(at: TerminalPrompt, view: RunView): Promise<Prom
   const askTime = async (question: string): Promise<string | null> => {
     for (;;) {
       const typed = (await at.questions.line(`${question} (for example 30 min; Enter to skip): `, at.signal)).trim();
-      const duration = parseTypedDuration(/^\d+$/u.test(typed) ? `${typed}m` : typed);
+      const duration = parseTypedDuration(typed, 'min');
       if (typed === '' || duration !== null)
         return duration === null ? null : iso(Date.now() + durationSeconds(duration) * 1000);
     }

@@ -12,7 +12,7 @@ const TIME_COLUMN = /time|duration|\beta\b|\brto\b|estimate|expected|effort|minu
 const COMMAND_COLUMN = /command/iu;
 /** The words before a planned time in a sentence. A deadline or a pause has others. */
 const TAKES =
-  /\b(?:takes?|(?:estimated|expected) (?:time|duration)|duration(?=:)|ETA)\b((?::? (?:about|around|approximately|approx\.|roughly|up to|only|between))?:? ~?(?:\d|\w+ (?:to \w+ )?(?:sec|min|hour|day|week))[^.;,\n]{0,24})/iu;
+  /\b(?:takes?|(?:estimated|expected) (?:time|duration)|duration(?=:)|ETA)\b((?::? (?:about|around|approximately|approx\.|roughly|up to|only|between))?:? ~?(?:\d|\w+ (?:to \w+ )?(?:sec|min|hour|day|week))(?:[^.;,\n]|[.,](?=\d)){0,24}\w*)/iu;
 
 export const EMPTY_FORM: StepForm = {
   kind: 'manual',

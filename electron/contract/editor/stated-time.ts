@@ -1,7 +1,17 @@
-/** Reads a duration as a plan states it or a person types it, such as "10-15 min" or "1 h 30 min". */
-const AMOUNT =
-  /(?<![\w.:])(\d{1,4}(?:\.\d+)?)[ -]?(seconds?|secs?|s|minutes?|mins?|m|hours?|hrs?|h|days?|d|weeks?)(?![a-z])/giu;
-const SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 };
+/** Finds a duration in the prose of a plan, such as "about 10-15 min". */
+import { durationSeconds } from '../scalars.ts';
+import { parseTypedDuration, UNIT_NAMES } from '../typed-duration.ts';
+
+/** It includes every separator, so that "1/2" or "1,440" is rejected as a whole and never read in part. */
+const NUMBER = String.raw`\.?\d+(?:(?:[.,:/⁄'’]|\s(?=\d{3}\b))\d+)*`;
+const AMOUNT = String.raw`${NUMBER}[\s-]?(?:${UNIT_NAMES})(?!\p{L})`;
+/** Each of these continues a duration, also if the parser then rejects it. */
+const MORE = String.raw`(?:,?\s(?:and\s)?|\s?\+\s?)?${AMOUNT}|\sand\sa\s\w+|\s?[0-5]\d(?![\w/:%-]|[.,]\d)(?:\s\p{L}+)?`;
+const DURATION = `${AMOUNT}(?:${MORE}){0,3}`;
+export const STATED_TIME = new RegExp(
+  String.raw`(?<!\w|\d[.,:/])(?:${DURATION}\s?(?:[-–—]|to)\s?)?(${DURATION})`,
+  'iu',
+);
 const NUMBER_WORDS = 'one two three four five six seven eight nine ten eleven twelve'.split(' ');
 const NUMBERS = new Map([
   ...NUMBER_WORDS.map((word, index) => [word, index + 1] as const),
@@ -21,12 +31,11 @@ export function toDuration(seconds: number): string {
   return seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`;
 }
 
-/** Of a range, it returns the upper end. */
-export function findStatedTime(text: string): string | null {
-  const upper = text.replace(/\d+(?: ?[a-z]+)? ?(?:[-–—]|\bto\b) ?(?=\d)/giu, '').replace(/(?<=\d[hm])(?=\d)/giu, ' ');
-  const amounts = [...upper.matchAll(AMOUNT)].map(
-    ([, amount, unit = '']) => Number(amount) * (SECONDS[unit.charAt(0).toLowerCase()] ?? 0),
-  );
-  const seconds = Math.round(amounts.reduce((sum, one) => sum + one, 0));
+/** Reads the whole text as an objective or a planned time, which cannot be zero. */
+export function parseStatedTime(text: string, shownUnit?: string): string | null {
+  const seconds = durationSeconds(parseTypedDuration(withDigits(text), shownUnit) ?? '0s');
   return seconds > 0 && seconds < 1e6 * 60 ? toDuration(seconds) : null;
 }
+
+/** Reads the first duration in the text. Of a range, it returns the upper end. */
+export const findStatedTime = (text: string): string | null => parseStatedTime(STATED_TIME.exec(text)?.[1] ?? '');

@@ -186,7 +186,7 @@ export function parseExerciseTime(at: string): number | null {
 export function parseTypedExerciseTime(typed: string): number | null {
   const text = typed.trim().replace(/^h\+/iu, '');
   if (/^\d{1,3}:[0-5]\d(?::[0-5]\d)?$/u.test(text)) return parseExerciseTime(`H+${text}`);
-  const duration = parseTypedDuration(/^\d+$/u.test(text) ? `${text}m` : text);
+  const duration = parseTypedDuration(text, 'min');
   const ms = duration === null ? null : durationSeconds(duration) * 1000;
   return ms === null || ms > MAX_EXERCISE_MS ? null : ms;
 }

@@ -6,7 +6,8 @@ import { Glyph } from '../components/Glyph.tsx';
 import { switchTheme, useTheme } from '../theme/theme.ts';
 import { useNavigation } from './navigation.ts';
 import type { Route } from './route.ts';
-import { useNow, timeZoneName } from '../use-now.ts';
+import { zoneUnlessUtc } from '../../../electron/contract/laptop-time.ts';
+import { useNow } from '../use-now.ts';
 import { formatLocalTime, formatLongDay } from '../wording.ts';
 import { TOP_BAR } from './texts.ts';
 import { ImageServerButton } from './ImageServerButton.tsx';
@@ -27,7 +28,7 @@ function useOnline(): boolean {
 
 function UtcClock() {
   const now = useNow();
-  const zone = timeZoneName(now);
+  const zone = zoneUnlessUtc(now);
   const local = zone === null ? null : formatLocalTime(now, zone);
   return (
     <span className="now">

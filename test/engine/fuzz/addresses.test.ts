@@ -4,7 +4,7 @@ import { formatClusterAddress, parseClusterAddress } from '../../../electron/con
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { formatHostAddress, parseHostAddress } from '../../../electron/contract/host-address.ts';
 import { formatIdMap, parseIdMap } from '../../../electron/engine/restore/staging/id-map.ts';
-import { parseRecoveryTime } from '../../../electron/contract/point-in-time.ts';
+import { parsePastTime } from '../../../electron/contract/typed-time.ts';
 import { Timestamp } from '../../../electron/contract/scalars.ts';
 import { iso } from '../../../electron/contract/wording.ts';
 import { parsePostgresTime } from '../../../electron/engine/databases/postgres/replay/recovery-target.ts';
@@ -85,7 +85,7 @@ it('a mistyped restore point gives a storable time or an error', () => {
   const now = Date.UTC(2026, 9, 1);
   const samples = ['2026-04-25 16:30:07.5 +02:00', '1 week 10 min ago', '25 Apr 2026 2:30 pm UTC', '1777127400'];
   return fuzz(mistyped(...samples, '2026-04-25 14:30:00 CEST'), { rounds: 300 }, (text) => {
-    for (const read of [parseRecoveryTime(text, now), parsePostgresTime(text)])
+    for (const read of [parsePastTime(text, now), parsePostgresTime(text)])
       if ('at' in read) Timestamp.parse(iso(read.at));
       else expectNoStrayValue(read.problem);
   });

@@ -26,7 +26,7 @@ import { placeSparseContent } from '../../../electron/engine/backups/formats/tar
 import { TarFault } from '../../../electron/engine/backups/formats/tar/tar-fault.ts';
 import { parseIdMap } from '../../../electron/engine/restore/staging/id-map.ts';
 import { filterPsqlInput } from '../../../electron/engine/databases/postgres/dump/filter-psql-input.ts';
-import { parseRecoveryTime } from '../../../electron/contract/point-in-time.ts';
+import { parsePastTime } from '../../../electron/contract/typed-time.ts';
 import { scanOnDisk } from '../../../electron/engine/backups/file-types/run-scan.ts';
 import { readCertificates } from '../../../electron/engine/checks/readiness/certificates.ts';
 import { portsOf } from '../../../electron/engine/snapshots/compose-file/compose-model.ts';
@@ -244,7 +244,7 @@ it('a host lists no path with a NUL, and no socket without a port', () => {
 });
 
 it('a restore point cannot be earlier than the minimum date', () => {
-  expect(parseRecoveryTime('999999999999 weeks ago', Date.UTC(2026, 9, 1))).toHaveProperty('problem');
+  expect(parsePastTime('999999999999 weeks ago', Date.UTC(2026, 9, 1))).toHaveProperty('problem');
 });
 
 it('a map of user ids has no number that is too large for an id', () => {

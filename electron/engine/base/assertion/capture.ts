@@ -1,5 +1,7 @@
 /** Extracts a value from a tool's output for use in conditions, templates and later steps. */
 import type { Capture } from '../../../contract/step.ts';
+import { parseTypedTime } from '../../../contract/typed-time.ts';
+import { iso } from '../../../contract/wording.ts';
 import type { CapturedText } from '../tool/tool.ts';
 import { removeLastNewline } from './judge-text.ts';
 import { resolveJsonPointer } from './json-pointer.ts';
@@ -93,20 +95,14 @@ const BOOLEANS: ReadonlyMap<string, boolean> = new Map([
   ['false', false],
   ['f', false],
 ]);
-const INSTANT = /^(\d{4}-\d{2}-\d{2})[T ](\d{2}:\d{2}:\d{2}(?:\.\d{1,9})?) ?(Z|UTC|[+-]\d{2}(?::?\d{2})?)$/iu;
+const INSTANT = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d:[\d.]+ ?(?:Z|UTC|[+-][\d:]+)$/iu;
 
 /**
  * Accepts RFC 3339 or PostgreSQL's output format. A time zone is required, because a wrong guess would distort the RPO.
  */
 function instantOf(text: string): string | null {
-  const match = INSTANT.exec(text);
-  if (match === null) return null;
-  const [, day = '', time = '', zone = ''] = match;
-  const offset = /^(?:z|utc)$/iu.test(zone) ? 'Z' : `${zone.slice(0, 3)}:${zone.slice(3).replace(':', '') || '00'}`;
-  const instant = new Date(`${day}T${time.slice(0, 12)}${offset}`);
-  if (Number.isNaN(instant.getTime())) return null;
-  // Date rolls 30 February over into March, so check that the date round-trips.
-  return new Date(`${day}T00:00:00Z`).toISOString().startsWith(day) ? instant.toISOString() : null;
+  const read = INSTANT.test(text) ? parseTypedTime(text, null) : null;
+  return read !== null && 'at' in read ? iso(read.at) : null;
 }
 
 function shorten(text: string): string {

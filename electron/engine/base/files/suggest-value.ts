@@ -1,7 +1,7 @@
 /** Suggests corrections for invalid field values, such as `90m` for `90 min`. */
 import { z } from 'zod';
 import { Day, Duration, Id, Name, Period, Size, Timestamp } from '../../../contract/scalars.ts';
-import { parseTypedDuration } from '../../../contract/typed-duration.ts';
+import { parseTypedDuration, parseTypedPeriod } from '../../../contract/typed-duration.ts';
 import { parseTypedDay, parseTypedTime } from '../../../contract/typed-time.ts';
 import { closestWord } from './lint-finding.ts';
 
@@ -10,8 +10,8 @@ const readers = (): ReadonlyMap<unknown, (written: string) => string[]> =>
   new Map(
     (
       [
-        [Duration, readDuration],
-        [Period, (written) => readMonths(written) ?? readDuration(written)],
+        [Duration, (written) => readDuration(written, parseTypedDuration)],
+        [Period, (written) => readDuration(written, parsePeriodOrMonths)],
         [Size, readSize],
         [Day, readDay],
         [Timestamp, readTimestamp],
@@ -43,17 +43,14 @@ export function readTypedText(pattern: string | undefined, written: string): str
 const sourceOfPattern = (pattern = ''): string | undefined => /^\/(.*)\/[a-z]*$/u.exec(pattern)?.[1];
 
 /** For a number without a unit, each unit is suggested. */
-function readDuration(written: string): string[] {
+function readDuration(written: string, parse: (text: string) => string | null): string[] {
   if (/^\d{1,6}$/u.test(written)) return ['s', 'm', 'h'].map((unit) => `${written}${unit}`);
-  const read = parseTypedDuration(written.replace(/^(?:~|≈|ca\.?|about|max\.?|<=?) ?/iu, ''));
+  const read = parse(written.replace(/^(?:~|≈|ca\.?|about|max\.?|<=?) ?/iu, ''));
   return read === null ? [] : [read];
 }
 
-function readMonths(written: string): string[] | null {
-  const [, count, months] =
-    /^(\d{1,3}) ?(?:(m(?:o|os|onths?|onate?))|y(?:rs?|ears?)?|jahre?)$/iu.exec(written.trim()) ?? [];
-  return count === undefined ? null : [`${count}${months === undefined ? 'y' : 'mo'}`];
-}
+/** "3 M" is only suggested as months, and never read so. */
+const parsePeriodOrMonths = (text: string): string | null => parseTypedPeriod(text.replace(/(?<=^\d+ ?)m$/iu, 'mo'));
 
 function readSize(written: string): string[] {
   const [, amount, unit = '', binary] = /^(\d+(?:\.\d+)?) ?([kmgt])(i?)b?$/iu.exec(written.trim()) ?? [];

@@ -3,8 +3,9 @@ import { type Document, isMap, parseDocument, visit } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
 import type { SystemEdit } from '../../../contract/system-settings.ts';
 import { SystemFile } from '../../../contract/system.ts';
-import { parseTypedDuration } from '../../../contract/typed-duration.ts';
-import { parseTypedPeriod } from '../status/typed-period.ts';
+import { addPeriod } from '../../../contract/scalars.ts';
+import { parseTypedDuration, parseTypedPeriod } from '../../../contract/typed-duration.ts';
+import { DAY_MS } from '../../../contract/wording.ts';
 import { findContactProblem } from '../../audit-log/people/read-contacts.ts';
 import {
   withEntries,
@@ -144,8 +145,10 @@ function setTarget(files: RunbookFileEditor, which: string, typed: string): void
 /** @param index Index of the existing scheduled exercise. If undefined, a rehearsal is added. */
 function setExercisePeriod(files: RunbookFileEditor, index: number | undefined, typed: string): void {
   if (typed === '') return removeExercisePeriod(files, index);
-  const every = parseTypedPeriod(typed);
-  if (every === null)
+  const amount = typed.trim().replace(/^every /iu, '');
+  const every = parseTypedPeriod(/^\d/u.test(amount) ? amount : `1 ${amount}`);
+  // `3m` means minutes, but is probably meant as months.
+  if (every === null || addPeriod(new Date(0), every).getTime() < DAY_MS)
     throw invalid(
       `"${typed}" is not a valid interval of at least one day.`,
       'Use a value such as 2 weeks, 3 months or 1 year.',

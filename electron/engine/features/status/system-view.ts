@@ -4,7 +4,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { SecretSource } from '../../../contract/front-matter.ts';
 import type { Audience, Runbook } from '../../../contract/runbook.ts';
 import type { SystemTarget, SystemView, SnapshotView } from '../../../contract/system-view.ts';
-import { describePeriod } from './typed-period.ts';
+import { describePeriod } from './describe-period.ts';
 import { CountsStore } from '../../comparison/previous/kept-counts.ts';
 import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
 import { readRestoreTestMarks } from '../../recovery/point-selection/test-results.ts';

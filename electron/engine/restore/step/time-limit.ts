@@ -1,7 +1,7 @@
 /** Reads the time limits of a `restore` step: the fields `time` and `before`, and a time in place of a restore point. */
-import { parseRecoveryTime, RECOVERY_TIME_EXAMPLES } from '../../../contract/point-in-time.ts';
 import { parseRestoreLimit } from '../../../contract/restore-limit.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
+import { parsePastTime, TIME_EXAMPLES } from '../../../contract/typed-time.ts';
 import { parseCapturedValue } from '../../base/assertion/capture.ts';
 import type { TimeLimit } from '../../detection/recognise/select-for-time.ts';
 
@@ -10,9 +10,8 @@ export function readTimeLimit(
   { time = '', before }: Pick<StageRequest, 'time' | 'before'>,
   now: number,
 ): TimeLimit | string | null {
-  const exact = time === '' ? null : parseRecoveryTime(time, now);
-  if (exact !== null && 'problem' in exact)
-    return `The field time is invalid: ${exact.problem}. ${RECOVERY_TIME_EXAMPLES}`;
+  const exact = time === '' ? null : parsePastTime(time, now);
+  if (exact !== null && 'problem' in exact) return `The field time is invalid: ${exact.problem}. ${TIME_EXAMPLES}`;
   const cutoff = before === '' ? null : parseCapturedValue(before, 'datetime');
   if (cutoff !== null && 'problem' in cutoff) return `The field before is invalid: ${cutoff.problem}`;
   return earliestLimit([

@@ -133,21 +133,10 @@ function celDuration(text: string): unknown {
   return attempt((): unknown => loadCel().evaluate(`duration("${durationSeconds(text)}s")`));
 }
 
-/** Parses an RFC 3339, PostgreSQL or Unix timestamp. Returns null for any other format. */
+/** Parses the frozen value of a parameter or capture. */
 export function parseInstant(text: string): Date | null {
-  if (/^\d+(?:\.\d{1,9})?$/u.test(text)) {
-    const read = parseTypedTime(text, null);
-    return 'at' in read ? new Date(read.at) : null;
-  }
-  const match = /^(\d{4}-\d{2}-\d{2})[T ](\d{2}:\d{2}(?::\d{2}(?:\.\d{1,9})?)?)(Z|[+-]\d{2}(?::?\d{2})?)$/u.exec(
-    text.trim(),
-  );
-  if (match === null) return null;
-  const [, day = '', time = '', zone = ''] = match;
-  const offset = zone === 'Z' ? 'Z' : `${zone.slice(0, 3)}:${zone.slice(3).replace(':', '') || '00'}`;
-  const instant = new Date(`${day}T${time.length === 5 ? `${time}:00` : time}${offset}`);
-  const isDay = !Number.isNaN(instant.getTime()) && new Date(`${day}T00:00:00Z`).toISOString().startsWith(day);
-  return isDay ? instant : null;
+  const read = parseTypedTime(text, null, 'UTC');
+  return 'at' in read ? new Date(read.at) : null;
 }
 
 const PARAM_TYPES: Readonly<Record<NonNullable<FrontMatter['params']>[string]['type'], ValueType>> = {

@@ -14,7 +14,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { Duration } from '../../../contract/scalars.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
-import { parseTypedTime, TIME_EXAMPLES } from '../../../contract/typed-time.ts';
+import { parsePastTime, parseTypedTime, TIME_EXAMPLES } from '../../../contract/typed-time.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import { runWithTimeLimit } from '../../base/assertion/within-limit.ts';
 import { resolveInKit, kitRoot } from '../../base/files/kit-folder.ts';
@@ -25,7 +25,7 @@ import { fillTemplate, variablesIn } from '../../base/shell/template.ts';
 import { withRenamedValues } from '../system-file/shared-values.ts';
 import { shownParams } from '../../../contract/shown-params.ts';
 import { defaultsOf, followHost } from '../system-file/health-check-address.ts';
-import { parseRecoveryTime, RECOVERY_TIME, RECOVERY_TIME_EXAMPLES } from '../../../contract/point-in-time.ts';
+import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 
 export interface ParamContext {
   /** Values of `runbook_dir`, `data_dir` and `blackstart`, plus `run_dir` if it already exists. */
@@ -163,10 +163,11 @@ function resolveOne(
   return { question, confirm: param.confirm === true && replaced === undefined };
 }
 
-/** The point in time of a recovery is stricter than other times, which default to UTC. */
+/** Unlike other times, the point in time of a recovery cannot be in the future. */
 function findTimeProblem(name: string, { type }: Param, text: string, { now }: Context): Checked | null {
-  const read = name === RECOVERY_TIME && type === 'datetime' && text !== '' ? parseRecoveryTime(text, now) : null;
-  return read === null || 'at' in read ? null : bad(`${read.problem}. ${RECOVERY_TIME_EXAMPLES.replace(/\.$/u, '')}`);
+  if (name !== RECOVERY_TIME || type !== 'datetime' || text === '' || now === null) return null;
+  const read = parsePastTime(text, now);
+  return 'at' in read ? null : badTime(read);
 }
 
 function defaultOf(param: Param, { kitRoot }: Context): string | undefined {
@@ -228,7 +229,7 @@ function checkText(param: Param, text: string, own: boolean, mode: Mode, context
   const filled = own ? fillTemplate(text, context.builtIns, { in: 'path' }) : text;
   const unsafe = refusal(param, filled);
   if (unsafe !== null) return { ok: false, problem: unsafe };
-  const checked = checkType(param, filled, mode, context);
+  const checked = checkType(param, filled, own, mode, context);
   if (!checked.ok || param.pattern === undefined) return checked;
   const problem = patternProblem(param.pattern, checked.value);
   return problem === null ? checked : bad(problem);
@@ -256,7 +257,7 @@ export function paramValueProblem(param: Param, text: string): string | null {
   const unsafe = refusal(param, text);
   if (unsafe !== null || param.type === 'file' || param.type === 'directory') return unsafe;
   if (param.type === 'duration' && !Duration.safeParse(text).success) return DURATION_FORM; // Same format as other runbook fields.
-  const checked = checkType(param, text, 'live', { base: '/', now: null });
+  const checked = checkType(param, text, true, 'live', { base: '/', now: null });
   if (!checked.ok) return checked.problem;
   return param.pattern === undefined ? null : patternProblem(param.pattern, checked.value);
 }
@@ -282,7 +283,13 @@ function bad(problem: string): Checked {
   return { ok: false, problem };
 }
 
-function checkType(param: Param, text: string, mode: Mode, { base, now }: Pick<Context, 'base' | 'now'>): Checked {
+function checkType(
+  param: Param,
+  text: string,
+  own: boolean,
+  mode: Mode,
+  { base, now }: Pick<Context, 'base' | 'now'>,
+): Checked {
   switch (param.type) {
     case 'string':
       return good(text);
@@ -293,7 +300,7 @@ function checkType(param: Param, text: string, mode: Mode, { base, now }: Pick<C
     case 'bool':
       return text === 'true' || text === 'false' ? good(text) : bad('must be true or false');
     case 'datetime':
-      return checkDatetime(param.format, text, now);
+      return checkDatetime(param.format, text, now, own);
     case 'duration':
       return readDuration(text);
     case 'file':
@@ -322,13 +329,18 @@ function checkInt(param: Extract<Param, { type: 'int' }>, text: string): Checked
   return param.max !== undefined && value > param.max ? bad(`must be at most ${param.max}`) : good(text);
 }
 
-/** Parses a time as users type it, and converts it to UTC in the parameter's format. */
-function checkDatetime(format: 'rfc3339' | 'postgres' | 'epoch', text: string, now: number | null): Checked {
-  const read = parseTypedTime(text, now);
-  return 'at' in read
-    ? good(formatInstant(new Date(read.at), format))
-    : bad(`${read.problem}. ${TIME_EXAMPLES.replace(/\.$/u, '')}`);
+/** Converts a time to UTC in the parameter's format. The runbook's own value means the same on every laptop. */
+function checkDatetime(
+  format: 'rfc3339' | 'postgres' | 'epoch',
+  text: string,
+  now: number | null,
+  own: boolean,
+): Checked {
+  const read = parseTypedTime(text, now, own ? 'UTC' : undefined);
+  return 'at' in read ? good(formatInstant(new Date(read.at), format)) : badTime(read);
 }
+
+const badTime = ({ problem }: { problem: string }): Checked => bad(`${problem}. ${TIME_EXAMPLES.slice(0, -1)}`);
 
 /** Fractional seconds have millisecond precision and are omitted if zero. */
 export function formatInstant(instant: Date, format: 'rfc3339' | 'postgres' | 'epoch'): string {

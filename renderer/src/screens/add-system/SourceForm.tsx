@@ -26,7 +26,7 @@ import { systemName } from '../../wording.ts';
 import { HOST_KEY } from '../run/questions/texts.ts';
 import { Example } from '../../../../electron/contract/demo.ts';
 import { parseClusterAddress } from '../../../../electron/contract/cluster-address.ts';
-import { parseRecoveryTime } from '../../../../electron/contract/point-in-time.ts';
+import { readTimeField } from '../../components/time-field.ts';
 import { SOURCE, TEMPLATE, DATA, ROOT_BACKUP } from './texts.ts';
 import { BackupLocation, useBackupLocation } from './BackupLocation.tsx';
 
@@ -54,16 +54,16 @@ function useRootBackup() {
   const location = useBackupLocation();
   const passphrase = usePassphrase();
   const { form, field } = useForm({ time: '', series: '', keyFile: '', sandbox: '' });
-  const time = form.time.trim() === '' ? null : parseRecoveryTime(form.time, null);
+  const time = readTimeField(form.time, Date.now());
   const root: RootBackup = {
     source: { ...location.source, stanza: given(form.series), key_file: given(form.keyFile) },
-    time: time !== null && 'at' in time ? new Date(time.at).toISOString() : undefined,
+    time: time.at ?? undefined,
     sandbox: given(form.sandbox),
   };
-  return { root, isTimeValid: time === null || 'at' in time, location, passphrase, field };
+  return { root, time, location, passphrase, field };
 }
 
-function RootBackupFields({ location, passphrase, field }: ReturnType<typeof useRootBackup>) {
+function RootBackupFields({ time, location, passphrase, field }: ReturnType<typeof useRootBackup>) {
   return (
     <>
       <BackupLocation location={location} hint={ROOT_BACKUP.hint} autoFocus required />
@@ -71,7 +71,7 @@ function RootBackupFields({ location, passphrase, field }: ReturnType<typeof use
       <details className="folded">
         <summary>{SOURCE.more}</summary>
         <div className="stack loose">
-          <TextField {...ROOT_BACKUP.time} {...field('time')} />
+          <TextField {...ROOT_BACKUP.time} {...field('time')} {...time.notes} />
           <TextField {...ROOT_BACKUP.series} mono {...field('series')} />
           <PathField label={DATA.keyFile} {...field('keyFile')} />
           <TextField {...ROOT_BACKUP.sandbox} mono {...field('sandbox')} />
@@ -138,7 +138,7 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
   });
   const missing = firstMissing(
     [required[kind], SOURCE.missing[form.source]],
-    [lost.isTimeValid, SOURCE.missing.time],
+    [lost.time.notes.problem === null, SOURCE.missing.time],
     [by, SOURCE.missing.by],
   );
   return (

@@ -54,7 +54,7 @@ export const SOURCE = {
     kubernetes: 'Select a context',
     file: 'Choose the Compose file',
     backup: 'Enter the location of the backup',
-    time: 'Enter a date and time with a time zone',
+    time: 'Correct the time of the restore point',
     by: 'Enter your name',
   },
   trust: 'Trust and scan',
@@ -68,7 +68,7 @@ export const ROOT_BACKUP = {
   hint: 'It is started in a sandbox without a network, which needs room for all its files.',
   passphrase: 'Passphrase, if it has one',
   time: {
-    label: 'Restore point before',
+    label: 'Restore point before, UTC',
     hint: 'After an attack, enter when it began.',
     placeholder: '2026-03-14 09:30 UTC',
   },

@@ -7,6 +7,7 @@ import { RecoveryTrigger, type ReportFactName, Severity } from '../../../../elec
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
 import { SelectField, TextArea, TextField } from '../../components/Fields.tsx';
 import { FormDialog, firstMissing, useForm } from '../../components/FormDialog.tsx';
+import { readTimeField } from '../../components/time-field.ts';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
@@ -26,8 +27,10 @@ function factFields(
   problems: ReturnType<typeof factsDraftProblems>,
 ): Partial<Record<ReportFactName, ReactNode>> {
   const text = (name: keyof FactsDraft, label: string, more: { hint?: string } = {}) => (
-    <TextField label={label} {...field(name)} problem={problems[name] ?? null} {...more} />
+    <TextField label={label} {...field(name)} {...more} problem={problems[name] ?? null} />
   );
+  const time = (name: keyof FactsDraft, label: string) =>
+    text(name, label, readTimeField(field(name).value, Date.now()).notes);
   const area = (name: keyof FactsDraft, label: string, hint: string) => (
     <TextArea label={label} hint={hint} rows={2} {...field(name)} problem={problems[name] ?? null} />
   );
@@ -37,7 +40,7 @@ function factFields(
     declared_by: text('declared_by', COMPLETE.declaredBy),
     criterion_met: text('criterion_met', COMPLETE.criterion),
     deactivated_by: text('deactivated_by', COMPLETE.deactivatedBy),
-    deactivated_at: text('deactivated_at', COMPLETE.deactivatedAtUtc),
+    deactivated_at: time('deactivated_at', COMPLETE.deactivatedAtUtc),
     people: (
       <>
         {text('witness', COMPLETE.witness, COMPLETE.witnessHint)}
@@ -47,7 +50,7 @@ function factFields(
     regulator: (
       <>
         {text('authority', COMPLETE.regulator)}
-        {text('regulator_at', COMPLETE.notifiedAtUtc)}
+        {time('regulator_at', COMPLETE.notifiedAtUtc)}
       </>
     ),
     reviewer: text('reviewer', COMPLETE.reviewer),

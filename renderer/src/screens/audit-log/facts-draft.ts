@@ -5,7 +5,7 @@ import {
   type ReportFactName,
   type ReportFacts,
 } from '../../../../electron/contract/report-facts.ts';
-import { parseUtc } from '../start/IncidentStartField.tsx';
+import { readTimeField } from '../../components/time-field.ts';
 import { COMPLETE } from './texts.ts';
 
 /** Raw input values. An empty string means that the field is not set. */
@@ -57,12 +57,6 @@ function line(text: string): string | undefined {
   return text.trim() === '' ? undefined : text.trim();
 }
 
-/** Converts user input to RFC 3339. Returns undefined if it is empty or invalid. */
-function instant(text: string, now: number): string | undefined {
-  const at = parseUtc(text, now);
-  return at === null ? undefined : new Date(at).toISOString();
-}
-
 /** Parses one `item: reason` pair per line. */
 function exclusions(text: string): ReportFacts['exclusions'] {
   return lines(text)?.map((one) => {
@@ -74,8 +68,10 @@ function exclusions(text: string): ReportFacts['exclusions'] {
 /** Returns validation errors by field name. */
 export function factsDraftProblems(draft: FactsDraft, now: number): Partial<Record<keyof FactsDraft, string>> {
   const problems: Partial<Record<keyof FactsDraft, string>> = {};
-  for (const name of ['deactivated_at', 'regulator_at'] as const)
-    if (draft[name].trim() !== '' && parseUtc(draft[name], now) === null) problems[name] = COMPLETE.timeFormat;
+  for (const name of ['deactivated_at', 'regulator_at'] as const) {
+    const { problem } = readTimeField(draft[name], now).notes;
+    if (problem !== null) problems[name] = problem;
+  }
   if (draft.next_due.trim() !== '' && !/^\d{4}-\d{2}-\d{2}$/u.test(draft.next_due.trim()))
     problems.next_due = COMPLETE.dateFormat;
   if (exclusions(draft.exclusions)?.some(({ what, reason }) => what === '' || reason === '') === true)
@@ -87,14 +83,14 @@ export function factsDraftProblems(draft: FactsDraft, now: number): Partial<Reco
 
 /** Returns only the fields that were filled in. An empty field keeps its existing value. */
 export function toReportFacts(draft: FactsDraft, now: number): ReportFacts {
-  const at = instant(draft.regulator_at, now);
+  const { at } = readTimeField(draft.regulator_at, now);
   const facts: { [K in keyof ReportFacts]: ReportFacts[K] | undefined } = {
     trigger: oneOf(TRIGGERS, draft.trigger),
     severity: oneOf(SEVERITIES, draft.severity),
     declared_by: line(draft.declared_by),
     criterion_met: line(draft.criterion_met),
     deactivated_by: line(draft.deactivated_by),
-    deactivated_at: instant(draft.deactivated_at, now),
+    deactivated_at: readTimeField(draft.deactivated_at, now).at ?? undefined,
     third_parties: lines(draft.third_parties),
     data_classes: lines(draft.data_classes),
     assumptions: lines(draft.assumptions),
@@ -110,7 +106,7 @@ export function toReportFacts(draft: FactsDraft, now: number): ReportFacts {
             },
           ],
     regulator:
-      line(draft.authority) === undefined || at === undefined ? undefined : { authority: draft.authority.trim(), at },
+      line(draft.authority) === undefined || at === null ? undefined : { authority: draft.authority.trim(), at },
     reviewer: line(draft.reviewer),
     retention: line(draft.retention),
     next_due: line(draft.next_due),

@@ -346,7 +346,6 @@ export const COMPLETE = {
   assumptions: 'Assumptions',
   outOfScope: 'Out of scope',
   outOfScopeHint: 'One per line, as “item: reason”.',
-  timeFormat: 'Enter a UTC time such as 2026-09-15 04:43.',
   dateFormat: 'Enter a date such as 2026-12-15.',
   lineFormat: 'Enter each line as “item: reason”.',
   needBoth: 'Enter both the regulator and the time.',

@@ -64,7 +64,10 @@ export function EditorFoot({ draft, items, shownIndex, isChanged, readOnly, erro
   const save = (next: 'read' | 'rehearse'): void => {
     // An outdated error may be fixed already, and the engine checks again.
     if (readOnly !== null || (error !== undefined && isReviewed)) return;
-    if (hasName) void saving.run(next);
+    // The draft lacks what such a field shows.
+    const invalid = document.querySelector<HTMLElement>('.editor [aria-invalid="true"]');
+    if (invalid !== null) invalid.focus();
+    else if (hasName) void saving.run(next);
     else document.querySelector<HTMLElement>('.editor-foot input')?.focus();
   };
   useShortcuts([{ key: 's', ctrl: true, label: SAVING.save, run: () => save('read') }]);

@@ -23,7 +23,7 @@ import {
   pluralize,
 } from '../../../../electron/contract/wording.ts';
 import { rich } from '../../rich.ts';
-import { timeZoneName } from '../../use-now.ts';
+import { zoneUnlessUtc } from '../../../../electron/contract/laptop-time.ts';
 import {
   formatDayTime,
   formatHourMinute,
@@ -234,7 +234,7 @@ export const PICKER = {
 };
 
 function formatLocalAndUtc(at: number, now: number): string {
-  const zone = timeZoneName(now);
+  const zone = zoneUnlessUtc(now);
   return `${formatDayTime(at, now)} UTC${zone === null ? '' : ` · ${formatLocalTime(at, zone)}`}`;
 }
 
@@ -248,7 +248,6 @@ export const OUTAGE = {
     `This attempt joins the open incident, which started at ${formatLocalAndUtc(at, now)}.`,
   understood: (seconds: number) => `${formatMinutes(seconds)} ago. An estimate is fine; you can correct it later.`,
   format: 'Enter a time such as 01:12, or 2026-09-15 01:12 for another day. An estimate is fine.',
-  future: 'This time is in the future. Enter an earlier time.',
   optional: 'Leave empty to measure from the start of the run.',
 };
 
@@ -274,7 +273,7 @@ export const OPERATOR = {
 };
 
 const VALUE_KINDS: Readonly<Record<string, string>> = {
-  datetime: 'time in UTC',
+  datetime: 'time, such as 2026-04-25 14:30 UTC',
   duration: 'duration, such as 1h30m',
   int: 'integer',
   host: 'hostname or IP address',

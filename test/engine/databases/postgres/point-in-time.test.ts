@@ -2,30 +2,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { type CoveredRange, parseRecoveryTime } from '../../../../electron/contract/point-in-time.ts';
+import { type CoveredRange } from '../../../../electron/contract/point-in-time.ts';
 import { parseWalSegment } from '../../../../electron/engine/databases/postgres/replay/wal-records.ts';
 import { selectTimeline } from '../../../../electron/engine/databases/postgres/replay/recovery-path.ts';
 import { selectForTime } from '../../../../electron/engine/detection/recognise/select-for-time.ts';
 
 const at = (time: string): string => `2026-04-25T${time}:00.000Z`;
-
-describe('a typed point in time', () => {
-  const now = Date.parse(at('15:00'));
-
-  it.each(['2026-04-25T14:30Z', '2026-04-25 16:30 +02:00', '2026-04-25 09:30:00-05', '14:30 UTC', '30 min ago'])(
-    'is read from %s',
-    (text) => expect(parseRecoveryTime(text, now)).toEqual({ at: Date.parse(at('14:30')) }),
-  );
-
-  it.each([
-    ['2026-04-25 14:30', 'has no time zone'],
-    ['14:30 2026-04-25', 'has no time zone'],
-    ['2026-04-25', 'has no time zone'],
-    ['2026-04-25 15:01 UTC', 'is in the future'],
-  ])('is refused as %s', (text, why) => {
-    expect(parseRecoveryTime(text, now)).toEqual({ problem: expect.stringContaining(why) });
-  });
-});
 
 describe('a WAL segment', () => {
   const read = (): Buffer =>

@@ -2,11 +2,10 @@
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import type { CoveredRange } from '../../../../contract/point-in-time.ts';
 import { TIME_EXAMPLES, parseTypedTime, type TypedTime } from '../../../../contract/typed-time.ts';
-import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
+import { formatUtcDateTime, HOUR_MS, iso } from '../../../../contract/wording.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import type { BackupSpec } from '../../../backups/core/spec.ts';
 import { describeUncovered, rangesAt, type TimeLimit, timeWithin } from './covered-ranges.ts';
-import { attempt } from '../../../base/platform/attempt.ts';
 
 export interface RecoveryTarget {
   at: number;
@@ -65,7 +64,6 @@ export function describeRecovery(facts: BackupFacts): string[] {
   ];
 }
 
-const HOUR_MS = 3_600_000;
 /** Hours east of UTC, as in PostgreSQL's default abbreviations. */
 const ABBREVIATIONS = new Map(
   Object.entries({
@@ -112,22 +110,10 @@ const ABBREVIATIONS = new Map(
   }),
 );
 
-function offsetAt(timeZone: string, at: number): number | null {
-  const text = attempt(() => new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' }).format(at));
-  if (text === null) return null;
-  const [, sign, hours = '0', minutes = '0'] = /GMT([+-])(\d\d):(\d\d)/u.exec(text) ?? [];
-  return (sign === '-' ? -1 : 1) * (Number(hours) + Number(minutes) / 60) * HOUR_MS;
-}
-
-/** Parses `restore.target`, which may name its time zone as PostgreSQL does. */
+/** Parses `restore.target`, which may abbreviate its time zone as PostgreSQL does. A temporary server runs on UTC. */
 export function parsePostgresTime(text: string): TypedTime {
-  const [, wallClock, zone = ''] = /^(.*:[\d.]+) ([A-Za-z]{3,4}|[A-Za-z]+\/[\w/+-]+)$/u.exec(text.trim()) ?? [];
-  const local = parseTypedTime(wallClock ?? '', null);
-  if ('problem' in local) return parseTypedTime(text, null);
+  const [, wallClock = '', zone = ''] = /^(.*:[\d.]+) (\w+)$/u.exec(text.trim()) ?? [];
   const hours = ABBREVIATIONS.get(zone.toUpperCase());
-  if (hours !== undefined) return { ...local, at: local.at - hours * HOUR_MS };
-  // The offset depends on the instant, which the first guess is close to.
-  const guess = zone.includes('/') ? offsetAt(zone, local.at) : null;
-  const offset = guess === null ? null : offsetAt(zone, local.at - guess);
-  return offset === null ? parseTypedTime(text, null) : { ...local, at: local.at - offset };
+  const read = parseTypedTime(hours === undefined ? text : wallClock, null, 'UTC');
+  return 'at' in read ? { at: read.at - (hours ?? 0) * HOUR_MS } : read;
 }

@@ -1,14 +1,12 @@
 /** Finds what a recovery plan states beside its steps: objectives, the interval between rehearsals, and contacts. */
 import type { Contact, Facts } from '../../../../contract/editor/draft.ts';
 import { cellsOf, isCode, plainTextOf } from '../../../../contract/editor/passages.ts';
-import { findStatedTime, withDigits } from '../../../../contract/editor/stated-time.ts';
+import { findStatedTime, STATED_TIME, withDigits } from '../../../../contract/editor/stated-time.ts';
 import type { Leaf } from './source.ts';
 
-const AMOUNT = String.raw`\d{1,4}(?:\.\d+)?[ -]?(?:seconds?|secs?|s|minutes?|mins?|m|hours?|hrs?|h|days?|d|weeks?)\b`;
-const DURATION = new RegExp(String.raw`${AMOUNT}(?: ?(?:[-–]|to)? ?${AMOUNT})?`, 'iu');
 const OBJECTIVE = /\b(?:R[TP]O|recovery (?:time |point )?objective)s?\b(?: \(R[TP]O\))?/giu;
 const RECOVERY_GOAL =
-  /\b(?:goal|objective|target|aim)\b[^.]{0,40}\b(?:restor|recover|resum)[^.]{0,60}\bwithin ([^.]{1,30})/iu;
+  /\b(?:goal|objective|target|aim)\b[^.]{0,40}\b(?:restor|recover|resum)[^.]{0,60}\bwithin ((?:[^.]|\.\d){1,30})/iu;
 const IS_RESULT = /\b(?:measured|achieved|actual|observed)\b/iu;
 
 const INTERVALS: readonly [RegExp, string][] = [
@@ -42,17 +40,18 @@ export function listStatements(leaves: readonly Leaf[]): Statement[] {
 
 const nameOf = (words: string): 'rto' | 'rpo' => (/rpo|point/iu.test(words) ? 'rpo' : 'rto');
 
-const findDuration = (text: string): string | null => findStatedTime(DURATION.exec(withDigits(text))?.[0] ?? '');
+const findDuration = (text: string): string | null => findStatedTime(withDigits(text));
 
 /** The first statement of each objective counts. A sentence comes before a column, and that before a heading. */
 export function findObjectives(all: readonly Statement[]): Pick<Facts, 'rto' | 'rpo'> {
   const statements = all.filter(({ text }) => !IS_RESULT.test(text));
   const inSentences = statements.flatMap(({ text }) =>
     [...text.matchAll(OBJECTIVE)].map(({ 0: words, index }) => {
-      const isAfterValue =
-        text[index - 1] === '(' && text[index + words.length] === ')' && DURATION.test(text.slice(0, index).slice(-15));
+      // It begins at a word, so that no number is cut.
+      const before = /(?<!\S).{0,20}$/u.exec(text.slice(0, index))?.[0] ?? '';
+      const isAfterValue = text[index - 1] === '(' && text[index + words.length] === ')' && STATED_TIME.test(before);
       const [after = ''] = text.slice(index + words.length, index + words.length + 100).split(OBJECTIVE);
-      return { column: words, text: isAfterValue ? text.slice(0, index).slice(-15) : after };
+      return { column: words, text: isAfterValue ? before : after };
     }),
   );
   // Beside an action, such a column has the time of one step.

@@ -25,7 +25,7 @@ import { FORM } from '../../../components/texts.ts';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { useNow } from '../../../use-now.ts';
 import type { ClosingAnswers, OpenWork } from '../../../../../electron/contract/closing.ts';
-import { parseUtc } from '../../start/IncidentStartField.tsx';
+import { readTimeField } from '../../../components/time-field.ts';
 import { Flag } from '../../../components/StatusLabels.tsx';
 import { Table } from '../../../components/Table.tsx';
 import { TONES } from '../texts.ts';
@@ -114,9 +114,10 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
   const isSigner = form.by === operator;
   const systems = systemsOf(incident);
   const offers = listKeepOffers(runs);
-  const answers = toClosingAnswers(form, now);
-  const dataAt = parseUtc(form.dataAsOf, now);
-  const stated = dataAt === null ? null : { as_of: new Date(dataAt).toISOString(), by: form.by };
+  const since = readTimeField(form.since, now);
+  const answers = toClosingAnswers(form, since.at);
+  const dataAsOf = readTimeField(form.dataAsOf, now);
+  const stated = dataAsOf.at === null ? null : { as_of: dataAsOf.at, by: form.by };
   const isUnfinished = runs.some(({ finished_at }) => finished_at === null);
   const close = useAction(async () => {
     const typed = passphrase.take();
@@ -133,8 +134,7 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
   });
   const missing = firstMissing(
     ...systems.map((system) => [system in form.works, CLOSING.needAnswer(system)] as const),
-    [form.since.trim() === '' || answers.works_at !== null, CLOSING.needTime],
-    [form.dataAsOf.trim() === '' || stated !== null, CLOSING.needTime],
+    [(since.notes.problem ?? dataAsOf.notes.problem) === null, CLOSING.needTime],
     [!isUnfinished || form.reason, FORM.needReason],
     [form.by, FORM.needName],
   );
@@ -174,9 +174,9 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
           <StatusFields members={incident.members} proposed={proposeStatuses(summary)} {...field('works')} />
           <div className="seen">
             <TextField label={CLOSING.note} {...field('note')} />
-            <TextField {...CLOSING.since} {...field('since')} />
+            <TextField {...CLOSING.since} {...field('since')} {...since.notes} />
           </div>
-          {runs.some(acceptsDataTime) && <TextField {...CLOSING.dataAsOf} {...field('dataAsOf')} />}
+          {runs.some(acceptsDataTime) && <TextField {...CLOSING.dataAsOf} {...field('dataAsOf')} {...dataAsOf.notes} />}
           {summary.what === '' && <TextField label={CLOSING.what} {...field('what')} />}
           <OpenWorkFields owner={form.by} {...field('open')} />
           {offers.length > 0 && (
@@ -231,11 +231,13 @@ function emptyClosingDraft(summary: IncidentSummary, by: string): ClosingDraft {
   };
 }
 
-function toClosingAnswers({ works, note, since, what, open }: ClosingDraft, now: number): Omit<ClosingAnswers, 'kept'> {
-  const at = parseUtc(since, now);
+function toClosingAnswers(
+  { works, note, what, open }: ClosingDraft,
+  works_at: string | null,
+): Omit<ClosingAnswers, 'kept'> {
   return {
     works,
-    works_at: at === null ? null : new Date(at).toISOString(),
+    works_at,
     note: note.trim(),
     what: what.trim(),
     open: open.filter(({ title }) => title.trim() !== ''),

@@ -22,7 +22,7 @@ export const CLOSING = {
   closing: 'Closing incident…',
   submit: (signs: boolean) => (signs ? 'Sign and close incident' : 'Close without signing'),
   needAnswer: (system: string) => `Select the status of ${systemName(system)}.`,
-  needTime: 'Enter a time such as 01:12.',
+  needTime: 'Correct the time, or leave it empty.',
   columns: ['System', 'Downtime and RTO', 'Data loss and RPO'],
   page: 'First page of the report',
 };

@@ -9,8 +9,8 @@ import { type RunSession, submission } from '../use-run.ts';
 import { STATUS } from './texts.ts';
 import { useQuery } from '../../../engine-context.ts';
 import { listContacts } from '../../../../../electron/contract/comms.ts';
-
-const MINUTES = /^\s*(\d{1,4})?\s*(?:min)?\s*$/u;
+import { durationSeconds } from '../../../../../electron/contract/scalars.ts';
+import { parseTypedDuration } from '../../../../../electron/contract/typed-duration.ts';
 
 export function StatusDialog({ run, view, onClose }: { run: RunSession; view: RunView; onClose(): void }) {
   const [opened] = useState(useNow());
@@ -25,8 +25,8 @@ export function StatusDialog({ run, view, onClose }: { run: RunSession; view: Ru
   const whom = [...added, form.whom.trim()].filter((part) => part !== '').join(', ');
   const [edited, setEdited] = useState<string | null>(null);
   const after = (typed: string): string | null => {
-    const minutes = MINUTES.exec(typed)?.[1];
-    return minutes === undefined ? null : new Date(opened + Number(minutes) * 60_000).toISOString();
+    const duration = parseTypedDuration(typed, 'min');
+    return duration === null ? null : new Date(opened + durationSeconds(duration) * 1000).toISOString();
   };
   const times = { expected_at: after(form.back), next_at: after(form.next) };
   const text = edited ?? draftStatus(view, times);
@@ -39,7 +39,7 @@ export function StatusDialog({ run, view, onClose }: { run: RunSession; view: Ru
       id={`status ${view.status_updates.length}`}
       label={STATUS.submit}
       missing={firstMissing(
-        [MINUTES.test(form.back) && MINUTES.test(form.next), STATUS.needMinutes],
+        [[form.back, form.next].every((typed) => typed.trim() === '' || after(typed) !== null), STATUS.needMinutes],
         [whom, STATUS.needWhom],
       )}
       submit={submission(run, { do: 'status', whom, text, ...times }, onClose)}

@@ -93,7 +93,7 @@ export const STATUS = {
     [name, role, phone ?? email].filter((part) => part !== null).join(' · '),
   whom: { label: 'Recipients and channel' },
   submit: 'Record update',
-  needMinutes: 'Enter a whole number of minutes.',
+  needMinutes: 'Enter a number of minutes, or a duration such as 2 h.',
   needWhom: 'Enter the recipients.',
 };
 

@@ -10,10 +10,9 @@ import {
   findCompletePoint,
 } from '../../../../../electron/contract/restore-timeline.ts';
 import { SAME_JOB_MS } from '../../../../../electron/contract/suspicion.ts';
-import { parseTypedTime } from '../../../../../electron/contract/typed-time.ts';
-import { iso, toSentence } from '../../../../../electron/contract/wording.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
+import { readTimeField, type TimeReading } from '../../../components/time-field.ts';
 import { filled } from '../start-draft.ts';
 import { DelayedField } from '../target/DelayedField.tsx';
 import type { PreparedPlan } from '../use-recovery-plan.ts';
@@ -30,15 +29,13 @@ interface TimeFieldProps {
 }
 
 function TimeField({ timeline, onSelect, onInvalid }: TimeFieldProps) {
-  const [entry, setEntry] = useState<{ text: string; problem: string | null }>({ text: '', problem: null });
+  const [entry, setEntry] = useState<TimeReading['notes'] & { text: string }>({ text: '', problem: null });
   const apply = (text: string): void => {
-    const now = Date.now();
-    const read = parseTypedTime(text, now);
-    const problem = 'problem' in read ? toSentence(read.problem) : read.at > now ? TYPED_TIME.future : null;
+    const { at, notes } = readTimeField(text, Date.now());
     // The headline and the timeline show an accepted time, so the field cannot contradict a later selection.
-    setEntry(problem === null || text === '' ? { text: '', problem: null } : { text, problem });
-    onInvalid(problem !== null && text !== '');
-    if ('at' in read && problem === null) onSelect(snapToRestorePoint(timeline, iso(read.at)));
+    setEntry({ ...notes, text: at === null ? text : '' });
+    onInvalid(notes.problem !== null);
+    if (at !== null) onSelect(snapToRestorePoint(timeline, at));
   };
   const hasWal = timeline.systems.some(({ tracks }) => tracks.some(({ wal }) => wal !== null));
   return (
@@ -46,7 +43,7 @@ function TimeField({ timeline, onSelect, onInvalid }: TimeFieldProps) {
       <DelayedField
         {...TYPED_TIME.field}
         autoFocus
-        hint={TYPED_TIME.hint(hasWal)}
+        hint={entry.hint === undefined ? TYPED_TIME.hint(hasWal) : TYPED_TIME.entered(entry.hint)}
         value={entry.text}
         problem={entry.problem}
         onChange={apply}

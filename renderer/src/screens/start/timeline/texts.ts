@@ -44,7 +44,7 @@ export const TYPED_TIME = {
   field: { label: 'Point in time, UTC', placeholder: '2026-04-25 14:30' },
   hint: (hasWal: boolean) =>
     `Selects the latest backups up to this time${hasWal ? ', and replays WAL archives to it' : ''}. For another time zone, add an offset such as +02:00.`,
-  future: 'This time is in the future. Enter an earlier time.',
+  entered: (time: string) => `Last entered: ${time}`,
 };
 
 export const NOTES = {
