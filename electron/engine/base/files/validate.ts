@@ -48,8 +48,9 @@ export function withStandardForms(schema: z.ZodType, written: unknown): unknown 
   return data;
 }
 
-function standardFormOf(issue: Issue, value: unknown): string | boolean | undefined {
+function standardFormOf(issue: Issue, value: unknown): unknown {
   if (typeof value !== 'string') return undefined;
+  if (issue.code === 'invalid_value') return issue.values.find((one) => typeof one === 'number' && `${one}` === value);
   if (issue.code === 'invalid_format') return readTypedText(issue.pattern, value);
   const wantsBoolean = issue.code === 'invalid_type' && issue.expected === 'boolean';
   return wantsBoolean ? OLD_BOOLEANS.get(value.toLowerCase()) : undefined;

@@ -7,6 +7,7 @@
 import { hash } from 'node:crypto';
 import type { LintFinding, Runbook } from '../../../contract/runbook.ts';
 import { errorAt, sortAndDeduplicate } from '../../base/files/lint-finding.ts';
+import { findMisnamed } from '../system-file/read-system.ts';
 import { Assembly } from './assembly.ts';
 import type { RunbookDraft } from './draft.ts';
 import { withExamplesAsked } from './drafts/example-values.ts';
@@ -109,8 +110,9 @@ export function parseRunbook(
     }
   }
   // An ignored system file only matters if the runbook has errors. It is then the likely cause, so report it first.
-  if (system === null && lookup.faults.length === 0 && lookup.ignored !== undefined && hasError(findings))
-    findings.push(errorAt({ line: 1, column: 1 }, 'system', lookup.ignored.message, lookup.ignored.fix));
+  const lacksSystem = system === null && lookup.faults.length === 0 && hasError(findings);
+  const ignored = lacksSystem ? (lookup.ignored ?? findMisnamed(lookup, readBeside)) : undefined;
+  if (ignored !== undefined) findings.push(errorAt({ line: 1, column: 1 }, 'system', ignored.message, ignored.fix));
   const placed = sortAndDeduplicate(findings).map((finding) => mapFindingToSource(finding, origins));
   const read = { findings: placed, draft, id, sha256, included, passedOver, origins };
   return draft === null || hasError(findings)

@@ -4,6 +4,7 @@ import type { Param } from '../../../contract/front-matter.ts';
 import { FormerFile, type LintFinding } from '../../../contract/runbook.ts';
 import { Id } from '../../../contract/scalars.ts';
 import { SystemFile } from '../../../contract/system.ts';
+import { capitalize } from '../../../contract/wording.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 import { errorAt } from '../../base/files/lint-finding.ts';
@@ -75,6 +76,17 @@ export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup 
     return { ...lookup, system };
   }
   return lookup;
+}
+
+/** Looks for the candidates under a name that an editor or a habit has changed. */
+export function findMisnamed({ digests }: SystemLookup, readBeside: ReadBeside): SystemLookup['ignored'] {
+  for (const meant of Object.keys(digests)) {
+    const endings = ['.YAML', '.yml', '.YML', '.yaml.txt'].map((ending) => meant.replace(/\.yaml$/u, ending));
+    const file = [...endings, capitalize(meant), meant.toUpperCase()].find((name) => readBeside(name) !== null);
+    if (file !== undefined && digests[meant] === '')
+      return { message: `The system file ${file} is ignored because of its name.`, fix: `Rename it to ${meant}.` };
+  }
+  return undefined;
 }
 
 function explainIgnored(file: string, text: string, id: string): SystemLookup['ignored'] {

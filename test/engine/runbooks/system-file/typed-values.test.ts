@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { withNewSite } from '../../../../electron/engine/data-folder/open/conclude-rebuild.ts';
-import { findSystem } from '../../../../electron/engine/runbooks/system-file/read-system.ts';
+import { findMisnamed, findSystem } from '../../../../electron/engine/runbooks/system-file/read-system.ts';
 
 function read(text: string) {
   const bytes = Buffer.from(`blackstart: 1\nsystem: shop\ntitle: “Shop”\n${text}\n`);
@@ -40,4 +40,21 @@ it('keeps the port when only the host moves', () => {
   const port = { path: ['places', 'a', 'port'], value: 22, isDefault: true };
   expect(withNewSite(text, [host])).toContain('{ ssh: new, port: 2222 }');
   expect(withNewSite(text, [host, port])).toContain('{ ssh: new, port: 22 }');
+});
+
+it.each([
+  ['"1"', true],
+  ['"2"', false],
+])('reads the quoted version %s', (version, isRead) => {
+  const bytes = Buffer.from(`blackstart: ${version}\nsystem: shop\ntitle: Shop\n`);
+  expect(findSystem('shop', (file) => (file === 'system.yaml' ? bytes : null)).system !== null).toBe(isRead);
+});
+
+it.each([
+  ['system.YAML', 'system.yaml'],
+  ['System.yaml', 'system.yaml'],
+  ['shop.system.yml', 'shop.system.yaml'],
+])('names the cause if the file is called %s', (name, meant) => {
+  const readBeside = (file: string) => (file === name ? Buffer.from('blackstart: 1') : null);
+  expect(findMisnamed(findSystem('shop', readBeside), readBeside)?.fix).toContain(meant);
 });

@@ -53,13 +53,17 @@ function jsonValues(text: string): [string, string][] {
   return found;
 }
 
-/** Parses a CSV with the header `Access key ID,Secret access key` and the keys on the next line. */
+/** Parses a CSV with the columns `Access key ID` and `Secret access key`. A spreadsheet may have added rows around them. */
 function tableValues(text: string): [string, string][] | null {
-  const [head = '', row = ''] = text.split('\n').filter((line) => line.trim() !== '');
-  const divider = head.includes(',') ? ',' : ';';
-  const cells = (line: string): string[] => line.split(divider).map((cell) => cell.trim().replace(/^"(.*)"$/u, '$1'));
-  const names = cells(head);
-  return names.length > 1 && names.some((name) => /^access key id$/iu.test(name))
-    ? names.map((name, index) => [name, cells(row)[index] ?? ''])
-    : null;
+  const rows = text.split('\n').map(splitCells);
+  const filled = rows.filter((cells) => cells.some((cell) => cell !== ''));
+  const head = filled.findIndex((cells) => cells.length > 1 && cells.some((name) => /^access\skey\sid$/iu.test(name)));
+  return filled[head]?.map((name, index) => [name, filled[head + 1]?.[index] ?? '']) ?? null;
 }
+
+/** No key contains a separator, but the quoted name or password beside it can. */
+const splitCells = (line: string): string[] =>
+  line
+    .replace(/"([^"]*)"/gu, (_, quoted: string) => quoted.replace(/[,;\t]/gu, ' '))
+    .split(/[,;\t]/u)
+    .map((cell) => cell.trim());

@@ -1,5 +1,6 @@
 /** Detects the format of an imported file and parses it. */
 import { basename } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { EngineError } from '../../../../contract/errors.ts';
 import { COUNT_LIMITS, SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { nullIfTooDeep } from '../../../base/files/nesting.ts';
@@ -101,7 +102,11 @@ export async function readDocument(document: ImportedDocument): Promise<Source &
 }
 
 function readSource(text: string, name: string): Source {
-  const source = readFormat(text.replace(HIDDEN, '').replace(/(data:image\/[\w+]+;base64,)[\w+/=]+/gu, '$1'), name);
+  // Terminals add colour codes, and editors no-break spaces. Neither is meant, and both break a command.
+  const plain = stripVTControlCharacters(text)
+    .replace(HIDDEN, '')
+    .replace(/\p{Zs}/gu, ' ');
+  const source = readFormat(plain.replace(/(data:image\/[\w+]+;base64,)[\w+/=]+/gu, '$1'), name);
   const leaves = leavesOf(source.pieces);
   refuseLong(leaves.reduce((sum, piece) => sum + piece.text.length, 0));
   // In HTML, these characters can also be encoded as entities.

@@ -192,7 +192,7 @@ export function readPage(root: Root, format: string): Source {
 export function readMarkdown(text: string, format = 'Markdown page'): Source {
   const deep = findDeepMarkdown(text);
   if (deep !== null) throw tooDeepToImport(deep.message);
-  const root = fromMarkdown(text.replace(/^(#{1,6}|\d+\.|[-*])[\u00a0\u202f]/gmu, '$1 '), {
+  const root = fromMarkdown(text, {
     extensions: [frontmatter(['yaml']), gfm(), { disable: { null: ['emailAutolink'] } }],
     // Disable the autolink transform, which would split a password embedded in a URL.
     mdastExtensions: [frontmatterFromMarkdown(['yaml']), gfmFromMarkdown().map((one) => ({ ...one, transforms: [] }))],
