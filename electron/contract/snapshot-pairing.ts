@@ -54,7 +54,7 @@ function byLikelihood<T extends DatedSnapshot>(
   if (before === undefined || after === undefined) return [before ?? after];
   const lastSeen = Date.parse(before.confirmed_at);
   if (madeAt <= lastSeen) return [before];
-  const changedAt = Math.max(estimateChange(before, after), isAttack ? seenRunningAt(after) : -Infinity);
+  const changedAt = Math.max(estimateChange(before, after, madeAt), isAttack ? seenRunningAt(after) : -Infinity);
   return madeAt < changedAt ? [before, after] : [after, before];
 }
 
@@ -62,8 +62,11 @@ function byLikelihood<T extends DatedSnapshot>(
 const seenRunningAt = ({ upgrade, taken_at }: DatedSnapshot): number => Date.parse(upgrade?.at ?? taken_at);
 
 /** New software may migrate or reject the data, so it only gets the backups from a time when it is known to have run. */
-function estimateChange(before: DatedSnapshot, after: DatedSnapshot): number {
+function estimateChange(before: DatedSnapshot, after: DatedSnapshot, madeAt: number): number {
   if (after.changed !== undefined) return Date.parse(after.changed.at);
   if (after.upgrade !== undefined) return seenRunningAt(after);
-  return (Date.parse(before.confirmed_at) + Date.parse(after.taken_at)) / 2;
+  // A snapshot cannot be from the future, unless the backup shows that it is this clock that is behind.
+  const now = Date.now();
+  const existedAt = Math.min(Date.parse(after.taken_at), madeAt <= now ? now : Infinity);
+  return (Date.parse(before.confirmed_at) + existedAt) / 2;
 }

@@ -1,5 +1,6 @@
 /** Lists the stored baselines by their file names, without loading one. */
 import { join } from 'node:path';
+import { compareCodeUnits } from '../../contract/compare-code-units.ts';
 import { DAY_MS } from '../../contract/wording.ts';
 import { namesInFolder } from '../base/files/file-access.ts';
 
@@ -18,14 +19,14 @@ export const baselinesFolder = (dataDir: string, system: string): string => join
 export const baselineFileName = (measuredAt: string, snapshot: string): string =>
   `${Date.parse(measuredAt)}_${snapshot}.json.gz`;
 
-/** Oldest first, including corrupt baselines. */
+/** Oldest first, including corrupt baselines. The order of their snapshots decides, because no clock affects it. */
 export function listBaselines(dataDir: string, system: string): ListedBaseline[] {
   const folder = baselinesFolder(dataDir, system);
   const listed = namesInFolder(folder).flatMap((name) => {
     const [, time, snapshot] = FILE_NAME.exec(name) ?? [];
     return snapshot === undefined ? [] : { name, path: join(folder, name), measuredMs: Number(time), snapshot };
   });
-  return listed.toSorted((a, b) => a.measuredMs - b.measuredMs);
+  return listed.toSorted((a, b) => compareCodeUnits(a.snapshot, b.snapshot) || a.measuredMs - b.measuredMs);
 }
 
 /**

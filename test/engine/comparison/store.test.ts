@@ -30,6 +30,12 @@ describe('the baseline store', () => {
     expect(statSync(pathOf(0)).mode & 0o777).toBe(0o600);
   });
 
+  it("takes the latest snapshot's baseline as the latest, whatever the clock showed", () => {
+    const upgraded = sampleBaseline(night(2), { snapshot: UPGRADED });
+    for (const baseline of [sampleBaseline(night(400)), upgraded]) store.save(baseline);
+    expect(store.latest('shop')).toEqual(upgraded);
+  });
+
   it('prefers the baseline that follows a restore point to a nearer one before it', () => {
     for (const number of [0, 1, 9]) store.save(sampleBaseline(night(number)));
     expect(store.around('shop', night(0) + HOUR_MS)?.baseline).toEqual(sampleBaseline(night(1)));

@@ -160,6 +160,12 @@ function replay(log: Log): Replay {
   return current;
 }
 
+/** No correct date is later than this. It allows for the evidence that this laptop's clock is behind. */
+export function latestPossibleTime(log: Log, clock: Clock): number {
+  const behindMs = Math.max(0, -(judgeClock(log, clock).wrong?.offsetMs ?? 0));
+  return clock.now() + behindMs + MAX_CLOCK_SKEW_MS;
+}
+
 export function judgeClock(log: Log, clock: Clock): ClockStatus {
   const recorded = replay(log);
   const { last, history } = recorded;

@@ -60,15 +60,25 @@ export async function measureProduction(
   return { ...earlier, measurement: { ...earlier.measurement, sites } };
 }
 
-/** @throws EngineError `refused` if the baseline exceeds a limit, or `disk` */
-export function recordBaseline(folder: Pick<DataFolder, 'dataDir' | 'journal'>, baseline: Baseline): void {
+/**
+ * @param latestPossible A baseline of the same snapshot with a later date is removed, because it would stay the latest.
+ * @throws EngineError `refused` if the baseline exceeds a limit, or `disk`
+ */
+export function recordBaseline(
+  folder: Pick<DataFolder, 'dataDir' | 'journal'>,
+  baseline: Baseline,
+  latestPossible = Infinity,
+): void {
   const { dataDir, journal } = folder;
   const { system, snapshot, measured_at } = baseline;
   new BaselineStore(dataDir).save(baseline, (bytes) => {
     const data = { system, snapshot, measured_at, sha256: hash('sha256', bytes) };
     journal.append({ type: 'baseline.storing', run: null, actor: 'engine', data });
   });
-  const unneeded = findUnneededBaselines(listBaselines(dataDir, system), new SnapshotCatalog(dataDir).ids(system));
+  const { misdated = [], sound = [] } = Object.groupBy(listBaselines(dataDir, system), (one) =>
+    one.snapshot === snapshot && one.measuredMs > latestPossible ? 'misdated' : 'sound',
+  );
+  const unneeded = [...misdated, ...findUnneededBaselines(sound, new SnapshotCatalog(dataDir).ids(system))];
   if (unneeded.length === 0) return;
   const files = unneeded.map(({ name }) => name);
   journal.append({ type: 'baseline.removing', run: null, actor: 'engine', data: { system, files } });

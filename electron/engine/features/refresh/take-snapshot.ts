@@ -2,6 +2,7 @@
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import { type RefreshResult, type Snapshot, SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { iso } from '../../../contract/wording.ts';
+import { latestPossibleTime } from '../../audit-log/journal/judge-clock.ts';
 import { toDiskError } from '../../base/files/durable-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeAfter, removeLeftoverFolders } from '../../base/tool/temporary-folder.ts';
@@ -120,11 +121,14 @@ export async function trySnapshot(
       current !== null && (options.checkOnly === true || !lacksCopies(store, current))
         ? { snapshot: current, newBytes: 0 }
         : await storeReading(folder, store, { ...options, source, reading, state, now }, current);
+    const latestPossible = latestPossibleTime(folder.journal, folder.options.clock);
+    store.correctDates(system, latestPossible, now);
     recordExclusions(store, options);
     recordChangeTimes(store, system, reading);
-    const measured = await tryBaseline(folder, options, reading, snapshot);
+    const measured = await tryBaseline(folder, options, reading, snapshot, latestPossible);
     const outcome = snapshot === current ? 'unchanged' : 'stored';
-    return record({ ...resultOf(outcome, snapshot), ...measured, stored_bytes: newBytes }, reading.started);
+    const redated = store.get(system, snapshot.id);
+    return record({ ...resultOf(outcome, redated), ...measured, stored_bytes: newBytes }, reading.started);
   } catch (thrown) {
     const cause: unknown = signal.aborted ? signal.reason : toDiskError(thrown, 'saving the snapshot');
     if (changes.length === 0) changes = knownDrift(store.history(system).last);
@@ -184,11 +188,12 @@ async function tryBaseline(
   { measure, checkOnly, signal }: Omit<TakeOptions, 'source'>,
   reading: Reading,
   { system, id }: Snapshot,
+  latestPossible: number,
 ): Promise<Pick<RefreshResult, 'baseline_error'>> {
   if (measure === undefined || checkOnly === true) return {};
   try {
     const measured = await measure(reading);
-    if (measured !== null) recordBaseline(folder, { ...measured, system, snapshot: id });
+    if (measured !== null) recordBaseline(folder, { ...measured, system, snapshot: id }, latestPossible);
     return {};
   } catch (thrown) {
     signal.throwIfAborted();

@@ -154,7 +154,7 @@ async function readMove(
   const { system, locator, params, target } = move;
   // A later snapshot may already be of the new server.
   const before = joined === undefined ? Infinity : Date.parse(joined.opened.at);
-  const snapshots = new SnapshotCatalog(folder.dataDir).list(system).toSorted((a, b) => a.id.localeCompare(b.id));
+  const snapshots = new SnapshotCatalog(folder.dataDir).list(system);
   const snapshot = snapshots.findLast(({ taken_at }) => Date.parse(taken_at) <= before);
   if (snapshot === undefined) return { map: {} };
   const check = await checkRebuildTarget(folder, locator, params, listings).catch((thrown: unknown) => {

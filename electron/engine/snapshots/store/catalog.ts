@@ -37,6 +37,8 @@ const NOTES = {
   /** Null if production's files did not date the snapshot's changes. */
   changed: z.record(SnapshotId, DatedSnapshot.shape.changed.unwrap().nullable()),
   accepted: z.object({ id: SnapshotId }),
+  /** Replaces the date in the id and the manifest, if a clock that was ahead made it impossible. */
+  dates: z.record(SnapshotId, z.iso.datetime()),
   fits: z.array(z.object({ made_at: z.number(), id: SnapshotId, is_decisive: z.boolean().optional() })),
   hosts: z.array(HostSighting),
   exclusions: z.array(z.string()),
@@ -113,7 +115,32 @@ export class SnapshotCatalog {
     if (!SnapshotId.safeParse(id).success) return null;
     const text = this.#manifestText(system, id);
     const manifest = parseManifest(system, text);
-    return manifest?.system === system && snapshotIdOf(manifest.taken_at, text) === id ? { ...manifest, id } : null;
+    if (manifest?.system !== system || snapshotIdOf(manifest.taken_at, text) !== id) return null;
+    return { ...manifest, id, taken_at: this.#dates(system)[id] ?? manifest.taken_at };
+  }
+
+  /** When the snapshot was taken, also if it is corrupt. Its id only gives the order for certain. */
+  timeOf(system: string, id: string): number {
+    const corrected = this.#dates(system)[id];
+    return corrected === undefined ? timeOfSnapshotId(id) : Date.parse(corrected);
+  }
+
+  /**
+   * Forgets each match with production that is dated after `latestPossible`. A snapshot with such a date gets the earliest
+   * time at which it is known to have existed.
+   */
+  correctDates(system: string, latestPossible: number, readAt: number): void {
+    const refresh = NOTES.refresh.safeParse(this.#read(system, 'refresh')).data;
+    const matches = Object.entries(refresh?.confirmed ?? {});
+    const possible = matches.filter(([, at]) => Date.parse(at) <= latestPossible);
+    if (refresh !== undefined && possible.length < matches.length)
+      this.#write(system, 'refresh', { ...refresh, confirmed: Object.fromEntries(possible) });
+    const impossible = this.ids(system).filter((id) => this.timeOf(system, id) > latestPossible);
+    const dates = impossible.map((id) => {
+      const later = possible.filter(([other]) => other >= id).map(([, at]) => Date.parse(at));
+      return [id, iso(Math.min(readAt, ...later))] as const;
+    });
+    if (dates.length > 0) this.#write(system, 'dates', { ...this.#dates(system), ...Object.fromEntries(dates) });
   }
 
   /** @throws EngineError `not-found`, or `refused` if it is corrupt */
@@ -180,7 +207,7 @@ export class SnapshotCatalog {
     const fits = Map.groupBy(this.#fits(system), ({ id }) => id);
     const running = this.ids(system).filter((id) => !this.isStopped(system, id));
     const stored = running.map((id) => {
-      const taken = iso(timeOfSnapshotId(id));
+      const taken = iso(this.timeOf(system, id));
       const software = Software.safeParse(parseJson(this.#manifestText(system, id))).data;
       return { id, taken_at: taken, confirmed_at: confirmed[id] ?? taken, software };
     });
@@ -362,6 +389,8 @@ export class SnapshotCatalog {
       }));
     const fits = new Map([...other.#fits(system), ...this.#fits(system)].map((one) => [one.made_at, one]));
     if (fits.size > 0) this.#write(system, 'fits', [...fits.values()].slice(-MAX_FITS));
+    const dates = { ...other.#dates(system), ...this.#dates(system) };
+    if (Object.keys(dates).length > 0) this.#write(system, 'dates', dates);
     this.recordChangeTimes(system, other.changeTimes(system));
     this.recordHosts(system, other.#sightings(system));
     const tests = [...other.unrestored(system), ...this.unrestored(system)].toSorted((a, b) => a.made_at - b.made_at);
@@ -384,6 +413,10 @@ export class SnapshotCatalog {
   /** Keyed by the id of the snapshot. */
   startTimes(system: string): Record<string, StartTimes> {
     return NOTES.refresh.safeParse(this.#read(system, 'refresh')).data?.started ?? {};
+  }
+
+  #dates(system: string): z.infer<typeof NOTES.dates> {
+    return NOTES.dates.safeParse(this.#read(system, 'dates')).data ?? {};
   }
 
   #fits(system: string): z.infer<typeof NOTES.fits> {

@@ -5,7 +5,6 @@ import { type Snapshot, hasLayers } from '../../../contract/snapshot.ts';
 import { createPrivateFolder, renameWithRetry, syncFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
-import { timeOfSnapshotId } from './catalog.ts';
 import { allBlobsOf } from './images.ts';
 import { indexFiles } from './oci.ts';
 import { hexOf, incomingFolder, storedImageName, systemFolder } from './paths.ts';
@@ -20,7 +19,7 @@ export function findUnneededSnapshots(store: SnapshotStore, system: string, olde
   const kept = [store.history(system).accepted, store.latest(system)?.id, ...store.fittingSince(system, oldestBackup)];
   return ids.filter((id, index) => {
     const next = ids.slice(index + 1).find((later) => !store.isStopped(system, later));
-    return next !== undefined && timeOfSnapshotId(next) <= oldestBackup && !kept.includes(id);
+    return next !== undefined && store.timeOf(system, next) <= oldestBackup && !kept.includes(id);
   });
 }
 

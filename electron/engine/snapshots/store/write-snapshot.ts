@@ -77,7 +77,8 @@ export async function stageSnapshot(store: SnapshotStore, request: SnapshotReque
   const omitted = request.state.images.map(({ id }) => id).filter((id) => !stored.some((one) => one.id === id));
   const state = withoutImages(request.state, omitted);
   const latest = store.ids(system).at(-1);
-  // Ids must sort in the order of the snapshots, also within one second or after the clock was set back.
+  // Ids must sort in the order of the snapshots, also within one second or after the clock was set back. If that
+  // takes the date into the future, `correctDates` replaces it.
   const takenAt = iso(Math.max(request.now, latest === undefined ? 0 : timeOfSnapshotId(latest) + 1000));
   const sealed = await writeSealedFiles(folder, request);
   const bundles = await storeBundles(store, folder, request);

@@ -339,6 +339,21 @@ describe('snapshots and backups', () => {
   const versionsFor = (madeAt: number) =>
     store.forBackup('shop', madeAt).map(({ images }) => images[0]?.names[0]?.at(-1));
 
+  it.each([
+    ['ahead', 365 * DAY_MS, ['1', '2', '3']],
+    ['ahead, and found no change', 365 * DAY_MS, ['1', '1', '3']],
+    ['behind', -365 * DAY_MS, ['1', '2', '3']],
+  ])('pairs them by the real time after a refresh whose clock was %s', async (_, offset, versions) => {
+    const [first = 0] = await refreshDaily(versions.slice(0, 1));
+    clock.jump(offset);
+    await refreshDaily(versions.slice(1, 2));
+    clock.jump(-offset);
+    const [last = 0] = await refreshDaily(versions.slice(2));
+    expect(latest().taken_at).toBe(iso(last));
+    expect([versionsFor(first)[0], versionsFor(last + HOUR_MS)]).toEqual(['1', ['3']]);
+    expect(store.dated('shop').filter(({ confirmed_at }) => Date.parse(confirmed_at) > last)).toEqual([]);
+  });
+
   it('pairs a backup with the snapshot of its time, and offers both around a change', async () => {
     const [first = 0, second = 0, third = 0] = await refreshDaily(['1', '1', '2']);
     expect(versionsFor(first - DAY_MS)).toEqual(['1']);

@@ -64,7 +64,7 @@ export function findDoubtfulSecrets(
     if (times.some((time) => !isLater(time, madeAt))) return [];
     // If the system was installed or moved after the backup, all its files are new, whatever they contain.
     const isEdited = file !== undefined && !isLater(file.installed_at ?? 0, madeAt);
-    const wasOther = all.some((other) => other.taken_at < snapshot.taken_at && !hasSame(other, snapshot, secret));
+    const wasOther = all.some((other) => other.id < snapshot.id && !hasSame(other, snapshot, secret));
     return { name, hasSignOfChange: isEdited || wasOther };
   });
 }
