@@ -112,6 +112,7 @@ test('the audit log gains one entry for the pack, and none for each page', () =>
 
 test('the verifier and the fingerprint are handed over outside the zip', async () => {
   expect(readFileSync(pack.verifier, 'utf8')).toContain('<title>Verify an audit pack</title>');
+  expect(readFileSync(pack.verifier, 'utf8'), 'not every browser has it').not.toContain('Temporal');
   expect((await run('audit-log', 'key')).stdout).toContain(pack.fingerprint);
   const { stdout } = await run('report', 'pack');
   expect(stdout).toMatch(/-2\.zip\n.*another channel.*blackstart-verifier\.html\n/su);

@@ -138,7 +138,11 @@ it('imports a plan, corrects it by keyboard, and signs it again after an edit', 
   await press('n');
   await page.keyboard.type('Write the post-mortem');
   await tabTo(page, stepField(STEP_FORM.planned));
-  await page.keyboard.type('1 h 30 min');
+  await page.keyboard.type('1:30');
+  await page.keyboard.press('Control+s');
+  await look('invalid-time');
+  expect(await stepField(STEP_FORM.planned).getAttribute('aria-invalid')).toBe('true');
+  await stepField(STEP_FORM.planned).fill('1,5 h');
   await look('saved');
   expect(await saveAndExpectSigned()).toMatch(/Write the post-mortem[^#]*budget: 90m/u);
 });
