@@ -5,7 +5,7 @@ import type { Mode } from '../contract/vocabulary.ts';
 import type { CliCommand } from './cli-command.ts';
 import { readGivenParams, readTimeParam } from './given-params.ts';
 import { LAST_CLEAN, LATEST } from '../contract/incident-start.ts';
-import { appendParam, TIME_OPTION } from './option-values.ts';
+import { appendParam, parseTimeOption, TIME_OPTION } from './option-values.ts';
 import { readClusterParams, readSnapshotParam, type RebuildOptions } from './rebuild-options.ts';
 import type { Session } from './session.ts';
 
@@ -120,7 +120,9 @@ export function readRunParams(
 /** Returns the fields that the start of a run and of an incident have in common. */
 export function readStartFields(options: RunOptions) {
   return {
-    outage_at: options.incidentStart,
+    // A start such as "1 h ago" must not move while the recovery is prepared.
+    outage_at: parseTimeOption('--incident-start', options.incidentStart),
+    outage_as_typed: options.incidentStart,
     declared_at: options.declaredAt,
     what: options.description,
     operator: options.operator,

@@ -22,6 +22,8 @@ export const IncidentRequest = z.strictObject({
   systems: z.array(z.string()),
   mode: IncidentMode,
   outage_at: z.string().optional(),
+  /** The text from which the command line has derived `outage_at`. */
+  outage_as_typed: z.string().optional(),
   declared_at: z.string().optional(),
   what: z.string().optional(),
   /** Defaults to whether the backups show tampering. */
@@ -150,6 +152,8 @@ export const IncidentOutlook = z.object({
   tampering: Tampering.nullable(),
   /** The open incident that the systems would join. */
   outage: StartOutlook.shape.outage,
+  /** The restore point that they would inherit from it. */
+  inherited_point: z.string().nullable(),
   operators: z.array(Person),
   /** What `incident.start` requires, over all systems. */
   needs: RunPreparation.shape.needs,

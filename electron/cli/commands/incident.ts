@@ -52,7 +52,8 @@ function openCommand(): CliCommand {
       ) => {
         const { mode, incidentStart: outage_at, declaredAt: declared_at, runbook: runbooks = [], by } = options;
         const folder = session.writer();
-        printIncident(session, folder, folder.incidents.open({ title, mode, outage_at, declared_at, runbooks, by }));
+        const times = { outage_at, outage_as_typed: outage_at, declared_at };
+        printIncident(session, folder, folder.incidents.open({ title, mode, ...times, runbooks, by }));
       },
     );
 }

@@ -2,19 +2,30 @@
 import { formatOnBothClocks } from '../../contract/laptop-time.ts';
 import { parsePastTime, TIME_EXAMPLES } from '../../contract/typed-time.ts';
 import { formatDuration, iso } from '../../contract/wording.ts';
+import { findGivenStart } from '../../engine/features/start-incident/correct-start.ts';
+import { findIncidentToJoin } from '../../engine/features/start-incident/plan-incident.ts';
+import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
 import type { Questions } from '../run-in-terminal/questions.ts';
 import type { StartDraft } from './start-draft.ts';
 
-export async function askIncidentStart(draft: StartDraft, { isScripted }: { isScripted: boolean }): Promise<void> {
-  const { questions, request } = draft;
-  if (request.incident !== undefined) return;
-  const { outage } = await draft.outlook();
-  if (outage?.is_own === true) {
-    questions.say(
-      `This is another attempt for the incident that started at ${formatOnBothClocks(Date.parse(outage.outage_at))}. The start time is unchanged.`,
-    );
-    request.outage_at = outage.outage_at;
-  } else if (request.outage_at === undefined && isScripted)
+/** Another attempt keeps the start of its incident, or corrects it. */
+export function adoptIncidentStart({ folder, questions, request }: StartDraft): void {
+  const selected = selectSystems(folder, request);
+  const joined = findIncidentToJoin(folder, request, selected, request.outage_at);
+  if (joined === undefined) return;
+  const isOwn = joined.members.some(({ system }) => selected.some((one) => one.system === system));
+  if (!isOwn && (request.outage_at ?? request.incident) === undefined) return;
+  request.outage_at = findGivenStart(joined, request, Date.now());
+  const [was, given] = [joined.outage_at, request.outage_at].map((at) => formatOnBothClocks(Date.parse(at)));
+  const change = was === given ? '' : ` You gave ${given} instead.`;
+  questions.say(`This recovery joins the incident that started at ${was}.${change}`);
+}
+
+export async function askIncidentStart(
+  { questions, request }: StartDraft,
+  { isScripted }: { isScripted: boolean },
+): Promise<void> {
+  if (request.outage_at === undefined && isScripted)
     questions.say(
       'Without --incident-start, the time before the disaster was declared is not counted. You can set the incident start later with "incident correct".',
     );

@@ -57,8 +57,7 @@ export async function askRestorePoint(draft: StartDraft, wantsLatest: boolean): 
 async function hasRestorePoint(draft: StartDraft): Promise<boolean> {
   const { restore_point: given } = draft.request;
   if (given !== undefined) return given !== LATEST;
-  const { outage } = await draft.outlook();
-  return outage !== null && draft.folder.incidents.show(outage.id).restore_point !== undefined;
+  return (await draft.plan()).inherited_point !== null;
 }
 
 /** The data loss and the warnings only describe what the restore point selects. */

@@ -8,11 +8,12 @@ import {
   type MemberPlan,
   withOwnNamespace,
 } from '../../engine/features/start-incident/cluster-plans.ts';
+import { findGivenStart } from '../../engine/features/start-incident/correct-start.ts';
 import { type SelectedSystem, siteKeyOf } from '../../engine/features/start-incident/select-systems.ts';
 import { paramsOfTarget } from '../../engine/features/start-incident/target-params.ts';
 import { findIncident } from '../../engine/recovery/incident/incidents.ts';
 import { isRecovered, paramsOfNextAttempt } from '../../engine/recovery/incident/next-starts.ts';
-import { readIncidents } from '../../engine/recovery/incident/read-incidents.ts';
+import { isPointOutdated, readIncidents } from '../../engine/recovery/incident/read-incidents.ts';
 import type { RunOptions } from '../run-options.ts';
 
 export interface EarlierStart extends MemberPlan {
@@ -64,7 +65,12 @@ export function withEarlierStart(
 ): IncidentStart {
   const ofTarget = selected.flatMap((one) => Object.keys(paramsOfTarget(one)));
   const ofCluster = selected.flatMap(({ runbook }) => listClusterParams(runbook));
-  const keepsPoint = restorePoint === undefined && time === undefined;
+  const outage_at = findGivenStart(incident, request, Date.now());
+  const isOutdated = isPointOutdated(plan, {
+    outage_at,
+    is_attack: (request.is_attack ?? incident.is_attack) === true,
+  });
+  const keepsPoint = restorePoint === undefined && time === undefined && !isOutdated;
   const kept = { ...request, restore_point: (keepsPoint ? plan.restore_point : null) ?? request.restore_point };
   if (to.length > 0) return kept;
   const corrections = Object.entries(params).filter(([name, value]) => plan.params[name] !== value);
@@ -73,8 +79,7 @@ export function withEarlierStart(
   const own = Object.entries(params).filter(([name]) => keepsCopies || [...ofTarget, ...ofCluster].includes(name));
   return {
     ...kept,
-    // The attempt keeps the incident start, even if another time is given.
-    ...(request.incident === undefined ? { incident: incident.id, outage_at: undefined } : {}),
+    incident: request.incident ?? incident.id,
     ...(hasMovedAgain ? { targets: {} } : {}),
     params: { [system]: { ...Object.fromEntries(own), ...request.params?.[system] } },
   };

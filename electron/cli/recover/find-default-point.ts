@@ -15,7 +15,6 @@ import { findNextTest, keyOfRestorePoint, listUntested } from '../../contract/ti
 import { systemName } from '../../contract/wording.ts';
 import type { IncidentPlan } from '../../engine/features/start-incident/plan-incident.ts';
 import { testOfferedRestorePoint } from '../../engine/features/test-and-restore/test-offered-restore-point.ts';
-import { commonRestorePoint } from '../../engine/recovery/incident/view-conduct.ts';
 import { namesEarlierBase } from '../../engine/features/start-incident/named-base-backups.ts';
 import { interruptible } from '../interruptible.ts';
 import type { RunOptions } from '../run-options.ts';
@@ -42,7 +41,7 @@ export async function findDefaultPoint(
     return;
   }
   if (!keepsLatest(plan, options)) request.restore_point = undefined;
-  const isInherited = plan.joined !== undefined && commonRestorePoint(plan.joined) !== null;
+  const isInherited = plan.inherited_point !== null;
   if (request.restore_point === LATEST ? plan.timeline.signs.length > 0 : isInherited) return;
   if (plan.is_attack && !isAttended && overrides.length === 0) refuseLateBackups(draft, plan);
   const tested = isWorthTesting(plan, options) ? await replanAfterTests(draft, plan, options, isAttended) : plan;
@@ -100,8 +99,6 @@ function isWorthTesting(plan: IncidentPlan, { fetchOnTarget }: RunOptions): bool
 }
 
 async function search(draft: StartDraft, plan: IncidentPlan, isAttended: boolean): Promise<void> {
-  // A start such as "1 h ago" must not move while the tests run.
-  if (plan.joined === undefined) draft.request.outage_at &&= plan.outage_at;
   const limits = needsResult(plan) ? [] : [AbortSignal.timeout(PATIENCE_MINUTES * 60_000)];
   const task = needsResult(plan)
     ? 'Finding the last good restore point'

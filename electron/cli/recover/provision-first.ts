@@ -3,10 +3,10 @@ import { EngineError } from '../../contract/errors.ts';
 import type { IncidentStart } from '../../contract/incident-start.ts';
 import { joinWithAnd } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import { findProvisioningIncident } from '../../engine/features/start-incident/plan-incident.ts';
 import {
   type DueScript,
   findIncidentFor,
-  findProvisioningIncident,
   listDueScripts,
   provision,
 } from '../../engine/features/start-incident/provision/provision.ts';

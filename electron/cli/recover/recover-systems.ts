@@ -18,7 +18,7 @@ import {
   askWhyUnsigned,
   listUnsigned,
 } from './ask-confirmations.ts';
-import { askIncidentStart } from './ask-incident-start.ts';
+import { adoptIncidentStart, askIncidentStart } from './ask-incident-start.ts';
 import { askLiveOperator } from './ask-operator.ts';
 import { askRestorePoint, printRestorePoint } from './ask-restore-point.ts';
 import { askTargets, confirmTargets, printCheck } from './ask-targets.ts';
@@ -72,6 +72,7 @@ export async function recoverSystems(
   // Another attempt for one system also starts those that wait for it.
   const others = listJointSystems(folder, systems);
   const { answersOf, packages } = readSystemAnswers(session, options.answers, [...new Set([...systems, ...others])]);
+  adoptIncidentStart(draft);
   consentToPackages(draft, packages);
   await readLoginOptions(session, draft, options);
   const { wrong } = judgeClock(folder.journal, folder.options.clock);

@@ -9,7 +9,6 @@ import { checkIncident } from '../../engine/features/start-incident/check-incide
 import { prepareIncident } from '../../engine/features/start-incident/prepare-incident.ts';
 import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
 import type { RestorePointListings } from '../../engine/recovery/point-selection/offer-restore-points.ts';
-import { parseIncidentTime } from '../../engine/recovery/incident/incident-times.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { type IncidentPlan, planIncident } from '../../engine/features/start-incident/plan-incident.ts';
@@ -60,8 +59,7 @@ export class StartDraft {
 
   /** Now, if the incident start is not known yet. */
   incidentStart(): string {
-    const now = Date.now();
-    return parseIncidentTime('--incident-start', this.request.outage_at, now) ?? iso(now);
+    return this.request.outage_at ?? iso(Date.now());
   }
 
   paramsOf(system: string): Record<string, string> {

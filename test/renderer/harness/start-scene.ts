@@ -104,6 +104,7 @@ function outlookOf(names: readonly string[], operators: Person[]): IncidentOutlo
     restore_point: null,
     is_attack: true,
     tampering: null,
+    inherited_point: null,
     outage: null,
     transfer: { bytes: 19.7e9, is_lower_bound: false, speed: null, seconds: null, required_bits_per_s: 12e6 },
     estimate_s: 3600,

@@ -14,7 +14,7 @@ import type { Suspicion } from '../../../contract/suspicion.ts';
 import { formatUtcDateTime, iso, systemName } from '../../../contract/wording.ts';
 import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import { parseIncidentTime } from '../../recovery/incident/incident-times.ts';
-import { type IncidentRecord, readIncidents } from '../../recovery/incident/read-incidents.ts';
+import { type IncidentRecord, isPointOutdated, readIncidents } from '../../recovery/incident/read-incidents.ts';
 import { commonRestorePoint } from '../../recovery/incident/view-conduct.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { requireOpenIncident } from '../../recovery/incident/incidents.ts';
@@ -22,6 +22,7 @@ import { findIncidentOfRun } from '../../recovery/incident/join-incident.ts';
 import { isRecovered, runsOfMember } from '../../recovery/incident/next-starts.ts';
 import { isBehind } from '../../rebuild/catch-up.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { findGivenStart } from './correct-start.ts';
 import { readRestoreTimeline } from './restore-timeline.ts';
 import { inheritClusterParams, refuseSharedNamespace } from './cluster-plans.ts';
 import { type SelectedSystem, selectSystems, siteKeyOf, listPredecessors } from './select-systems.ts';
@@ -50,6 +51,8 @@ export interface IncidentPlan {
   outage_at: string;
   timeline: RestoreTimeline;
   restore_point: string | null;
+  /** That of the systems in the joined incident, unless they differ or it is outdated. */
+  inherited_point: string | null;
   tampering: Tampering | null;
   is_attack: boolean;
 }
@@ -68,7 +71,7 @@ export async function planIncident(
   const selected = selectSystems(folder, request).map((one, _, all) => withTarget(folder, one, all, request));
   const typed = nullIfRefused(() => parseIncidentTime('--incident-start', request.outage_at, now)) ?? undefined;
   const joined = findIncidentToJoin(folder, request, selected, typed);
-  const outage_at = joined?.outage_at ?? typed ?? iso(now);
+  const outage_at = joined ? findGivenStart(joined, { ...request, outage_at: typed }, now) : (typed ?? iso(now));
   const given = (system: string): Values => request.params?.[system] ?? {};
   const named = selected.filter(({ isDependency }) => isDependency !== true);
   const { timeline: whole, problems } = await readTimeline(folder, request, named, listings);
@@ -77,7 +80,9 @@ export async function planIncident(
   const tampering = tamperingOf(timeline);
   const is_attack = request.is_attack ?? (tampering !== null || joined?.is_attack === true);
   const incident = request.mode === 'live' ? { outage_at, is_attack } : undefined;
-  const restore_point = resolveRestorePoint(timeline, request.restore_point, { joined, incident }, now);
+  const plans = [...(joined?.plans.values() ?? [])];
+  const inherited_point = commonRestorePoint(plans.filter((one) => !isPointOutdated(one, { outage_at, is_attack })));
+  const restore_point = resolveRestorePoint(timeline, request.restore_point, { inherited_point, incident }, now);
   const points =
     restore_point === null ? [] : selectRestorePoint(timeline, restore_point, outage_at, is_attack).systems;
   const limit =
@@ -112,6 +117,7 @@ export async function planIncident(
     outage_at,
     timeline,
     restore_point,
+    inherited_point,
     tampering,
     is_attack,
   };
@@ -212,17 +218,17 @@ function overridden(derived: Values, given: Values): Values {
 function resolveRestorePoint(
   timeline: RestoreTimeline,
   wanted: string | undefined,
-  { joined, incident }: { joined: IncidentRecord | undefined; incident: KnownIncident | undefined },
+  { inherited_point, incident }: { inherited_point: string | null; incident: KnownIncident | undefined },
   now: number,
 ): string | null {
   if (timeline.systems.length === 0) return null;
   // Without backups of their own, the systems have no other clue to when the attack began.
   const hasNoBackups = timeline.systems.every(({ tracks }) => tracks.length === 0);
-  if (wanted === LATEST) return hasNoBackups && joined?.is_attack === true ? commonRestorePoint(joined) : null;
+  if (wanted === LATEST) return hasNoBackups && incident?.is_attack === true ? inherited_point : null;
   if (wanted === LAST_CLEAN) return timeline.last_clean ?? refuseWithoutCleanPoint();
   const typed = parseIncidentTime('--restore-point', wanted, now);
   if (typed !== null) return snapToRestorePoint(timeline, typed);
-  return (joined && commonRestorePoint(joined)) ?? proposeRestorePoint(timeline, incident);
+  return inherited_point ?? proposeRestorePoint(timeline, incident);
 }
 
 function refuseWithoutCleanPoint(): never {
@@ -253,11 +259,12 @@ function tamperingOf({ signs, last_clean }: RestoreTimeline): Tampering | null {
  * @param outage_at An RFC 3339 timestamp.
  */
 export function findIncidentToJoin(
-  { journal, runs }: DataFolder,
+  folder: DataFolder,
   { incident: named, mode }: IncidentRequest,
   selected: readonly SelectedSystem[],
   outage_at: string | undefined,
 ): IncidentRecord | undefined {
+  const { journal, runs } = folder;
   if (named !== undefined) return requireOpenIncident(journal, named);
   if (mode !== 'live') return undefined;
   const states = runs.incidentStates();
@@ -274,5 +281,20 @@ export function findIncidentToJoin(
       ),
   );
   const [other] = selected.flatMap(({ runbook }) => findIncidentOfRun(journal, { runbook, outage_at }, states) ?? []);
-  return own ?? other;
+  const provisioning = findProvisioningIncident(folder, selected);
+  return own ?? other ?? (provisioning?.members.length === 0 ? provisioning : undefined);
+}
+
+/** Returns the open incident that has begun to provision one of the systems, and has not recovered it. */
+export function findProvisioningIncident(
+  { journal, runs }: DataFolder,
+  selected: readonly SelectedSystem[],
+): IncidentRecord | undefined {
+  const states = runs.incidentStates();
+  return readIncidents(journal).findLast((incident) => {
+    const back = incident.members.filter(({ runbook }) => isRecovered(incident, runbook.id, states));
+    const isDown = (system: string): boolean => !back.some((member) => member.system === system);
+    const provisioned = incident.provisioning.flatMap(({ systems }) => systems).filter(isDown);
+    return incident.closed === null && selected.some(({ system }) => provisioned.includes(system));
+  });
 }

@@ -99,6 +99,7 @@ async function preview(
     is_attack: plan.is_attack,
     tampering: plan.tampering,
     outage: describeJoined(folder, plan),
+    inherited_point: plan.inherited_point,
     operators: folder.people.list().filter(({ revoked_at }) => revoked_at === null),
     needs: [...new Set(systems.flatMap(({ run }) => run?.needs ?? []))],
     ...(link.total && { transfer: link.total }),

@@ -8,7 +8,7 @@ import { systemName } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import { admitRun, refuseJoining } from '../../recovery/incident/admit-run.ts';
-import { parseIncidentTime, parseIncidentTimes } from '../../recovery/incident/incident-times.ts';
+import { parseIncidentTimes } from '../../recovery/incident/incident-times.ts';
 import {
   createAddedEvents,
   createOpenedEvent,
@@ -18,7 +18,7 @@ import {
 } from '../../recovery/incident/incidents.ts';
 import { findGivenUp } from '../../recovery/incident/join-incident.ts';
 import { isRecovered, runsOfMember } from '../../recovery/incident/next-starts.ts';
-import type { IncidentRecord } from '../../recovery/incident/read-incidents.ts';
+import { type IncidentRecord, isPointOutdated } from '../../recovery/incident/read-incidents.ts';
 import type { Answers } from '../../recovery/run/manager/answers.ts';
 import { readWhatHappened } from '../../recovery/run/manager/create-run.ts';
 import { describeOperator, Operator } from '../../../contract/run/operator.ts';
@@ -27,6 +27,7 @@ import { selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { namespaceOfRun } from './cluster-plans.ts';
+import { createStartCorrection } from './correct-start.ts';
 import { createFailoverEvents, refuseUnsafeFailover } from './failover/offer-failovers.ts';
 import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
@@ -77,6 +78,9 @@ export async function recordStart(
   // Nothing is awaited from here on, so the incident cannot change before the commit.
   const joined = plan.joined && requireOpenIncident(journal, plan.joined.id);
   if (joined !== undefined) for (const one of systems) requireAdmission(folder, { request, options, by }, joined, one);
+  const correcting = { ...request, systems, by: operator?.name ?? by };
+  const corrections = joined === undefined ? [] : createStartCorrection(folder, joined, correcting);
+  if (joined !== undefined) refuseOutdatedPlans(folder, joined, plan);
   const opened = joined === undefined ? [createOpening(folder, request, plan, { by, pace: options.pace })] : [];
   const incident = joined?.id ?? opened[0]?.data.incident ?? '';
   const of = { incident, by };
@@ -100,7 +104,8 @@ export async function recordStart(
     ...[...new Set(systems.map(siteKeyOf))].flatMap((site) => confirmSite(request, { ...of, site })),
   ];
   const failovers = request.mode === 'live' ? createFailoverEvents(folder, incident, systems) : [];
-  journal.appendAll([...events.map(toEntry), ...failovers]);
+  const recorded = journal.appendAll([...corrections, ...events.map(toEntry), ...failovers]);
+  folder.runs.takeRecorded(recorded.slice(0, corrections.length));
   return { incident, systems, isJointRehearsal };
 }
 
@@ -192,7 +197,7 @@ async function validateSystem(
 }
 
 function requireAdmission(
-  { journal, runs, options: { clock } }: DataFolder,
+  { journal, runs }: DataFolder,
   { request, options, by }: { request: IncidentStart; options: StartOptions; by: string },
   incident: IncidentRecord,
   { system, runbook: { front } }: PlannedSystem,
@@ -200,8 +205,7 @@ function requireAdmission(
   const states = runs.incidentStates();
   const isNamed = request.incident !== undefined;
   const isAlone = request.systems.length === 1;
-  const typed = isNamed ? parseIncidentTime('--incident-start', request.outage_at, clock.now()) : null;
-  const asked = { runbook: front.id, mode: request.mode, outage_at: typed ?? undefined };
+  const asked = { runbook: front.id, mode: request.mode };
   refuseJoining(incident, asked, states);
   const isMember = incident.members.some(({ runbook }) => runbook.id === front.id);
   // One system is refused while its dependencies are down. Several wait for each other.
@@ -215,6 +219,26 @@ function requireAdmission(
         hint: 'Leave it out, or close that incident first.',
       });
   }
+}
+
+/** The systems that still wait would start with the selected ones, but from their earlier restore point. */
+function refuseOutdatedPlans({ runs }: DataFolder, incident: IncidentRecord, plan: IncidentPlan): void {
+  const states = runs.incidentStates();
+  const outdated = incident.members.filter(({ system, runbook: { id } }) => {
+    const earlier = incident.plans.get(id);
+    const isWaiting = runsOfMember(incident, id, states).length === 0;
+    const isSelected = plan.systems.some((one) => one.system === system);
+    return isWaiting && !isSelected && earlier?.restore_point != null && isPointOutdated(earlier, plan);
+  });
+  if (outdated.length === 0) return;
+  const names = outdated.map(({ system }) => system).join(', ');
+  throw new EngineError(
+    'usage',
+    `The restore point of ${names} was selected before the attack or its start was known.`,
+    {
+      hint: `Include ${names} in this recovery.`,
+    },
+  );
 }
 
 export function createOpening(
@@ -231,7 +255,14 @@ export function createOpening(
   const unattended_systems = pace === 'auto' ? systems.length : undefined;
   const now = clock.now();
   return createOpenedEvent(
-    { title, mode: request.mode, ...parseIncidentTimes(request, now), by, unattended_systems },
+    {
+      title,
+      mode: request.mode,
+      ...parseIncidentTimes(request, now),
+      outage_as_typed: request.outage_as_typed,
+      by,
+      unattended_systems,
+    },
     now,
   );
 }

@@ -117,10 +117,7 @@ export function refuseJoining(
       `Incident ${id} is ${incident.mode === 'live' ? 'live' : 'a rehearsal'}, so a ${mode} run cannot join it.`,
       { hint: 'All runs in an incident must use the same mode, live or rehearsal.' },
     );
-  if (outage_at !== undefined && Date.parse(outage_at) !== Date.parse(incident.outage_at))
-    throw new EngineError('usage', `All runs in this incident must use its start time, ${incident.outage_at}.`, {
-      hint: 'Remove --incident-start.',
-    });
+  if (outage_at !== undefined) refuseOtherStart(incident, outage_at);
   const own = runs.filter(({ created }) => created.incident?.id === id);
   const open = own.find((run) => run.created.runbook.id === runbook && run.finished === null);
   if (open === undefined) return;
@@ -128,4 +125,12 @@ export function refuseJoining(
   throw new EngineError('refused', `This incident already has an open run of ${runbook}: ${open.id}.`, {
     hint: `To resume it, run: blackstart resume ${open.id}`,
   });
+}
+
+/** @throws EngineError `usage` */
+export function refuseOtherStart(incident: IncidentRecord, outage_at: string): void {
+  if (Date.parse(outage_at) !== Date.parse(incident.outage_at))
+    throw new EngineError('usage', `All runs in this incident must use its start time, ${incident.outage_at}.`, {
+      hint: 'Remove --incident-start.',
+    });
 }

@@ -14,6 +14,8 @@ import { HealthCheckAnswer } from '../../../contract/closing.ts';
 import { FailedTests } from '../../../contract/failed-backup.ts';
 
 const of = { incident: z.string(), by: z.string() };
+/** The text of the option, by which a repeated command is recognised. */
+const asTyped = { outage_as_typed: z.string().optional() };
 const Blob = z.object({ sha256: Sha256, size: z.int() });
 
 /** Everything that the run of one system starts with, however much later that is. */
@@ -62,6 +64,7 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     title: z.string(),
     mode: IncidentMode,
     outage_at: Timestamp,
+    ...asTyped,
     declared_at: Timestamp,
     /** The run that opened the incident when it started. */
     run: z.string().optional(),
@@ -85,6 +88,7 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     sha256: Sha256,
     systems: z.array(z.string()),
     acknowledge_unsigned: z.string().optional(),
+    is_attack: z.boolean().optional(),
   }),
   /** `targets` are keyed by site. `output` is missing if the script could not be read. */
   defineEvent('incident.provisioned', {
@@ -125,7 +129,7 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     /** The abandoned runbook of the same system that this one replaces. */
     replaces: Id.optional(),
   }),
-  defineEvent('incident.outage-corrected', { ...of, ...IncidentStartChange.shape }),
+  defineEvent('incident.outage-corrected', { ...of, ...IncidentStartChange.shape, ...asTyped }),
   defineEvent('incident.removed', { ...of, runbook: Id, reason: z.string() }),
   /** `open` lists the unfinished runs, and `lost` the runbooks whose system was not recovered. */
   defineEvent('incident.closed', {

@@ -22,6 +22,7 @@ export interface NewIncident {
   title: string;
   mode: IncidentMode;
   outage_at?: string | undefined;
+  outage_as_typed?: string | undefined;
   declared_at?: string | undefined;
   by: string;
   /** The run that opens the incident when it starts. */
@@ -52,7 +53,7 @@ export function openIncident(journal: Journal, clock: Clock, opening: NewInciden
 
 /** Throws like `openIncident`. */
 export function createOpenedEvent(
-  { title, mode, outage_at, declared_at, by, run, unattended_systems }: NewIncident,
+  { title, mode, outage_at, outage_as_typed, declared_at, by, run, unattended_systems }: NewIncident,
   now: number,
 ): Extract<IncidentEvent, { type: 'incident.opened' }> {
   const begun = new Date(now).toISOString();
@@ -76,6 +77,7 @@ export function createOpenedEvent(
       title: title.trim(),
       mode,
       outage_at: parseIncidentTime('--incident-start', outage_at, now) ?? declared,
+      outage_as_typed,
       declared_at: declared,
       by: named(by),
       run,

@@ -20,7 +20,7 @@ export const runsOf = ({ id }: IncidentRecord, runs: readonly RunState[]): RunSt
   runs.filter(({ created }) => created.incident?.id === id);
 
 /**
- * A new attempt to recover a system that is still down keeps the original incident start, even if another time is
+ * A new attempt to recover a system that is still down joins its incident, even if another start time is
  * given. A different system joins the incident unless it went down at a different time.
  */
 export function findIncidentOfRun(

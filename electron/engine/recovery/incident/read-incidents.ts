@@ -4,6 +4,7 @@ import { IncidentEvent, type SystemPlan } from './incident-schema.ts';
 import type { IncidentMode, Tampering } from '../../../contract/incident-view.ts';
 import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 import type { StartCorrection } from '../../../contract/start-correction.ts';
+import type { KnownIncident } from '../../../contract/restore-timeline.ts';
 import type { Operator } from '../../../contract/run/operator.ts';
 import type { ClosingAnswers } from '../../../contract/closing.ts';
 import type { FailedTests } from '../../../contract/failed-backup.ts';
@@ -16,6 +17,8 @@ export type MemberRecord = Omit<Added, 'incident' | 'by' | 'place' | 'replaces'>
 export interface PlanRecord extends SystemPlan {
   by: string;
   failure: { code: ErrorCode; text: string } | null;
+  /** What was known about the incident when the restore point was selected. */
+  known: KnownIncident;
 }
 
 export interface IncidentRecord {
@@ -23,6 +26,7 @@ export interface IncidentRecord {
   title: string;
   mode: IncidentMode;
   outage_at: string;
+  outage_as_typed?: string | undefined;
   outage_corrections?: StartCorrection[];
   declared_at: string;
   opened: { by: string; at: string };
@@ -75,12 +79,13 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
   const event = IncidentEvent.parse({ type: stored.type, data: stored.data });
   const { type, data } = event;
   if (type === 'incident.opened') {
-    const { incident: id, title, mode, outage_at, declared_at, by, run, unattended_systems } = data;
+    const { incident: id, title, mode, outage_at, outage_as_typed, declared_at, by, run, unattended_systems } = data;
     incidents.set(id, {
       id,
       title,
       mode,
       outage_at,
+      outage_as_typed,
       declared_at,
       opened: { by, at: stored.wall },
       run,
@@ -112,8 +117,9 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
       return;
     }
     case 'incident.outage-corrected': {
-      const { incident: _incident, ...change } = data;
+      const { incident: _incident, outage_as_typed, ...change } = data;
       incident.outage_at = change.now;
+      incident.outage_as_typed = outage_as_typed ?? incident.outage_as_typed;
       incident.outage_corrections = [...(incident.outage_corrections ?? []), { ...change, at: stored.wall }];
       return;
     }
@@ -125,6 +131,7 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
       return;
     case 'incident.provisioning': {
       const { script, sha256, systems } = data;
+      if (data.is_attack === true) incident.is_attack = true;
       incident.provisioning.push({ script, sha256, systems, started_at: stored.wall });
       return;
     }
@@ -158,7 +165,8 @@ function applyConduct(incident: IncidentRecord, { type, data }: IncidentEvent): 
       return;
     case 'incident.planned': {
       const { incident: _incident, ...plan } = data;
-      incident.plans.set(plan.runbook, { ...plan, failure: null });
+      const known = { outage_at: incident.outage_at, is_attack: incident.is_attack === true };
+      incident.plans.set(plan.runbook, { ...plan, failure: null, known });
       return;
     }
     case 'incident.start-failed': {
@@ -185,3 +193,13 @@ function applyConduct(incident: IncidentRecord, { type, data }: IncidentEvent): 
 
 export const isJointRehearsal = ({ plans }: IncidentRecord): boolean =>
   [...plans.values()].some((plan) => plan.is_joint_rehearsal === true);
+
+/** A restore point may hold the damage if it was selected before an attack, or an earlier start, became known. */
+export function isPointOutdated(
+  { restore_point, known }: PlanRecord,
+  { outage_at, is_attack }: KnownIncident,
+): boolean {
+  if (is_attack && !known.is_attack) return true;
+  const start = Date.parse(outage_at);
+  return start < Date.parse(known.outage_at) && (restore_point === null || start < Date.parse(restore_point));
+}

@@ -5,8 +5,8 @@ import { type IncidentRecord, isJointRehearsal, type MemberRecord, type PlanReco
 import { hasBroughtBack } from '../../../contract/run/final-status.ts';
 
 /** Returns null unless all planned systems have the same restore point. */
-export function commonRestorePoint({ plans }: IncidentRecord): string | null {
-  const [only = null, ...others] = new Set([...plans.values()].map(({ restore_point }) => restore_point));
+export function commonRestorePoint(plans: readonly PlanRecord[]): string | null {
+  const [only = null, ...others] = new Set(plans.map(({ restore_point }) => restore_point));
   return others.length === 0 ? only : null;
 }
 
@@ -25,7 +25,7 @@ export function viewConduct(
   | 'operator'
 > {
   const { what, is_attack, tampering, failed_tests, provisioning, operator } = record;
-  const restore_point = commonRestorePoint(record);
+  const restore_point = commonRestorePoint([...record.plans.values()]);
   return {
     ...(what === undefined ? {} : { what }),
     ...(is_attack === undefined ? {} : { is_attack }),

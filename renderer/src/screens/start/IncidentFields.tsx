@@ -15,6 +15,13 @@ export function IncidentFields({ plan, draft, onChange }: IncidentFieldsProps) {
   const now = useNow();
   const { mode, outage, outlook, offered, incident } = plan;
   const known = incident?.what ?? (outlook.outage?.is_own === true ? outlook.outage.what : null);
+  const attack = mode === 'live' && (
+    <CheckField
+      label={START.isAttack}
+      value={draft.isAttack ?? outlook.is_attack}
+      onChange={(isAttack) => onChange({ isAttack })}
+    />
+  );
   return (
     <section className="card incident-fields" aria-label={START.incident}>
       {plan.isOutageKept ? (
@@ -29,16 +36,11 @@ export function IncidentFields({ plan, draft, onChange }: IncidentFieldsProps) {
         />
       )}
       {known !== null && <p className="t2 anywhere">{START.knownCause(known)}</p>}
+      {known !== null && (draft.isAttack !== null || !outlook.is_attack) && attack}
       {known === null && (mode === 'live' || plan.systems.length > 1) && (
         <div className="what-happened">
           <TextField {...START.happened} value={draft.what} onChange={(what) => onChange({ what })} />
-          {mode === 'live' && (
-            <CheckField
-              label={START.isAttack}
-              value={draft.isAttack ?? outlook.is_attack}
-              onChange={(isAttack) => onChange({ isAttack })}
-            />
-          )}
+          {attack}
         </div>
       )}
       {offered !== undefined && mode !== 'live' && (

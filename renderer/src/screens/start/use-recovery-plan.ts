@@ -65,7 +65,7 @@ function usePreflight(request: IncidentRequest | null) {
 }
 
 /**
- * Systems that join an open incident share its start and its restore point.
+ * Systems that join an open incident share its start.
  * @param incident The incident that already lists their runbooks.
  * @param ongoing The incident that the engine would add them to.
  */
@@ -80,7 +80,6 @@ function inheritFromIncident(
   return {
     outage: kept ?? (draft.outage === '' ? (ongoing?.outage_at ?? '') : draft.outage),
     isOutageKept: kept !== null,
-    commonPoint: joined?.restore_point,
     isAttack: draft.isAttack ?? joined?.is_attack === true,
   };
 }
@@ -113,9 +112,10 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const listing = useQuery('incident.timeline', { runbooks, mode, params, locations });
   const timeline = useLatest(listing.result);
   const [ongoing, setOngoing] = useState<IncidentOutlook['outage']>(null);
+  const [commonPoint, setCommonPoint] = useState<string | null>(null);
   const offered = findOpenIncident(home.incidents ?? [], systems, mode);
   const incident = draft.joins ? offered : undefined;
-  const { outage, isOutageKept, commonPoint, isAttack } = inheritFromIncident(incident, ongoing, home, draft);
+  const { outage, isOutageKept, isAttack } = inheritFromIncident(incident, ongoing, home, draft);
   const [openedAt] = useState(Date.now);
   const since = filled(outage) ?? iso(openedAt);
   const best = useProposal(timeline, mode === 'live' ? since : null, isAttack);
@@ -135,6 +135,7 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const preview = useQuery('incident.prepare', isListed && isSettled ? requestWith(values.judgedOf) : null);
   const outlook = useLatest(preview.result);
   if (outlook !== null && outlook.outage !== ongoing) setOngoing(outlook.outage);
+  if (outlook !== null && outlook.inherited_point !== commonPoint) setCommonPoint(outlook.inherited_point);
 
   const checked = mode === 'live' ? systems.filter((one) => canCheck(one, draft, outlook)) : [];
   const isChecked = checked.length > 0 && isListed && isSettled;

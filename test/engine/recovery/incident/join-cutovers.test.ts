@@ -31,6 +31,7 @@ function runOf(id: string, state: 'waiting' | 'running' | 'failed', checklist: s
 function listAsked(others: Record<string, Planned>, ...runs: RunView[]) {
   const systems = Object.entries<Planned>({ proxy: {}, ...others });
   const plan = { earlier_runs: 0, restore_point: null, site: 'app1', target: null, params: {}, assumed_up: [] };
+  const known = { outage_at: AT, is_attack: false };
   const member = { formerly: [], target_s: null, expected_ms: null };
   const record: IncidentRecord = {
     id: 'incident',
@@ -44,7 +45,9 @@ function listAsked(others: Record<string, Planned>, ...runs: RunView[]) {
     provisioning: [],
     fenced: new Map(),
     acceptedOldSites: new Map(),
-    plans: new Map(systems.map(([runbook, own]) => [runbook, { ...plan, runbook, by: 'Kim', failure: null, ...own }])),
+    plans: new Map(
+      systems.map(([runbook, own]) => [runbook, { ...plan, runbook, by: 'Kim', failure: null, known, ...own }]),
+    ),
     members: systems.map(([id, { after = [] }]) => ({
       ...member,
       runbook: { id, sha256: '' },

@@ -18,11 +18,11 @@ import { runTeamScript } from '../../../health/run-team-script.ts';
 import type { IncidentEvent } from '../../../recovery/incident/incident-schema.ts';
 import { parseIncidentTime } from '../../../recovery/incident/incident-times.ts';
 import { findIncident, toEntry } from '../../../recovery/incident/incidents.ts';
-import { isRecovered } from '../../../recovery/incident/next-starts.ts';
-import { type IncidentRecord, readIncidents } from '../../../recovery/incident/read-incidents.ts';
+import type { IncidentRecord } from '../../../recovery/incident/read-incidents.ts';
 import { authenticateOperator } from '../../../recovery/run/manager/start.ts';
 import { START_UNSIGNED } from '../../../recovery/run/manager/validate-start.ts';
-import { findIncidentToJoin } from '../plan-incident.ts';
+import { findIncidentToJoin, findProvisioningIncident } from '../plan-incident.ts';
+import { createStartCorrection } from '../correct-start.ts';
 import { createOpening } from '../record-start.ts';
 import { listChoices, type SelectedSystem, selectSystems, siteKeyOf } from '../select-systems.ts';
 import { parseClusterAddress } from '../../../../contract/cluster-address.ts';
@@ -51,20 +51,6 @@ export function listDueScripts(selected: readonly SelectedSystem[]): DueScript[]
   return [...Map.groupBy(selected, (one) => scriptOf(one)?.sha256).values()].flatMap((systems) => {
     const script = systems[0] && scriptOf(systems[0]);
     return script === undefined ? [] : { script, systems };
-  });
-}
-
-/** Returns the open incident that has begun to provision one of the systems, and has not recovered it. */
-export function findProvisioningIncident(
-  { journal, runs }: DataFolder,
-  selected: readonly SelectedSystem[],
-): IncidentRecord | undefined {
-  const states = runs.incidentStates();
-  return readIncidents(journal).findLast((incident) => {
-    const back = incident.members.filter(({ runbook }) => isRecovered(incident, runbook.id, states));
-    const isDown = (system: string): boolean => !back.some((member) => member.system === system);
-    const provisioned = incident.provisioning.flatMap(({ systems }) => systems).filter(isDown);
-    return incident.closed === null && selected.some(({ system }) => provisioned.includes(system));
   });
 }
 
@@ -97,7 +83,7 @@ function requireSigned(
 async function runScript(
   folder: DataFolder,
   { script, systems }: DueScript,
-  of: { incident: string; by: string; acknowledge_unsigned: string | undefined },
+  of: { incident: string; by: string; acknowledge_unsigned: string | undefined; is_attack: boolean | undefined },
   work: Work,
 ): Promise<Provisioning['result']> {
   const { journal, dataDir, options } = folder;
@@ -156,13 +142,17 @@ export async function provision(folder: DataFolder, request: IncidentStart, work
   const plan = { systems: selected, is_attack: request.is_attack === true };
   const opened = joined === undefined ? createOpening(folder, request, plan, { by, pace: work.pace }) : undefined;
   if (opened !== undefined) folder.journal.append(toEntry(opened));
-  const { id, outage_at, provisioning } = joined ?? findIncident(folder.journal, opened?.data.incident ?? '');
+  const corrections = joined
+    ? createStartCorrection(folder, joined, { ...request, systems: selected, by: person.name })
+    : [];
+  if (corrections.length > 0) folder.runs.takeRecorded(folder.journal.appendAll(corrections));
+  const { id, outage_at, provisioning } = findIncident(folder.journal, joined?.id ?? opened?.data.incident ?? '');
   const targets: Record<string, string> = {};
   for (const one of due) {
     const { script, sha256 } = one.script;
     const earlier = provisioning.findLast((run) => run.sha256 === sha256 && run.result?.problem === null)?.result;
     if (earlier !== undefined) work.print(`${script} has already run in incident ${id}, so it is not repeated.\n`);
-    const of = { incident: id, by, acknowledge_unsigned: request.acknowledge_unsigned };
+    const of = { incident: id, by, acknowledge_unsigned: request.acknowledge_unsigned, is_attack: request.is_attack };
     const result = earlier ?? (await runScript(folder, one, of, work));
     if (result?.problem !== null)
       throw new EngineError('bad', `Provisioning failed. ${result?.problem ?? ''}`, {

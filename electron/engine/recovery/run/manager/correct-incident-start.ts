@@ -1,9 +1,10 @@
-/** Validates a correction to a run's incident start and builds the events that record it. */
+/** Validates a correction to an incident start and builds the events that record it. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { StartCorrectionRequest, IncidentStartChange } from '../../../../contract/start-correction.ts';
-import type { RunState } from '../state/state.ts';
+import type { Mode } from '../../../../contract/vocabulary.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { parseIncidentTime } from '../../incident/incident-times.ts';
+import { toEntry } from '../../incident/incidents.ts';
 import type { NewEvent } from '../../../audit-log/journal/journal.ts';
 import { toNoteLine } from '../../../base/signed-note/note.ts';
 import { type People, revokedRefusal } from '../../../audit-log/people/people.ts';
@@ -12,8 +13,8 @@ const MAX_TEXT_LENGTH = 500;
 
 /** @throws EngineError `usage` if the name, reason or time is missing, `refused` if the time is not allowed. */
 export function judgeStartCorrection(
-  { mode, created, createdAt }: Readonly<RunState>,
-  { outage_at, by, reason }: StartCorrectionRequest,
+  { mode, outage_at: was, declared_at: declared }: { mode: Mode; outage_at: string; declared_at: string },
+  { outage_at, by, reason }: Omit<StartCorrectionRequest, 'run'>,
   people: People,
   now: number,
 ): { change: IncidentStartChange; actor: string } {
@@ -28,20 +29,17 @@ export function judgeStartCorrection(
   const person = people.findNamed(by);
   const refusal = revokedRefusal(person);
   if (refusal !== null) throw refusal;
-  const begun = new Date(createdAt.wall).toISOString();
-  const was = created.outage_at ?? begun;
   const time = parseIncidentTime('--incident-start', outage_at, now) ?? was;
   if (Date.parse(time) === Date.parse(was))
     throw new EngineError('refused', `The incident start is already ${formatUtcDateTime(was)}.`, {
       hint: 'Enter a different time.',
     });
   // A later time would exclude actual recovery work from the recovery time.
-  const declared = created.declared_at ?? begun;
   if (Date.parse(time) > Date.parse(declared))
     throw new EngineError(
       'refused',
       `The incident start cannot be later than its declaration at ${formatUtcDateTime(declared)}.`,
-      { hint: 'Enter an earlier time.' },
+      { hint: 'Enter an earlier time. For a new outage, close the open incident first.' },
     );
   return {
     change: { was, now: time, by: person?.name ?? toNoteLine(by), reason: toNoteLine(reason) },
@@ -53,10 +51,13 @@ export function judgeStartCorrection(
 export function listCorrectionEvents(
   { change, actor }: ReturnType<typeof judgeStartCorrection>,
   runs: readonly { id: string }[],
-  incident: string | undefined,
+  of: { incident: string | undefined; outage_as_typed?: string | undefined },
 ): NewEvent[] {
   const events = runs.map(({ id }): NewEvent => ({ type: 'run.outage-corrected', run: id, actor, data: change }));
-  if (incident !== undefined)
-    events.push({ type: 'incident.outage-corrected', run: null, actor, data: { ...change, incident } });
-  return events;
+  const { incident } = of;
+  if (incident === undefined) return events;
+  return [
+    ...events,
+    { ...toEntry({ type: 'incident.outage-corrected', data: { ...change, ...of, incident } }), actor },
+  ];
 }

@@ -500,10 +500,13 @@ export class RunManager {
     const { journal, people, clock } = this.#deps;
     const named = this.stateOf(request.run);
     const reason = this.live(named.id)?.redactor().text(request.reason) ?? request.reason;
-    const correction = judgeStartCorrection(named, { ...request, reason }, people, clock.now());
+    const begun = new Date(named.createdAt.wall).toISOString();
+    const { outage_at, declared_at } = named.created;
+    const times = { mode: named.mode, outage_at: outage_at ?? begun, declared_at: declared_at ?? begun };
+    const correction = judgeStartCorrection(times, { ...request, reason }, people, clock.now());
     const incident = named.created.incident?.id;
     const runs = incident === undefined ? [named] : this.summaries().filter((run) => run.incident?.id === incident);
-    this.takeRecorded(journal.appendAll(listCorrectionEvents(correction, runs, incident)));
+    this.takeRecorded(journal.appendAll(listCorrectionEvents(correction, runs, { incident })));
     return this.view(named.id);
   }
 
