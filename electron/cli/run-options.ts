@@ -42,7 +42,7 @@ export function withRunOptions(command: CliCommand, mode: Mode): CliCommand {
     )
     .timeOption(
       '--incident-start <time>',
-      'when the incident began, such as "14:30 +02:00" or "10 min ago"; the recovery time counts from it',
+      'when the incident began, such as "2026-04-25 14:30 UTC" or "10 min ago"; the recovery time counts from it',
     )
     .option('--description <text>', 'incident description for the first page of the report')
     .timeOption('--declared-at <time>', 'when your organisation declared the disaster, for the report')

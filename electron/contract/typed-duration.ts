@@ -45,7 +45,7 @@ const withoutIsoMarks = (text: string): string => text.replace(/^p((?:[\d.,]+[wd
 /** Parses `1:24:07`. Seconds are required, because `1:24` could also mean minutes and seconds. */
 function readClock(text: string): string | null {
   const [, hours = '', minutes = '', seconds = ''] = /^(\d{1,4}):([0-5]\d):([0-5]\d)$/u.exec(text) ?? [];
-  return hours === '' ? null : toRunbookDuration(Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds));
+  return hours === '' ? null : formatRunbookDuration(Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds));
 }
 
 /**
@@ -66,10 +66,10 @@ function readAmounts(text: string): string | null {
     seconds += amount * SECONDS[unit];
     last = unit;
   }
-  return toRunbookDuration(seconds);
+  return formatRunbookDuration(seconds);
 }
 
-function toRunbookDuration(seconds: number): string {
+export function formatRunbookDuration(seconds: number): string {
   const balanced = Temporal.Duration.from({ seconds: Math.round(seconds) }).round({ largestUnit: 'day' });
   return balanced.toString().toLowerCase().replace(/[pt]/gu, '');
 }

@@ -284,7 +284,7 @@ describe('a file or a value of the wrong kind', () => {
     ['kit sign a.txt', 'is a file, not a folder'],
     ['runbook verify . --trust .', 'is a folder'],
     ['keys record-fingerprint --key k --set Daily --fingerprint x', 'Invalid value "Daily" for --set'],
-    ['keys enroll --key k --scheme raw --secret-file a.txt --every-share x', 'Invalid value "x" for --every-share'],
+    ['keys enroll --key k --scheme raw --secret-file a.txt --every-share x', 'Expected a period such as'],
   ])('is named in the error, and not reported as a bug: %s', async (line, words) => {
     write('a.txt', 'the lamp oil is under the third stair');
     const { status, stdout, stderr } = await run(...line.split(' '));

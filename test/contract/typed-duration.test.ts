@@ -89,7 +89,7 @@ it.each([
   expect(findStatedTime(text)).toBe(expected);
 });
 
-it('never reads a part of a number', () => {
+it('never reads a part of a number', async () => {
   const written = fc.tuple(
     fc.integer({ min: 1, max: 99 }),
     fc.constantFrom('.', ',', '/', ':', "'"),
@@ -97,7 +97,7 @@ it('never reads a part of a number', () => {
     fc.constantFrom(' ', '\u00a0', ''),
     fc.constantFrom('h', 'hours'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(written, (parts) => {
       const [whole, separator, rest] = parts;
       const isDecimal = '.,'.includes(separator) && rest < 100;

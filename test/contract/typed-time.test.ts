@@ -219,10 +219,10 @@ it('a time is shown on both clocks', () => {
   ]);
 });
 
-it("a time copied from the laptop's clock is read as that time, or refused with that time as an offer", () => {
+it("a time copied from the laptop's clock is read as that time, or refused with that time as an offer", async () => {
   const zones = ['UTC', 'Europe/London', 'America/St_Johns', 'Australia/Lord_Howe', 'Asia/Kathmandu', 'Africa/Cairo'];
   const minutes = fc.integer({ min: -300, max: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...zones), fc.integer({ min: 0, max: 5_000 }), minutes, (zone, days, minute) => {
       vi.stubEnv('TZ', zone);
       const day = Temporal.Instant.fromEpochMilliseconds(NOW).toZonedDateTimeISO(zone).subtract({ days });

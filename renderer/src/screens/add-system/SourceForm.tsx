@@ -27,6 +27,7 @@ import { HOST_KEY } from '../run/questions/texts.ts';
 import { Example } from '../../../../electron/contract/demo.ts';
 import { parseClusterAddress } from '../../../../electron/contract/cluster-address.ts';
 import { readTimeField } from '../../components/time-field.ts';
+import { useNow } from '../../use-now.ts';
 import { SOURCE, TEMPLATE, DATA, ROOT_BACKUP } from './texts.ts';
 import { BackupLocation, useBackupLocation } from './BackupLocation.tsx';
 
@@ -54,7 +55,7 @@ function useRootBackup() {
   const location = useBackupLocation();
   const passphrase = usePassphrase();
   const { form, field } = useForm({ time: '', series: '', keyFile: '', sandbox: '' });
-  const time = readTimeField(form.time, Date.now());
+  const time = readTimeField(form.time, useNow());
   const root: RootBackup = {
     source: { ...location.source, stanza: given(form.series), key_file: given(form.keyFile) },
     time: time.at ?? undefined,

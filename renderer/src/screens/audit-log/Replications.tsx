@@ -3,6 +3,7 @@ import { TaskCard, useTask } from '../../components/LongTask.tsx';
 import { CloudUpload } from 'lucide-react';
 import { useState } from 'react';
 import type { Replication } from '../../../../electron/contract/replication.ts';
+import { parseTypedPeriod } from '../../../../electron/contract/typed-duration.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
@@ -101,6 +102,7 @@ function ReplicateDialog({
 }) {
   const { client } = useEngine();
   const { form: asked, field } = useForm({ to: last?.to ?? '', endpoint: last?.endpoint ?? '', retain: '1y', by: '' });
+  const retain = parseTypedPeriod(asked.retain) ?? '';
   const task = useTask('replicate');
   const [done, setDone] = useState<Replication | null>(null);
   const copy = useAction(async () => {
@@ -109,7 +111,7 @@ function ReplicateDialog({
         await client.call('record.replicate', {
           to: asked.to.trim(),
           by: asked.by.trim(),
-          retain: asked.retain.trim(),
+          retain,
           ...(asked.endpoint.trim() === '' ? {} : { endpoint: asked.endpoint.trim() }),
         }),
       );
@@ -120,7 +122,7 @@ function ReplicateDialog({
   const missing = firstMissing(
     [asked.to, COPY.enterBucket],
     [asked.by, FORM.needName],
-    [/^[1-9]\d*(?:d|mo|y)$/u.test(asked.retain.trim()), COPY.lockFormat],
+    [/^[1-9]\d*(?:d|mo|y)$/u.test(retain), COPY.lockFormat],
   );
   const title = done !== null ? COPY.resultTitle(done.state === 'done') : COPY.title(copy.busy);
   // Reuse one dialog and one primary button for all stages. The focus then stays put, so an extra Enter cannot close

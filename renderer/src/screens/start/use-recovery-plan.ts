@@ -15,6 +15,7 @@ import { findOpenIncident, type PlannedSystem, planSystems, type Selection } fro
 import { filled, type StartDraft } from './start-draft.ts';
 
 const PAUSE_MS = 250;
+const NOT_JOINING: Pick<IncidentOutlook, 'outage' | 'inherited_point'> = { outage: null, inherited_point: null };
 
 /** Keeps the previous result while the next one loads, so that the form keeps its position and focus. */
 function useLatest<T>(result: T | null): T | null {
@@ -111,15 +112,14 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const { locations } = draft;
   const listing = useQuery('incident.timeline', { runbooks, mode, params, locations });
   const timeline = useLatest(listing.result);
-  const [ongoing, setOngoing] = useState<IncidentOutlook['outage']>(null);
-  const [commonPoint, setCommonPoint] = useState<string | null>(null);
+  const [joining, setJoining] = useState(NOT_JOINING);
   const offered = findOpenIncident(home.incidents ?? [], systems, mode);
   const incident = draft.joins ? offered : undefined;
-  const { outage, isOutageKept, isAttack } = inheritFromIncident(incident, ongoing, home, draft);
+  const { outage, isOutageKept, isAttack } = inheritFromIncident(incident, joining.outage, home, draft);
   const [openedAt] = useState(Date.now);
   const since = filled(outage) ?? iso(openedAt);
   const best = useProposal(timeline, mode === 'live' ? since : null, isAttack);
-  const proposed = best === null ? null : (commonPoint ?? best);
+  const proposed = best === null ? null : (joining.inherited_point ?? best);
   const point = proposed === null ? null : (draft.point ?? proposed);
   const isListed = (listing.result ?? listing.error) !== null;
   const isSettled = useIsSettled(draft.point);
@@ -134,8 +134,7 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   });
   const preview = useQuery('incident.prepare', isListed && isSettled ? requestWith(values.judgedOf) : null);
   const outlook = useLatest(preview.result);
-  if (outlook !== null && outlook.outage !== ongoing) setOngoing(outlook.outage);
-  if (outlook !== null && outlook.inherited_point !== commonPoint) setCommonPoint(outlook.inherited_point);
+  if (outlook !== null && outlook !== joining) setJoining(outlook);
 
   const checked = mode === 'live' ? systems.filter((one) => canCheck(one, draft, outlook)) : [];
   const isChecked = checked.length > 0 && isListed && isSettled;

@@ -1,6 +1,7 @@
 /** Lint rules for the runbook as a whole: time budgets, review dates, lost dependencies and check coverage. */
 import type { LintFinding, Runbook, Step } from '../../../../contract/runbook.ts';
 import { addPeriod, durationSeconds } from '../../../../contract/scalars.ts';
+import { formatRunbookDuration } from '../../../../contract/typed-duration.ts';
 import { parseSchedule } from '../../../backups/core/parse-schedule.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { warningAt } from '../../../base/files/lint-finding.ts';
@@ -13,7 +14,6 @@ import { backTooEarly } from './message-rules.ts';
 import { sequenceRules } from './sequence-rules.ts';
 import { executionPaths } from './execution-paths.ts';
 import { findPlaceholder } from './shell-rules.ts';
-import { DAY_S } from '../../../../contract/wording.ts';
 import { actionsOf, capturesOf } from '../../../../contract/step.ts';
 
 /** Returns the time until service is restored, in seconds, assuming that every step takes its full budget. */
@@ -94,24 +94,6 @@ function withoutEnd(step: Step): Step {
 function withSameIds(steps: readonly Step[], executed: ReadonlySet<Step>): Set<Step> {
   const ids = new Set([...executed].map((step) => step.id));
   return new Set(steps.filter((step) => ids.has(step.id)));
-}
-
-export function formatRunbookDuration(seconds: number): string {
-  const parts = [
-    [DAY_S, 'd'],
-    [3_600, 'h'],
-    [60, 'm'],
-    [1, 's'],
-  ] as const;
-  let left = seconds;
-  const text = parts
-    .map(([size, unit]) => {
-      const count = Math.floor(left / size);
-      left -= count * size;
-      return count > 0 ? `${count}${unit}` : '';
-    })
-    .join('');
-  return text === '' ? '0s' : text;
 }
 
 function* staleReview(draft: RunbookDraft, at: Date): Iterable<LintFinding> {
