@@ -40,6 +40,8 @@ export const StepForm = z.strictObject({
   /** Null if nobody has stated one. */
   planned: Duration.nullable(),
   restoresService: z.boolean(),
+  /** The stored `when`, by which a step belongs to an answer of a decision. It stays with the parts of the step. */
+  condition: Text,
   /**
    * Shell code that needs nothing from earlier steps. `<backup id>` is a blank of this step, and `{{name}}` a parameter.
    * A health check without a command is confirmed by a person.
@@ -47,14 +49,16 @@ export const StepForm = z.strictObject({
   command: Text,
   /** Empty for this laptop, or else a target of the system, or [USER@]HOST[:PORT]. */
   host: z.string().max(300),
-  /** What a rehearsal runs on this laptop instead. If it is empty, the step is only talked through. */
+  /** What the user has written for a rehearsal to run on this laptop instead. */
   rehearsal: Text,
+  /** Without that, true if a rehearsal runs the live command, and false if the step is only talked through. */
+  isRehearsedAsLive: z.boolean(),
   /** The operator must type the step's id. */
   isIrreversible: z.boolean(),
   /** Who is notified. */
   audience: z.string().max(200),
-  /** The answers of a decision. `goto` is the step that follows, or null for the next one. */
-  answers: z.array(z.strictObject({ label: z.string().max(300), goto: Key.nullable() })).max(20),
+  /** The answers of a decision. Only a saved one has an `id`. `goto` is the step that follows, or null for the next one. */
+  answers: z.array(z.strictObject({ id: Id.optional(), label: z.string().max(300), goto: Key.nullable() })).max(20),
   /** The `id` of one of `EditorSetting.backups`, and the folder or database that it is restored to. */
   backup: z.string().max(4096),
   target: z.string().max(4096),

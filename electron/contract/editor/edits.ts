@@ -17,9 +17,10 @@ const isText = (item: Item): item is TextItem => item.type === 'text';
 
 export const indexOf = (items: Items, key: string): number => items.findIndex((item) => item.key === key);
 
-/** Returns a function that gives out keys which no item has. */
+/** Returns a function that gives out keys which no item has, and to which no decision still jumps. */
 export function createKeys(items: Items): () => string {
-  const taken = new Set(items.map(({ key }) => key));
+  const jumps = items.filter(isStep).flatMap(({ answers }) => answers.map(({ goto }) => goto));
+  const taken = new Set([...items.map(({ key }) => key), ...jumps]);
   let number = items.length;
   return () => {
     do number += 1;
@@ -139,7 +140,7 @@ function listParts({ passages, command }: StepItem): Passage[][] {
 
 export const canSplit = (item: Item): boolean => canBeText(item) && listParts(item).length > 1;
 
-/** The first part keeps the step's form. The others get its host, and its owner unless they name one. */
+/** The first part keeps the step's form. The others get its host and condition, and its owner unless they name one. */
 export function splitStep(items: Items, key: string): Items {
   const at = indexOf(items, key);
   const step = items[at];
@@ -147,10 +148,10 @@ export function splitStep(items: Items, key: string): Items {
   const [first, ...others] = listParts(step);
   if (first === undefined || others.length === 0) return items;
   const nextKey = createKeys(items);
-  const { owner, host } = step;
+  const { owner, host, condition } = step;
   const later = others.map((passages): StepItem => {
     const part = proposeStep(nextKey(), passages);
-    return { ...part, owner: part.owner || owner, host };
+    return { ...part, owner: part.owner || owner, host, condition };
   });
   const movesCommand = later.some(({ kind }) => kind === 'command') && step.kind === 'command';
   const { kind, command, isIrreversible } = proposeStep(key, first);
@@ -167,7 +168,8 @@ function findJoinable(items: Items, at: number): number {
   const step = items[at];
   if (earlier === undefined || step === undefined || !canBeText(earlier) || !canBeText(step)) return -1;
   const areCommands = earlier.kind === 'command' && step.kind === 'command';
-  return (areCommands && earlier.host !== step.host) || step.kind === 'other' ? -1 : before;
+  const keepsPaths = earlier.condition === step.condition && step.kind !== 'decision';
+  return (areCommands && earlier.host !== step.host) || step.kind === 'other' || !keepsPaths ? -1 : before;
 }
 
 export const canJoin = (items: Items, key: string): boolean => findJoinable(items, indexOf(items, key)) >= 0;
@@ -190,6 +192,7 @@ function joinForms(earlier: StepItem, later: StepItem): StepItem {
     host: later.host,
     command: joinLines(own.command, later.command),
     rehearsal: joinLines(own.rehearsal, later.rehearsal),
+    isRehearsedAsLive: own.isRehearsedAsLive && later.isRehearsedAsLive,
     isIrreversible: own.isIrreversible || later.isIrreversible,
   };
 }

@@ -4,9 +4,12 @@ import type { Param } from '../../../contract/front-matter.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import type { StepBlock } from '../../../contract/step.ts';
 import { isHealthCheckStep } from '../system-file/health-check.ts';
+import { isLeftOut } from '../system-file/rehearsed-steps.ts';
+import { THIS_LAPTOP } from '../system-file/resolved-targets.ts';
 import { selectChecks } from '../system-file/select-checks.ts';
 import { commandLinesOf, type StepCommandLine } from './commands.ts';
 import { isReadOnly } from './drafts/read-only-commands.ts';
+import { repeatsLiveCommand } from './drafts/rehearsal-forms.ts';
 import { isRunResource, redirectsRehearsal } from './rules/rehearsal-rules.ts';
 import { rowsOf } from './table-rows.ts';
 import { valuesFilledInto, variablesIn } from '../../base/shell/template.ts';
@@ -24,14 +27,16 @@ const LOCAL_PATH = /^(?:[/~]|\.\.?\/|[A-Za-z]:\\|\{\{(?:runbook_dir|data_dir)\}\
  * @returns The ids of the steps.
  */
 export function listOwnCommands(read: Runbook, rehearsed: Runbook): string[] {
+  const copies = read.steps.filter(({ written, block }) => repeatsLiveCommand(written ?? block)).map(({ id }) => id);
   const written = new Map(read.steps.map((step) => [step.id, step.written]));
   return rehearsed.steps
+    .filter(({ id, block }) => block.modes?.rehearsal === undefined || (copies.includes(id) && !isLeftOut(block)))
     .filter(({ id, block }) => hasOwnCommand(rehearsed, written.get(id), block))
     .map(({ id }) => id);
 }
 
 function hasOwnCommand(runbook: Runbook, written: Step['written'], block: StepBlock): boolean {
-  if (block.modes?.rehearsal !== undefined || hasSandboxTarget(runbook, written, block)) return false;
+  if (hasSandboxTarget(runbook, written, block)) return false;
   if (hasRehearsedHealthCheck(runbook, written)) return false;
   const rows = rowsOf(block).map((row) => row.block);
   const blocks = rows.length === 0 ? [block] : rows;
@@ -51,7 +56,9 @@ function hasRehearsedHealthCheck({ system }: Runbook, written: Step['written']):
 function hasSandboxTarget(runbook: Runbook, written: Step['written'], block: StepBlock): boolean {
   const { at } = block;
   if (at?.confined === true || at?.does !== undefined) return true;
-  const names = [...JSON.stringify(written ?? {}).matchAll(TARGET_NAME)].map(([, on, place]) => on ?? place ?? '');
+  // A form on this laptop has left the step's own target.
+  const placed = at?.name === THIS_LAPTOP ? { ...written, on: undefined } : written;
+  const names = [...JSON.stringify(placed ?? {}).matchAll(TARGET_NAME)].map(([, on, place]) => on ?? place ?? '');
   const targets = names.filter((name) => runbook.system?.definition.places?.[name] !== undefined);
   return targets.some((name) => name !== at?.name || !isOnTemporaryFolder(runbook, block));
 }

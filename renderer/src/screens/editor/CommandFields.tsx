@@ -82,21 +82,22 @@ function ShellField({ step, fill, field, label, hint, marked, onMark }: ShellFie
   );
 }
 
-function RehearsalHint({ step: { command, rehearsal }, fill }: Pick<Props, 'step' | 'fill'>) {
-  const copy = ({ currentTarget }: MouseEvent): void => {
+function RehearsalHint({ step: { command, rehearsal, isRehearsedAsLive }, fill }: Pick<Props, 'step' | 'fill'>) {
+  if (rehearsal.trim() !== '')
+    return rehearsal === command ? <span className="tx c-amber">{COMMAND.sameAsLive}</span> : COMMAND.runsHere;
+  const { hint, offer } = isRehearsedAsLive ? COMMAND.runsLive : COMMAND.talkedThrough;
+  const accept = ({ currentTarget }: MouseEvent): void => {
     currentTarget.closest('.field')?.querySelector('textarea')?.focus();
-    fill({ rehearsal: command });
+    fill(isRehearsedAsLive ? { isRehearsedAsLive: false } : { rehearsal: command });
   };
-  if (rehearsal.trim() === '')
-    return (
-      <>
-        {COMMAND.rehearsalHint}{' '}
-        <button type="button" className="plain link" onClick={copy}>
-          {COMMAND.copy}
-        </button>
-      </>
-    );
-  return rehearsal === command ? <span className="tx c-amber">{COMMAND.sameAsLive}</span> : COMMAND.runsHere;
+  return (
+    <>
+      {hint}{' '}
+      <button type="button" className="plain link" onClick={accept}>
+        {offer}
+      </button>
+    </>
+  );
 }
 
 function describeRisk(isReadOnly: boolean | undefined): string {

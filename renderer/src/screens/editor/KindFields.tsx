@@ -18,20 +18,22 @@ export function AnswerFields({ step, steps, fill }: { step: StepItem; steps: rea
   return (
     <div className="field" role="group" aria-label={STEP_FORM.answers}>
       <span className="label">{STEP_FORM.answers}</span>
-      {answers.map(({ label, goto }, index) => (
+      {answers.map(({ id, label, goto }, index) => (
         <div key={index} className="row">
           <input
             className="input"
             aria-label={STEP_FORM.answer(index + 1)}
             maxLength={300}
             value={label}
-            onChange={({ target }) => fill({ answers: answers.with(index, { label: target.value, goto }) }, `${index}`)}
+            onChange={({ target }) =>
+              fill({ answers: answers.with(index, { id, label: target.value, goto }) }, `${index}`)
+            }
           />
           <select
             className="input"
             aria-label={STEP_FORM.goto(index + 1)}
             value={goto ?? ''}
-            onChange={({ target }) => fill({ answers: answers.with(index, { label, goto: target.value || null }) })}
+            onChange={({ target }) => fill({ answers: answers.with(index, { id, label, goto: target.value || null }) })}
           >
             <option value="">{STEP_FORM.nextStep}</option>
             {goto !== null && !later.some(({ key }) => key === goto) && (

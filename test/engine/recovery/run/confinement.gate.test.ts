@@ -60,6 +60,21 @@ it.each([
   expect(readFileSync(path, 'utf8')).toBe('today');
 });
 
+it.each([
+  ['without a system file', '', ''],
+  ['that has left its host', 'on: store\n', ', on: laptop'],
+])('keeps a live file from a form that repeats the live command, in a step %s', async (_, host, moved) => {
+  const lab = openLab();
+  const path = liveFile(lab);
+  const system = 'blackstart: 1\nsystem: test\ntitle: T\nplaces: { store: { ssh: root@store.invalid } }\n';
+  if (host !== '') writeFileSync(join(lab.folder, 'books', 'system.yaml'), system);
+  const run = `run: [unlink, ${path}]`;
+  const fields = `kind: run\n${host}${run}\npoint_of_no_return: true\nmodes: { rehearsal: { ${run}${moved} } }`;
+  const done = await lab.drive(step('clear', fields));
+  expect(done.step('clear').reason).toContain('can only write to the sandbox');
+  expect(readFileSync(path, 'utf8')).toBe('today');
+});
+
 it('lets a command read a backup and a secret, and write to the sandbox', async () => {
   const lab = openLab({ processEnv: { ...process.env, TOKEN: 'made-up-token' } });
   const backup = liveFile(lab);

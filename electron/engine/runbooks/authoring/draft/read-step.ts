@@ -3,6 +3,7 @@ import type { StepForm, StepItem } from '../../../../contract/editor/draft.ts';
 import { EMPTY_FORM } from '../../../../contract/editor/propose-step.ts';
 import { ListedStep } from '../../../../contract/listed-step.ts';
 import { WrittenStep, type WrittenStepOf } from '../../../../contract/written-step.ts';
+import { repeatsLiveCommand } from '../../format/drafts/rehearsal-forms.ts';
 import { expandListed } from '../../system-file/rebuild/listed-steps.ts';
 import { THIS_LAPTOP } from '../../system-file/resolved-targets.ts';
 import { describeCommand } from './command-text.ts';
@@ -47,15 +48,18 @@ function readCommand(step: WrittenStepOf<'run'>, around: Surroundings): Partial<
   const shared = { cwd, env: Object.fromEntries(texts), inputFile: stdin && 'file' in stdin ? stdin.file : undefined };
   const describe = (stages: string[][]): string =>
     describeCommand({ ...shared, stages }, (name) => labelOfBlank(around, name));
-  const command = describe(live);
-  // Without a rule, a rehearsal runs the command itself.
-  const runsItself = host === '' && (instead ?? 'run') === 'run';
-  const otherwise = runsItself ? command : '';
+  // A copy of the live command is no form, or it would stay behind as one when the command is edited.
+  const isCopy = host === '' && repeatsLiveCommand(step);
+  const hasForm = rehearsed.length > 0 && !isCopy;
+  // Such a form may not inherit the live settings, so they must not become a part of its text.
+  const hasSettings = texts.length > 0 || (cwd ?? shared.inputFile) !== undefined;
+  if (hasForm && hasSettings && (host !== '' || around.front['source'] !== undefined)) return {};
   return {
     kind: step.is_health_check === true ? 'health-check' : 'command',
-    command,
+    command: describe(live),
     host,
-    rehearsal: rehearsed.length > 0 ? describe(rehearsed) : otherwise,
+    rehearsal: hasForm ? describe(rehearsed) : '',
+    isRehearsedAsLive: isCopy || (instead ?? 'run') === 'run',
     isIrreversible: step.point_of_no_return === true,
   };
 }
@@ -71,8 +75,11 @@ function readWork(step: WrittenStep, around: Surroundings): Partial<StepForm> {
     case 'notify':
       return { kind: 'notification', audience: around.audiences.get(step.audience) ?? step.audience };
     case 'decide': {
-      const options = Object.values(step.options);
-      const answers = options.map(({ label, goto }) => ({ label, goto: goto === undefined ? null : keyOfStep(goto) }));
+      const answers = Object.entries(step.options).map(([id, { label, goto }]) => ({
+        id,
+        label,
+        goto: goto === undefined ? null : keyOfStep(goto),
+      }));
       return { kind: 'decision', answers };
     }
     case 'restore':
@@ -91,6 +98,7 @@ export function readStepForm(stored: Stored, around: Surroundings): StepForm {
     owner: step.role ?? '',
     planned: step.budget ?? null,
     restoresService: step.restores_service === true,
+    condition: step.when ?? '',
     ...readWork(step, around),
   };
 }

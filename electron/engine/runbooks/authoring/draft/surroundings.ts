@@ -9,6 +9,8 @@ export type Fields = Record<string, unknown>;
 
 export const asFields = (value: unknown): Fields => (isRecord(value) ? value : {});
 export const asText = (value: unknown): string => (typeof value === 'string' ? value : '');
+export const withoutUndefined = (fields: Fields): Fields =>
+  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 
 /** Returns undefined for invalid YAML, which the editor keeps as it is. */
 export function readYamlValue(yaml: string): unknown {

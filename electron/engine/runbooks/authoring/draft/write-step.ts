@@ -10,7 +10,7 @@ import { asTitle, toId } from '../runbook-text.ts';
 import { type CommandNames, compileCommand, isValidShell } from './command-text.ts';
 import type { RunbookEntries, SystemEntries, TestedBackup } from './definitions.ts';
 import { readStepForm, readStoredFields } from './read-step.ts';
-import { asFields, type Fields, labelOfBlank, type Surroundings } from './surroundings.ts';
+import { asFields, type Fields, labelOfBlank, type Surroundings, withoutUndefined } from './surroundings.ts';
 import { PLAIN_STATEMENTS } from '../../../../contract/run/confirm-statement.ts';
 import { findFreeName } from '../../../base/platform/free-name.ts';
 
@@ -79,6 +79,14 @@ function addHost({ host }: StepForm, { system, report }: StepContext): string | 
   return name ?? undefined;
 }
 
+/** Returns the rule for a step without a form. `run` lifts the confinement, so it does not pass to another command. */
+function ruleWithoutForm(step: StepItem, stored: Fields, { around }: StepContext): unknown {
+  const rule = asFields(stored['modes'])['rehearsal'];
+  if (!step.isRehearsedAsLive) return rule === 'skip' ? rule : 'simulate';
+  const before = step.stored && readStepForm(step.stored, around);
+  return rule === 'run' && step.command === before?.command && step.host === before.host ? rule : undefined;
+}
+
 function writeCommand(step: StepItem, stored: Fields, context: StepContext): Fields {
   const { report } = context;
   const live = withAskedSecrets(step.command, context);
@@ -98,7 +106,10 @@ function writeCommand(step: StepItem, stored: Fields, context: StepContext): Fie
   const run = compileCommand(live, names);
   const on = addHost(step, context);
   const instead =
-    rehearsal === '' ? 'simulate' : { run: compileCommand(rehearsal, names), ...(on && { on: THIS_LAPTOP }) };
+    rehearsal === ''
+      ? ruleWithoutForm(step, stored, context)
+      : { run: compileCommand(rehearsal, names), ...(on && { on: THIS_LAPTOP }) };
+  const modes = withoutUndefined({ ...asFields(stored['modes']), rehearsal: instead });
   return {
     kind: 'run',
     on,
@@ -110,17 +121,23 @@ function writeCommand(step: StepItem, stored: Fields, context: StepContext): Fie
     env: listSecretsOf([live, rehearsal], stored, context),
     point_of_no_return: step.isIrreversible || undefined,
     confirm_first: step.isIrreversible || isReadOnly(run) ? undefined : true,
-    modes: { ...asFields(stored['modes']), rehearsal: instead },
+    modes: Object.keys(modes).length === 0 ? undefined : modes,
   };
 }
 
+/** Conditions and answers files name an answer by its id, so a new answer never gets that of a saved one. */
 function writeDecision({ title, answers }: StepItem, stored: Fields, context: StepContext): Fields {
-  const earlierIds = Object.keys(asFields(stored['options']));
+  const saved = asFields(stored['options']);
   const options: Fields = {};
-  for (const [index, { label, goto }] of answers.entries()) {
-    const wanted = answers.length === earlierIds.length ? earlierIds[index] : undefined;
-    const id = findFreeName(wanted ?? toId(label, 'answer'), (one) => Object.hasOwn(options, one));
-    options[id] = { label: escapeTemplate(label), goto: goto === null ? undefined : context.idOf(goto) };
+  const isTaken = (id: string): boolean => Object.hasOwn(options, id) || Object.hasOwn(saved, id);
+  for (const { label, goto, id = findFreeName(toId(label, 'answer'), isTaken) } of answers) {
+    const target = goto === null ? undefined : context.idOf(goto);
+    if (goto !== null && target === undefined) {
+      const message = `The answer "${label}" jumps to a step that is no longer in this runbook.`;
+      context.report('error', message, 'Select the step that follows this answer.');
+    }
+    const isSameLabel = label === asFields(saved[id])['label'];
+    options[id] = withoutUndefined({ label: isSameLabel ? label : escapeTemplate(label), goto: target });
   }
   const question = stored['question'] ?? asTitle(title);
   return { kind: 'decide', question, as: stored['as'] ?? context.runbook.addValue(title), options };
@@ -160,9 +177,9 @@ function writeWork(step: StepItem, stored: Fields, context: StepContext): Fields
 
 /** Returns the part of the form that the kind uses. */
 function workOf(form: StepForm): unknown[] {
-  const { kind, command, host, rehearsal, isIrreversible, owner, audience, answers, backup, target } = form;
-  if (isCommand(form)) return ['command', command, host, rehearsal, isIrreversible];
-  const used = { approval: [owner], notification: [audience], decision: answers, restore: [backup, target] };
+  const { kind, command, host, rehearsal, isRehearsedAsLive, isIrreversible, owner, audience, backup, target } = form;
+  if (isCommand(form)) return ['command', command, host, rehearsal, isRehearsedAsLive, isIrreversible];
+  const used = { approval: [owner], notification: [audience], decision: [], restore: [backup, target] };
   const own = Object.entries(used).find(([name]) => name === kind);
   return own === undefined ? [kind === 'other' ? kind : 'manual'] : [kind, ...own[1]];
 }
@@ -171,8 +188,8 @@ const withoutWork = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([name]) => name in COMMON_STEP_FIELDS && !OF_THE_WORK.has(name)));
 
 function changeWork(step: StepItem, before: StepForm | null, stored: Fields, context: StepContext): Fields {
-  const hasLostJump = step.kind === 'decision' && step.answers.some(({ goto }) => goto !== null && !context.idOf(goto));
-  const isSame = before !== null && isDeepStrictEqual(workOf(step), workOf(before)) && !hasLostJump;
+  // A decision also changes with the steps that it jumps to.
+  const isSame = before !== null && step.kind !== 'decision' && isDeepStrictEqual(workOf(step), workOf(before));
   if (isSame || (before !== null && step.kind === 'other')) return stored;
   const own = before !== null && workOf(step)[0] === workOf(before)[0] ? stored : withoutWork(stored);
   const work = writeWork(step, own, context);
@@ -188,6 +205,7 @@ export function writeStepFields(step: StepItem, context: StepContext): Fields {
   if (isHealthCheck !== (before?.kind === 'health-check') || (isHealthCheck && fields['is_health_check'] !== true))
     fields['is_health_check'] = isHealthCheck || undefined;
   if (step.owner !== before?.owner) fields['role'] = escapeTemplate(step.owner.trim()) || undefined;
+  if (step.condition !== (before?.condition ?? '')) fields['when'] = step.condition || undefined;
   if (step.planned !== before?.planned) fields['budget'] = step.planned ?? undefined;
   if (step.restoresService !== before?.restoresService) fields['restores_service'] = step.restoresService || undefined;
   return fields;

@@ -4,7 +4,7 @@ import type { StepItem } from '../../../../contract/editor/draft.ts';
 import { withCommentsOf } from '../extend-text.ts';
 import { formatYaml, toId } from '../runbook-text.ts';
 import { readStoredFields } from './read-step.ts';
-import { asFields, asText, type Fields, readYamlValue } from './surroundings.ts';
+import { asFields, asText, type Fields, readYamlValue, withoutUndefined } from './surroundings.ts';
 import { type StepContext, writeStepFields } from './write-step.ts';
 import { findFreeName } from '../../../base/platform/free-name.ts';
 
@@ -37,7 +37,7 @@ function formatListed(yaml: string, { needs }: Fields): string {
 /** An unchanged step keeps its text, whose digest is the key of its measured times. */
 function formatFields(step: StepItem, fields: Fields): string {
   const { stored } = step;
-  const defined = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+  const defined = withoutUndefined(fields);
   if (stored === null) return formatYaml(defined);
   const before = fieldsOf(step);
   if (isDeepStrictEqual(defined, before) || before['id'] === undefined) return stored.yaml;
@@ -53,7 +53,7 @@ function limitToLiveRuns(steps: readonly StepItem[], all: readonly Fields[]): vo
     const step = steps[index];
     const isRehearsed = fields['kind'] === 'restore' || (fields['kind'] === 'run' && step?.rehearsal.trim() !== '');
     if (step?.stored !== null || isRehearsed) continue;
-    if (check >= 0 && index > check) fields['when'] = 'is_live';
+    if (check >= 0 && index > check && step.condition === '') fields['when'] = 'is_live';
     else fields['modes'] = { rehearsal: 'skip' };
   }
 }

@@ -1,10 +1,11 @@
 /** A step's rehearsal form runs as the user has written it, without the confirmation and the settings of the live command. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Param } from '../../../../contract/front-matter.ts';
 import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import { type EnvValue, ownPrograms, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { isRunResource, redirectsRehearsal } from '../rules/rehearsal-rules.ts';
 import { variablesIn } from '../../../base/shell/template.ts';
-import { isImported } from './imported-steps.ts';
+import { isImported, stagesOf } from './imported-steps.ts';
 
 type Params = Readonly<Record<string, Param>>;
 type Settings = Pick<StepOf<'run'>, 'env' | 'cwd' | 'stdin'>;
@@ -13,6 +14,13 @@ const CODE_BLOCK = /^ *(`{3,}|~{3,}).*\n[^]*?^ *\1 *$\n*/gmu;
 
 const shellVariablesIn = (command: unknown): string[] =>
   [...JSON.stringify(command).matchAll(/\$\{?(\w+)/gu)].flatMap(([, name]) => name ?? []);
+
+/** Such a form points nothing away from production, so it counts as the live command. */
+export function repeatsLiveCommand(step: NonNullable<Step['written']> | StepBlock): boolean {
+  const form = step.modes?.rehearsal;
+  const hasCommand = step.kind === 'run' || step.kind === 'secret';
+  return hasCommand && typeof form === 'object' && isDeepStrictEqual(stagesOf(form), stagesOf(step));
+}
 
 /** A secret that only the live command reads by name is production's. */
 function withoutLiveSecrets({ env }: Settings, live: StepBlock, form: object): Settings {
