@@ -49,8 +49,7 @@ it('shows a log, accepts a difference, withdraws that, selects another backup, a
   const pressButton = (name: string) => press(page, page.getByRole('button', { name, exact: true }));
   // The focus returns to the button that opened the dialog, so a repeated Enter would open it again.
   const submit = async (): Promise<void> => {
-    await tabTo(page, dialog.locator('[data-primary][aria-disabled=false]'));
-    await page.keyboard.press('Space');
+    await press(page, dialog.locator('[data-primary][aria-disabled=false]'));
     await dialog.waitFor({ state: 'hidden' });
   };
   const headline = (count: number) =>

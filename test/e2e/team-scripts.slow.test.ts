@@ -53,8 +53,7 @@ it('sets the scripts, provisions the new server, and switches DNS', { timeout: F
     await expectAccessible(page, name);
   };
   const submit = async (): Promise<void> => {
-    await tabTo(page, dialog.locator('[data-primary][aria-disabled=false]'));
-    await page.keyboard.press('Space');
+    await press(page, dialog.locator('[data-primary][aria-disabled=false]'));
   };
 
   const machines = join(lab.folder, 'machines');

@@ -1,7 +1,7 @@
 /**
  * Dispatches keys to the topmost layer (a screen or dialog). Letter shortcuts are ignored while a field has the focus.
  */
-import { EnterGuard } from './enter-guard.ts';
+import { PressGuard } from './press-guard.ts';
 
 export interface Shortcut {
   /** A `KeyboardEvent.key` value, with letters in lower case. */
@@ -71,7 +71,7 @@ function afterDelay(act: () => void, delay: number): () => void {
 
 export class ShortcutManager {
   readonly #layers: ShortcutLayer[] = [];
-  readonly #guard = new EnterGuard();
+  readonly #guard = new PressGuard();
   readonly #now: () => number;
   readonly #onReady: (isReady: boolean) => void;
   readonly #later: Later;
@@ -126,7 +126,8 @@ export class ShortcutManager {
   /** Returns true if the event was handled and the browser's default action must be prevented. */
   handleKeyDown(press: KeyEvent, focus: FocusKind): boolean {
     if (press.isComposing || press.altKey || focus === 'menu') return false;
-    if (press.key === 'Enter') return this.#enter(press, focus);
+    // Space would click the primary button without the guard.
+    if (press.key === 'Enter' || (press.key === ' ' && focus === 'primary')) return this.#enter(press, focus);
     const used = this.#letter(press, focus);
     // Space activates a focused button, so keys pressed on a button do not count as typing.
     if (!used && focus !== 'native' && focus !== 'primary') this.#guard.noteTyping(this.#now());
@@ -142,7 +143,16 @@ export class ShortcutManager {
   }
 
   handleKeyUp(key: string): void {
-    if (key === 'Enter') this.#releaseEnter();
+    if (key === 'Enter' || key === ' ') this.#releaseEnter();
+  }
+
+  handleMouseDown(count: number): void {
+    this.#guard.noteMouseDown(count, this.#now());
+  }
+
+  /** Returns true if the click must not reach its element. */
+  handleClick(count: number): boolean {
+    return !this.#guard.acceptsClick(count, this.#now());
   }
 
   handleBlur(): void {
@@ -157,7 +167,7 @@ export class ShortcutManager {
   #enter(press: KeyEvent, focus: FocusKind): boolean {
     // Suppress key repeat, which would activate a focused button repeatedly.
     if (focus === 'native') return press.repeat;
-    if (press.shiftKey || (focus === 'text' && !press.ctrlKey)) return false;
+    if ((press.shiftKey && press.key === 'Enter') || (focus === 'text' && !press.ctrlKey)) return false;
     this.#forgetEarly();
     if (this.#guard.acceptsEnter(this.#now(), press.repeat)) this.#runPrimary();
     this.#reportReady();

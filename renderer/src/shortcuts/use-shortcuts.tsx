@@ -53,24 +53,24 @@ function markEnterReady(isReady: boolean): void {
   document.documentElement.toggleAttribute('data-enter-ready', isReady);
 }
 
+function stopIf(isHandled: boolean, event: Event): void {
+  if (!isHandled) return;
+  event.preventDefault();
+  event.stopPropagation();
+}
+
 export function ShortcutProvider({ children }: { children: ReactNode }) {
   const [manager] = useState(() => new ShortcutManager(() => performance.now(), markEnterReady));
   useLayoutEffect(() => {
-    const down = (event: KeyboardEvent): void => {
-      if (!manager.handleKeyDown(event, focusOf(event.target))) return;
-      event.preventDefault();
-      event.stopPropagation();
-    };
-    const up = (event: KeyboardEvent): void => manager.handleKeyUp(event.key);
-    const blur = (): void => manager.handleBlur();
-    window.addEventListener('keydown', down, true);
-    window.addEventListener('keyup', up, true);
-    window.addEventListener('blur', blur);
-    return () => {
-      window.removeEventListener('keydown', down, true);
-      window.removeEventListener('keyup', up, true);
-      window.removeEventListener('blur', blur);
-    };
+    const listening = new AbortController();
+    const first = { capture: true, signal: listening.signal };
+    const down = (event: KeyboardEvent): void => stopIf(manager.handleKeyDown(event, focusOf(event.target)), event);
+    window.addEventListener('keydown', down, first);
+    window.addEventListener('keyup', ({ key }) => manager.handleKeyUp(key), first);
+    window.addEventListener('mousedown', ({ detail }) => manager.handleMouseDown(detail), first);
+    window.addEventListener('click', (event) => stopIf(manager.handleClick(event.detail), event), first);
+    window.addEventListener('blur', () => manager.handleBlur(), { signal: listening.signal });
+    return () => listening.abort();
   }, [manager]);
   return (
     <ManagerContext value={manager}>

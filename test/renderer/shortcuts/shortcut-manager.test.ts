@@ -82,6 +82,20 @@ function desk(): {
 }
 
 describe('the shortcut manager', () => {
+  it('guards Space on the primary button like Enter', () => {
+    const { desk: keys, log, screen, primary, pass } = desk();
+    const pressSpace = (): void => {
+      expect(keys.handleKeyDown(press(' '), 'primary')).toBe(true);
+      keys.handleKeyUp(' ');
+    };
+    primary(screen, 'confirm');
+    pass(500);
+    pressSpace();
+    primary(screen, 'run');
+    pressSpace();
+    expect(log).toEqual(['primary confirm']);
+  });
+
   it('handles a single-letter shortcut, but not while a field has focus', () => {
     const { desk: keys, log, screen, bind } = desk();
     bind(screen, 'n');

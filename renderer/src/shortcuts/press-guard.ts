@@ -1,11 +1,15 @@
 /**
- * Decides whether Enter may trigger the primary action. To stop a held key from running two steps, a new action ignores
- * Enter until the key has been released and 500 ms have passed. If typing enabled the action, an early Enter is treated
- * as intentional and runs after the delay.
+ * Lets one press of a key or a mouse button do one thing.
+ *
+ * To stop a held key from running two steps, a new primary action ignores Enter until the key has been released and
+ * 500 ms have passed. If typing enabled the action, an early Enter is treated as intentional and runs after the delay.
+ *
+ * Only the first click of a double click counts. The system counts clicks by time and position, whatever has appeared
+ * under the pointer meanwhile, so a quick click on another control still works.
  */
 const SETTLE_MS = 500;
 
-export class EnterGuard {
+export class PressGuard {
   #id: string | null = null;
   #since = -Infinity;
   #down = false;
@@ -14,6 +18,7 @@ export class EnterGuard {
   #typed = -Infinity;
   #byTyping = false;
   #early: { id: string; wait: number } | null = null;
+  #repeatedClickAt = -Infinity;
 
   /**
    * @param id ID of the current primary action, or null if there is none.
@@ -42,6 +47,16 @@ export class EnterGuard {
     const wait = this.#since + SETTLE_MS - now;
     if (wait > 0 && this.#byTyping) this.#early = { id: this.#id, wait };
     return wait <= 0;
+  }
+
+  /** @param count The number of this click in its series. */
+  noteMouseDown(count: number, now: number): void {
+    this.#repeatedClickAt = count > 1 ? now : -Infinity;
+  }
+
+  /** @param count It is 0 for a click that a key makes, or that a menu makes up when it has missed the real one. */
+  acceptsClick(count: number, now: number): boolean {
+    return count === 0 ? now - this.#repeatedClickAt >= SETTLE_MS : count === 1;
   }
 
   /** The action that an early Enter was meant for and the remaining delay in milliseconds, or null if there is none. */
