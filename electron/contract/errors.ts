@@ -45,6 +45,8 @@ export const ErrorReason = z.enum([
   'other-signer', // the kit's signer is not the one on the share sheets
   'start-refused', // a live run lacks an operator, a signature or readiness
   'target-in-use', // a restore would overwrite data
+  'attacked-target', // after an attack, no target was selected
+  'unlogged-rows', // a failback would empty unlogged tables
 ]);
 export type ErrorReason = z.infer<typeof ErrorReason>;
 

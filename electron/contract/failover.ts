@@ -34,7 +34,7 @@ export const describeSeeding = ({ primary, standby }: FailoverPair): string =>
   `This stops PostgreSQL on ${systemName(primary)}, moves its data aside, and copies that of ${systemName(standby)}. Keep clients away from ${systemName(primary)} until then.`;
 
 export const describeFailback = ({ primary, standby }: FailoverPair): string =>
-  `This stops ${systemName(standby)}, and promotes ${systemName(primary)} once it has every row. Writes fail until you have switched the clients back. To stay on ${systemName(standby)}, mark this item as done.`;
+  `This stops ${systemName(standby)}, and promotes ${systemName(primary)} once it has caught up. Writes fail until you have switched the clients back. To stay on ${systemName(standby)}, mark this item as done.`;
 
 export const NOT_AFTER_DAMAGE = 'Never promote it after an attack or data damage, which it has received too.';
 

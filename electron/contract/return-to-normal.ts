@@ -106,7 +106,10 @@ export const NORMAL_METHODS = {
   'normal.reboot': { params: Request.extend({ server: z.string() }), result: Nothing },
   /** `system` is that of the old primary. */
   'normal.seed-standby': { params: Request.extend({ system: z.string() }), result: Nothing },
-  'normal.fail-back': { params: Request.extend({ system: z.string() }), result: Nothing },
+  'normal.fail-back': {
+    params: Request.extend({ system: z.string(), discard_unlogged: z.boolean() }),
+    result: Nothing,
+  },
   'normal.verify': { params: Request.pick({ incident: true }), result: Nothing },
   /** Runs the released backup jobs, and then verifies. */
   'normal.back-up': { params: Request, result: Nothing },

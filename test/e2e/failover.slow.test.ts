@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { ReturnToNormal } from '../../electron/contract/return-to-normal.ts';
 import { NORMAL } from '../../renderer/src/screens/completion/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
+import { errorOf } from '../support/command-folder.ts';
 import { launchConsole } from '../support/electron.ts';
 import { press } from '../support/fill-in.ts';
 import type { Host } from '../support/hosts/host.ts';
@@ -21,6 +22,8 @@ const ANSWERS = `confirmations: { fence: {}, cutover: {}, backups-follow: {}, ne
 point_of_no_return: { promote: promote }`;
 const PICTURES = join(ROOT, 'screenshots', 'failover');
 const UNIT = 'postgresql@17-main.service';
+const DATA = '/var/lib/postgresql/17/main';
+const UNLOGGED = 'create unlogged table carts as select generate_series(1, 3); create unlogged table drafts (id int);';
 const DROP_IN = `/run/systemd/system/${UNIT}.d`;
 const WRITER = `while sleep 0.2; do
   number=$((number + 1))
@@ -170,9 +173,22 @@ describe('a surviving standby', { timeout: FIRST_START_MS }, () => {
     expect(await states()).toMatchObject({ 'standby:hub': 'failed' });
   });
 
-  it('seeds the old primary in the window', async () => {
+  it('leaves the data directory alone whenever the copy fails', async () => {
     await mill.desk.run(`cd /etc/postgresql/17/main; echo "listen_addresses = '*'" >conf.d/mill.conf
 echo 'host replication copy ${mill.hub.address}/32 scram-sha-256' >>pg_hba.conf; systemctl restart ${UNIT}`);
+    // A base backup fails at a file that the server cannot read.
+    await mill.desk.run(`install -m 000 /dev/null ${DATA}/unreadable`);
+    const fingerprint = `cksum ${DATA}/global/pg_control; ls -d ${DATA}*before* 2>/dev/null || true`;
+    const before = await mill.hub.run(fingerprint);
+    for (let attempt = 0; attempt < 2; attempt += 1) {
+      expect((await normal('seed-standby', 'hub')).stderr).toContain('could not be seeded');
+      expect(await mill.hub.run(fingerprint)).toBe(before);
+    }
+    await mill.desk.run(`rm ${DATA}/unreadable`);
+  });
+
+  it('seeds the old primary in the window, and asks there before it empties an unlogged table', async () => {
+    await mill.desk.run(psql(`\\c flour\n${UNLOGGED}`));
     const opened = await launchConsole({ dataDir: laptop.data, env: { ...lab.env, ...OPERATOR_ENV } });
     onTestFinished(() => opened.close());
     const { page } = opened;
@@ -189,10 +205,19 @@ echo 'host replication copy ${mill.hub.address}/32 scram-sha-256' >>pg_hba.conf;
     await takePictures(opened, PICTURES, 'seeded');
     await pressEnter(page, 'Fail back…');
     await page.getByRole('dialog').waitFor();
+    await pressEnter(page, NORMAL.failback.label);
+    await page.getByLabel(NORMAL.discardUnlogged).waitFor();
+    expect(await page.getByRole('dialog').innerText()).toContain('public.carts in flour.');
     await takePictures(opened, PICTURES, 'fail-back');
     expect(opened.complaints).toEqual([]);
     expect(await roleOf(mill.hub)).toBe('standby');
     await startWriter(mill.hub, 'after');
+  });
+
+  it('does not take --yes for consent to lose rows', async () => {
+    const refused = await normal('fail-back', 'hub', '--json');
+    expect([refused.status, errorOf(refused).reason]).toEqual([5, 'unlogged-rows']);
+    expect(await mill.desk.run(psql('\\c flour\nselect count(*) from carts;'))).toBe('3\n');
   });
 
   it('starts the promoted server again if it does not shut down cleanly', async () => {
@@ -200,7 +225,7 @@ echo 'host replication copy ${mill.hub.address}/32 scram-sha-256' >>pg_hba.conf;
       mill.desk,
       'ExecStop=\nExecStop=/usr/bin/pg_ctlcluster --skip-systemctl-redirect -m immediate %i stop',
     );
-    const { status, stderr } = await normal('fail-back', 'hub');
+    const { status, stderr } = await normal('fail-back', 'hub', '--discard-unlogged');
     expect(status).toBe(1);
     expect(stderr).toContain('Desk is the primary again');
     expect([await roleOf(mill.hub), await roleOf(mill.desk)]).toEqual(['standby', 'primary']);
@@ -217,6 +242,7 @@ echo 'host replication copy ${mill.hub.address}/32 scram-sha-256' >>pg_hba.conf;
   it('finishes that failback, and has lost only the rows after the reported time', async () => {
     const { status, stderr } = await normal('fail-back', 'hub');
     expect(status, stderr).toBe(0);
+    expect((await laptop.run('normal', '--json')).stdout).toMatch(/public\.carts in flour.*No other row was lost/u);
     expect(await states()).toMatchObject({ 'failback:hub': 'done', 'clients:hub': 'open', 'full-backup:hub': 'open' });
     expect([await roleOf(mill.hub), await roleOf(mill.desk)]).toEqual(['primary', 'standby']);
     await expect.poll(async () => (await readAcknowledged(mill.hub, 'after')).length).toBeGreaterThan(3);

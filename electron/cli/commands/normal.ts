@@ -237,32 +237,62 @@ async function backUp(session: Session, incident: string, options: Options): Pro
 }
 
 function seedStandbyCommand(): CliCommand {
-  return failbackCommand('seed-standby', describeSeeding, seedOldPrimary).description(
-    'after a failover, make the old primary a standby of the promoted server; its data is kept',
-  );
+  return pairCommand('seed-standby')
+    .description('after a failover, make the old primary a standby of the promoted server; its data is kept')
+    .handle((session, system: string, options: Options) =>
+      changePair(session, system, options, describeSeeding, seedOldPrimary),
+    );
 }
 
 function failBackCommand(): CliCommand {
-  return failbackCommand('fail-back', describeFailback, failBack).description(
-    'make the seeded server the primary again, without losing a row',
-  );
+  return pairCommand('fail-back')
+    .description('make the seeded server the primary again')
+    .option('--discard-unlogged', 'continue although unlogged tables lose their rows')
+    .handle((session, system: string, options: Options & { discardUnlogged?: boolean }) =>
+      changePair(session, system, options, describeFailback, async (folder, request) => {
+        try {
+          await failBack(folder, { ...request, discard_unlogged: options.discardUnlogged });
+        } catch (thrown) {
+          if (!(thrown instanceof EngineError) || thrown.reason !== 'unlogged-rows') throw thrown;
+          await confirmRowLoss(session, thrown);
+          await failBack(folder, { ...request, discard_unlogged: true });
+        }
+      }),
+    );
 }
 
-function failbackCommand(name: string, caution: (pair: FailoverPair) => string, work: typeof failBack): CliCommand {
+/** `--yes` does not answer this, because it was given before the tables were named. */
+async function confirmRowLoss(session: Session, loss: EngineError): Promise<void> {
+  session.terminal.progress(describeError(loss));
+  if (await agrees(session, {}, 'Discard their rows?')) return;
+  throw new EngineError('waiting', 'Nothing was changed, because unlogged tables would lose their rows.', {
+    reason: 'unlogged-rows',
+    hint: 'To discard those rows, add --discard-unlogged.',
+  });
+}
+
+function pairCommand(name: string): CliCommand {
   return new CliCommand(name)
     .argument('<system>', 'the system of the old primary')
     .option(...YES_OPTION)
     .option(...BY_OPTION)
-    .example(`blackstart normal ${name} db1`)
-    .handle(async (session, system: string, options: Options) => {
-      const folder = session.writer();
-      const { incident, standby } = findFailover(folder, system);
-      session.terminal.progress(caution({ primary: system, standby: standby.system }));
-      if (!(await agrees(session, options, 'Continue?'))) throw needsConsent();
-      const onStage = (stage: string): void => session.terminal.progress(`${stage}…`);
-      await untilInterrupted((signal) => work(folder, { system, by: actorName(options.by), signal, onStage }));
-      return report(session, folder, incident);
-    });
+    .example(`blackstart normal ${name} db1`);
+}
+
+async function changePair(
+  session: Session,
+  system: string,
+  options: Options,
+  caution: (pair: FailoverPair) => string,
+  work: typeof seedOldPrimary,
+): Promise<ExitStatus> {
+  const folder = session.writer();
+  const { incident, standby } = findFailover(folder, system);
+  session.terminal.progress(caution({ primary: system, standby: standby.system }));
+  if (!(await agrees(session, options, 'Continue?'))) throw needsConsent();
+  const onStage = (stage: string): void => session.terminal.progress(`${stage}…`);
+  await untilInterrupted((signal) => work(folder, { system, by: actorName(options.by), signal, onStage }));
+  return report(session, folder, incident);
 }
 
 function rebootCommand(): CliCommand {

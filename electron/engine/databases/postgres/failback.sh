@@ -51,19 +51,35 @@ print_settings() {
   printf '%s\n' "$primary_settings"
 }
 
+print_last_kept() {
+  printf '%s\n' "$folder".blackstart-before_* | sed '/\*$/d' | tail -n 1
+}
+
 # The old data is kept, because it may have the only copy of the last rows. Answers its folder.
 seed() {
   systemctl stop -- "$unit"
   try_replication
-  make_room
   copy_from_primary
-  kept=
-  for one in "$folder".blackstart-before_*; do
-    [ ! -d "$one" ] || kept=$one
-  done
-  configure_standby "$(print_settings "$kept")"
+  # An interrupted swap has already moved the settings aside.
+  earlier=$folder
+  [ -d "$earlier" ] || earlier=$(print_last_kept)
+  configure_standby "$copy" "$(print_settings "$earlier")"
+  swap_in_copy
   start_standby
-  answer "$kept"
+  answer "$(print_last_kept)"
+}
+
+# Answers the rows of the query from all databases, as a JSON array. Each row is a JSON value.
+query_databases() {
+  ids=$(sql 'select oid from pg_database where datallowconn and datconnlimit <> -2')
+  rows=
+  for id in $ids; do
+    database=$(sql "select datname from pg_database where oid = $id")
+    own=$(printf '%s\n' "$query" |
+      as_postgres env PGDATABASE="$database" "$bin/psql" -XAtqw -v ON_ERROR_STOP=1 --port "$port")
+    rows=$(printf '%s\n%s' "$rows" "$own")
+  done
+  answer "[$(printf '%s\n' "$rows" | sed '/^$/d' | paste -sd,)]"
 }
 
 write_checkpoint() {
@@ -95,7 +111,7 @@ create_slot() {
 
 # From here on, it can only start as a standby. A clean shutdown sends all of its WAL, and ends with a checkpoint.
 fence() {
-  configure_standby "$(print_settings "$folder")"
+  configure_standby "$folder" "$(print_settings "$folder")"
   systemctl stop -- "$unit"
 }
 

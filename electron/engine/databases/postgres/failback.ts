@@ -2,6 +2,7 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
 import { scriptFile } from '../../base/shell/script-file.ts';
+import { SESSION, UNLOGGED_TABLES } from './sql.ts';
 import { formatService, formatStandbyScript, parseConninfo, type StandbyServer } from './standby.ts';
 
 const STEPS = scriptFile(new URL('./failback.sh', import.meta.url));
@@ -16,6 +17,7 @@ export type FailbackStep =
   | 'read_address'
   | 'try_replication'
   | 'seed'
+  | 'query_databases'
   | 'write_checkpoint'
   | 'await_checkpoint'
   | 'create_slot'
@@ -29,6 +31,15 @@ export type FailbackStep =
 /** How the promoted server used to stream from the old primary. */
 export const Replication = z.object({ conninfo: z.string(), slot: z.string() });
 export type Replication = z.infer<typeof Replication>;
+
+const TABLE_NAME = "to_json(format('%s in %s', oid::regclass, current_database()))";
+
+/** The queries for `query_databases` that name unlogged tables. A standby cannot tell which of them have rows. */
+export const UNLOGGED_QUERIES = {
+  all: `${SESSION} SET search_path = pg_catalog; SELECT ${TABLE_NAME} FROM ${UNLOGGED_TABLES};`,
+  withRows: `${SESSION} SET search_path = pg_catalog;
+    SELECT format('SELECT %L FROM ONLY %s LIMIT 1', ${TABLE_NAME}, oid::regclass) FROM ${UNLOGGED_TABLES} \\gexec`,
+};
 
 interface Endpoint {
   address: string;

@@ -15,6 +15,9 @@ export const runIf = (condition: string, statement: string): string =>
 export const databaseExists = (name: string): string =>
   `EXISTS (SELECT FROM pg_database WHERE datname = ${literal(name)})`;
 
+/** Follows FROM. These tables write no WAL, so neither a standby nor a physical backup has their rows. */
+export const UNLOGGED_TABLES = "pg_class WHERE relpersistence = 'u' AND relkind = 'r'";
+
 /** A commit must not wait for one of production's standbys. */
 export const SESSION = "SET client_encoding = 'UTF8'; SET synchronous_commit = local; SET statement_timeout = 0;";
 

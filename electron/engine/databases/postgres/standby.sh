@@ -4,7 +4,10 @@
 set -e
 cd /
 bin=/usr/lib/postgresql/$major/bin
-marker=$folder.blackstart-stage
+folder=$(realpath -m -- "$folder")
+copy=$folder.blackstart-copy
+# A mount point cannot be renamed, so it gets the copy directly, which pg_basebackup only does if it is empty.
+! mountpoint -q -- "$folder" || copy=$folder
 
 as_postgres() {
   runuser -u postgres -- "$@"
@@ -22,28 +25,29 @@ write_service_file() {
   printf '%s\n' "$service" | as_postgres tee "$PGSERVICEFILE" >/dev/null
 }
 
-# The marker shows that what is in the folder is from an interrupted attempt.
-make_room() {
-  systemctl stop -- "$unit"
-  [ ! -e "$marker" ] || rm -rf -- "$folder"
-  [ -z "$(ls -A "$folder" 2>/dev/null)" ] || mv -- "$folder" "$folder.blackstart-before_$(date -u +%Y%m%d_%H%M%S)"
-  install -d -o postgres -g postgres -m 700 "$folder"
-  : >"$marker"
-}
-
+# Only an unfinished copy is ever deleted. The data directory stays as it is until the copy is complete.
 copy_from_primary() {
+  [ "$copy" = "$folder" ] || rm -rf -- "$copy"
+  install -d -o postgres -g postgres -m 700 "$copy"
   # A primary that has survived still has the slot.
   [ -z "$slot" ] ||
     as_postgres "$bin/pg_receivewal" --dbname service=primary --no-password --create-slot --if-not-exists --slot "$slot"
-  as_postgres "$bin/pg_basebackup" --dbname service=primary --no-password --checkpoint fast ${slot:+--slot "$slot"} --pgdata "$folder"
+  as_postgres "$bin/pg_basebackup" --dbname service=primary --no-password --checkpoint fast ${slot:+--slot "$slot"} --pgdata "$copy"
 }
 
-# The argument is the content of postgresql.auto.conf.
+# The arguments are a data directory and the content of its postgresql.auto.conf.
 configure_standby() {
-  printf '%s\n' "$1" | as_postgres tee "$folder/postgresql.auto.conf" >/dev/null
-  as_postgres touch "$folder/standby.signal"
-  sync "$folder/postgresql.auto.conf" "$folder/standby.signal" "$folder"
-  rm -f "$marker"
+  printf '%s\n' "$2" | as_postgres tee "$1/postgresql.auto.conf" >/dev/null
+  as_postgres touch "$1/standby.signal"
+  sync "$1/postgresql.auto.conf" "$1/standby.signal" "$1"
+}
+
+swap_in_copy() {
+  [ "$copy" != "$folder" ] || return 0
+  systemctl stop -- "$unit"
+  [ -z "$(ls -A "$folder" 2>/dev/null)" ] || mv -T -- "$folder" "$folder.blackstart-before_$(date -u +%Y%m%d_%H%M%S)"
+  mv -T -- "$copy" "$folder"
+  sync "$folder/.."
 }
 
 start_standby() {

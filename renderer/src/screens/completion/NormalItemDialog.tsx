@@ -12,7 +12,7 @@ import { describeFailback, describeSeeding } from '../../../../electron/contract
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
-import { TextField } from '../../components/Fields.tsx';
+import { CheckField, TextField } from '../../components/Fields.tsx';
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
@@ -120,6 +120,7 @@ function OpenItemDialog(props: ItemProps) {
   const task = useTask('normal');
   const [reason, setReason] = useState('');
   const [registry, setRegistry] = useState('');
+  const [discardsUnlogged, setDiscardsUnlogged] = useState(false);
   const [by, setName] = useYourName(runs.at(-1)?.operator?.name);
   const request = { incident: list.incident, by };
   const calls = {
@@ -129,7 +130,7 @@ function OpenItemDialog(props: ItemProps) {
     refresh: useCall('normal.refresh', request, onClose),
     reboot: useCall('normal.reboot', { ...request, server }, onClose),
     standby: useCall('normal.seed-standby', { ...request, system }, onClose),
-    failback: useCall('normal.fail-back', { ...request, system }, onClose),
+    failback: useCall('normal.fail-back', { ...request, system, discard_unlogged: discardsUnlogged }, onClose),
     'back-up': useCall('normal.back-up', request, onClose),
     verify: useCall('normal.verify', { incident: list.incident }, onClose),
     confirm: useCall('normal.confirm', { ...request, item: id, reason }, onClose),
@@ -201,6 +202,9 @@ function OpenItemDialog(props: ItemProps) {
         />
       )}
       <NameField value={by} onChange={setName} />
+      {action === 'failback' && (submit.error?.reason === 'unlogged-rows' || discardsUnlogged) && (
+        <CheckField label={NORMAL.discardUnlogged} value={discardsUnlogged} onChange={setDiscardsUnlogged} />
+      )}
     </FormDialog>
   );
 }

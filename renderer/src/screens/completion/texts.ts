@@ -127,6 +127,7 @@ export const NORMAL = {
   reboot: { label: 'Reboot now', busy: 'Waiting for up to 10 min…' },
   standby: { label: 'Seed the standby', busy: 'Seeding…' },
   failback: { label: 'Fail back now', busy: 'Failing back…' },
+  discardUnlogged: 'Discard the rows of these unlogged tables',
   preparation: 'Prepare for the next incident',
   confirm: { label: 'Mark as done', busy: 'Saving…' },
   manually: 'Mark as done instead…',

@@ -2,7 +2,7 @@
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
-import { literal } from '../sql.ts';
+import { literal, UNLOGGED_TABLES } from '../sql.ts';
 import { BOOKKEEPING, faultNoData } from '../../../backups/contents/content.ts';
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
 import { FaultError } from '../../../backups/core/fault.ts';
@@ -56,11 +56,7 @@ const OF_ANY_BACKUP = [
   ),
   print('Tables', 'count(*)', TABLES),
   print('Size', 'pg_database_size(current_database())'),
-  print(
-    'Unlogged',
-    "left(string_agg(oid::regclass::text, ', ' ORDER BY relname), 500)",
-    `${TABLES} AND relpersistence = 'u'`,
-  ),
+  print('Unlogged', "left(string_agg(oid::regclass::text, ', ' ORDER BY relname), 500)", UNLOGGED_TABLES),
   print('Identifier', 'system_identifier', 'pg_control_system()'),
 ];
 

@@ -1,4 +1,5 @@
 /** PostgreSQL starts on corrupt data files without an error. These checks read the data that startup does not touch. */
+import { UNLOGGED_TABLES } from '../sql.ts';
 import { countOf } from '../../../../contract/wording.ts';
 import { postgresLaptopFault } from '../../../backups/core/laptop-faults.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
@@ -91,8 +92,7 @@ export async function checkRelations(
 
 /** Recovery empties unlogged tables, and backup tools do not copy their rows. Returns a warning if there are any. */
 export async function warnOfUnloggedTables(server: TempPostgres): Promise<Caveats> {
-  const unlogged =
-    "SET search_path = pg_catalog; SELECT to_json(oid::regclass::text) FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r' ORDER BY oid";
+  const unlogged = `SET search_path = pg_catalog; SELECT to_json(oid::regclass::text) FROM ${UNLOGGED_TABLES} ORDER BY oid`;
   const names: string[] = [];
   for (const database of await listDatabases(server))
     for (const json of lines(await server.query(unlogged, database)))

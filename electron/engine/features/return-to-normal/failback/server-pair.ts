@@ -19,6 +19,7 @@ const FAILURES: Readonly<Record<FailbackStep, string>> = {
   read_address: 'could not be asked for its address',
   try_replication: 'cannot open a replication connection to the other server',
   seed: 'could not be seeded',
+  query_databases: 'could not be asked for its unlogged tables',
   write_checkpoint: 'could not write a checkpoint',
   await_checkpoint: 'has not caught up',
   create_slot: 'could not create the replication slot',
