@@ -37,6 +37,8 @@ export const IncidentRequest = z.strictObject({
    * absent is restored in place. The keys are `SiteOutlook.site`.
    */
   targets: Values.optional(),
+  /** The old sites that the operator has selected as targets. After an attack, no other is restored in place. */
+  in_place: z.array(z.string()).optional(),
   /** The sites that do not get the registry, kubeconfig and namespaces that open incidents have for their target. */
   reset_sites: z.array(z.string()).optional(),
   /** Keyed by system. They override the parameters that follow from the restore point and the target. */
@@ -149,6 +151,8 @@ export const IncidentOutlook = z.object({
   /** The time that the request selects. Null with `LATEST`, or if no backup is listed. */
   restore_point: z.string().nullable(),
   is_attack: z.boolean(),
+  /** The sites that block the start until they have a new target, or are in `in_place`. */
+  attacked_defaults: z.array(z.string()).optional(),
   tampering: Tampering.nullable(),
   /** The open incident that the systems would join. */
   outage: StartOutlook.shape.outage,

@@ -7,6 +7,9 @@ import { systemName } from '../../contract/wording.ts';
 import { acceptHostKey } from '../../engine/audit-log/journal/host-keys.ts';
 import { chooseFrom } from '../run-in-terminal/choose-from.ts';
 import { printTargetTests } from '../run-in-terminal/print-target-tests.ts';
+import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
+import { listAttackedDefaults, refuseAttackedDefaults } from '../../engine/features/start-incident/attacked-sites.ts';
+import { IN_PLACE } from './read-request.ts';
 import type { StartDraft } from './start-draft.ts';
 import { askPackages } from './ask-packages.ts';
 import { askImageSource } from './ask-image-source.ts';
@@ -25,7 +28,8 @@ interface Setting {
 export async function askTargets(draft: StartDraft): Promise<void> {
   const { sites, choices, systems } = await draft.outlook();
   const promoted = systems.flatMap(({ system, runbook: id }) => (isFailover({ system, id }) ? system : []));
-  for (const site of sites.filter((one) => !one.systems.some((system) => promoted.includes(system))))
+  const open = sites.filter(({ site }) => draft.request.in_place?.includes(site) !== true);
+  for (const site of open.filter((one) => !one.systems.some((system) => promoted.includes(system))))
     if (site.target === null && choices.some(({ system, can_move }) => can_move && site.systems.includes(system)))
       await askTarget(draft, site);
 }
@@ -36,14 +40,32 @@ async function askTarget(draft: StartDraft, { site, kind, systems }: SiteOutlook
   const { items } = await readRecoveryMap(folder.options);
   questions.say(`${systems.map(systemName).join(', ')} ran on ${site}.`);
   for (const text of listReplacements(items, systems)) questions.say(text);
+  const { is_attack: isAttack } = await draft.outlook();
+  const toStay = isAttack ? `${IN_PLACE} for the attacked one` : 'Enter to restore in place';
   for (;;) {
-    const address = (await questions.line(`New ${kind} (${form}; Enter to restore in place): `)).trim();
+    const answer = (await questions.line(`New ${kind} (${form}; ${toStay}): `)).trim();
+    if (answer === '' && isAttack) continue;
+    if (answer === IN_PLACE) draft.keepSite(site);
+    const address = answer === IN_PLACE ? '' : answer;
     draft.setTarget(site, address);
     const { problem } =
       (await draft.outlook()).systems.find((one) => one.problem && systems.includes(one.system)) ?? {};
     if (problem == null || address === '') return;
     questions.say(`${problem.message} ${problem.hint ?? ''}`);
   }
+}
+
+/**
+ * The attack may only have become known after the targets were selected.
+ * @throws EngineError `waiting`
+ */
+export async function confirmAttackedTargets(draft: StartDraft, isAttended: boolean): Promise<void> {
+  const plan = await draft.plan();
+  for (const site of isAttended ? listAttackedDefaults(draft.request, plan) : []) {
+    if (!(await askYesOrNo(draft, `The attacker may still control ${site}. Restore onto it anyway?`))) break;
+    draft.keepSite(site);
+  }
+  refuseAttackedDefaults(draft.request, plan);
 }
 
 /** Repeats the check until it passes, or the operator continues anyway. */

@@ -23,7 +23,7 @@ export interface RecoverOptions extends RunOptions {
   sshPasswordEnv?: string;
 }
 
-const IN_PLACE = 'in-place';
+export const IN_PLACE = 'in-place';
 const SITE_PARAMS = ['addresses', 'host_keys', 'renew', 'correct_dns'];
 
 type Values = Record<string, string>;
@@ -68,6 +68,7 @@ export async function readRequest(
     ...readStartFields(options),
     is_attack: options.attack,
     reset_sites: [...newTargets.keys()],
+    in_place: sited.map(siteKeyOf).filter((site) => to.includes(IN_PLACE) || newTargets.get(site) === IN_PLACE),
     ...inPlace,
     targets,
     params: Object.fromEntries(params),

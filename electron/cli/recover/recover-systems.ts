@@ -21,7 +21,7 @@ import {
 import { adoptIncidentStart, askIncidentStart } from './ask-incident-start.ts';
 import { askLiveOperator } from './ask-operator.ts';
 import { askRestorePoint, printRestorePoint } from './ask-restore-point.ts';
-import { askTargets, confirmTargets, printCheck } from './ask-targets.ts';
+import { askTargets, confirmAttackedTargets, confirmTargets, printCheck } from './ask-targets.ts';
 import { conductInTerminal } from './conduct-in-terminal.ts';
 import { isForSeveral, readRequest, type RecoverOptions, listNames } from './read-request.ts';
 import { StartDraft } from './start-draft.ts';
@@ -100,6 +100,8 @@ async function prepareRestorePoint(
 ): Promise<void> {
   if (draft.request.is_attack === true)
     await fetchPublishedKit(session, draft.folder, { attackedAt: draft.incidentStart(), mayAsk: false });
+  // The tests of the restore points can take hours.
+  await confirmAttackedTargets(draft, isAttended);
   await findDefaultPoint(draft, options, { isAttended });
 }
 
@@ -134,6 +136,7 @@ async function askBeforeRecovery(
     return askReasons(draft);
   }
   await askRestorePoint(draft, options.restorePoint === LATEST);
+  await confirmAttackedTargets(draft, isAttended);
   await askWhyUnsigned(draft);
   const check = await confirmTargets(draft);
   await askDnsCorrection(draft, check);

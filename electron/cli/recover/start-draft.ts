@@ -74,6 +74,10 @@ export class StartDraft {
     this.request.targets = { ...this.request.targets, [site]: address };
   }
 
+  keepSite(site: string): void {
+    this.request.in_place = [...(this.request.in_place ?? []), site];
+  }
+
   /** Names the system if there are several. */
   about(system: string, text: string): string {
     return this.isSeveral ? `${systemName(system)}: ${text}` : text;

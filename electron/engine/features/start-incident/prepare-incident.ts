@@ -11,6 +11,7 @@ import type { RestorePointListings } from '../../recovery/point-selection/offer-
 import { type PathNode, scheduleNodes } from '../../recovery/incident/critical-path.ts';
 import { findWhatHappened } from '../../recovery/incident/join-incident.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { listAttackedDefaults } from './attacked-sites.ts';
 import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { listChoices, siteKeyOf } from './select-systems.ts';
@@ -97,6 +98,7 @@ async function preview(
     sites: listSites({ ...plan, systems: named }, request),
     restore_point: plan.restore_point,
     is_attack: plan.is_attack,
+    attacked_defaults: listAttackedDefaults(request, plan),
     tampering: plan.tampering,
     outage: describeJoined(folder, plan),
     inherited_point: plan.inherited_point,

@@ -1,4 +1,5 @@
 /** Validates the start of an incident for all its systems, and then journals it in one commit. */
+import { refuseAttackedDefaults } from './attacked-sites.ts';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import type { IncidentEvent, SystemPlan } from '../../recovery/incident/incident-schema.ts';
 import type { IncidentStart, StartReasons } from '../../../contract/incident-start.ts';
@@ -62,6 +63,7 @@ export async function recordStart(
   const plan = await withMovedHosts(folder, await planIncident(folder, request, listings), listings);
   requireSelection(folder, request, plan);
   await refuseUnsafeFailover(folder, request, plan);
+  refuseAttackedDefaults(request, plan);
   const isNewRehearsal = request.mode !== 'live' && plan.joined === undefined;
   const planned = isNewRehearsal ? withRehearsalAddresses(folder.dataDir, plan.systems) : plan.systems;
   const systems = await validateSystems(planned, async (one) => {

@@ -94,6 +94,8 @@ function findMissing(plan: PreparedPlan, draft: StartDraft, operator: OperatorCh
     ({ takesAddress, site }) => takesAddress && filled(draft.addresses[site] ?? '') === undefined,
   );
   if (homeless !== undefined) return SERVER.needAddress(outlook.sites.find(({ site }) => site === homeless.site)?.kind);
+  const [attacked] = outlook.attacked_defaults ?? [];
+  if (attacked !== undefined) return SERVER.needChoice(attacked);
   const refused = outlook.systems.find(({ problem }) => problem !== null);
   if (refused !== undefined) return MISSING.problem(refused.system);
   const runs = runsOf(plan).map(({ run }) => run);

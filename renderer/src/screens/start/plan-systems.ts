@@ -29,6 +29,7 @@ export interface Selection {
 export function planSystems(
   { selected, mode, rows, catalog }: Selection,
   servers: StartDraft['servers'],
+  isAttack: boolean,
 ): PlannedSystem[] {
   const isLive = mode === 'live';
   const known = selected.map((id) => {
@@ -38,7 +39,7 @@ export function planSystems(
     const place = catalog.choices.findIndex((one) => one.system === system);
     const { site = null, can_move: canMove = false } = catalog.choices[place] ?? {};
     const isRebuild = row?.is_rebuild === true;
-    const prefersNew = isRebuild || (canMove && catalog.alarmed.includes(system));
+    const prefersNew = isRebuild || (canMove && (isAttack || catalog.alarmed.includes(system)));
     return { id, system, place, site: site ?? system, canMove, isRebuild, prefersNew };
   });
   return known

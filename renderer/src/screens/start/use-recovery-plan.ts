@@ -104,7 +104,9 @@ const withFailover = (planned: PlannedSystem, runbook: string | undefined): Plan
 export function useRecoveryPlan(selection: Selection, home: HomeView, draft: StartDraft) {
   const { mode } = selection;
   const values = useTypedParams(mode);
-  const systems = planSystems(selection, draft.servers).map((one) =>
+  // It is never reset, because the runbook that it selects may have other backups, which show no attack.
+  const [wasAttackFound, setAttackFound] = useState(false);
+  const systems = planSystems(selection, draft.servers, draft.isAttack ?? wasAttackFound).map((one) =>
     withFailover(one, mode === 'live' ? draft.failovers[one.system] : undefined),
   );
   const runbooks = systems.map(({ runbook }) => runbook);
@@ -130,11 +132,13 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
     ...scope,
     ...describeTargets(systems, draft, paramsOf),
     ...start,
+    in_place: Object.keys(draft.servers).filter((site) => draft.servers[site] === 'original'),
     fetch_on_target: draft.fetchOnTarget || undefined,
   });
   const preview = useQuery('incident.prepare', isListed && isSettled ? requestWith(values.judgedOf) : null);
   const outlook = useLatest(preview.result);
   if (outlook !== null && outlook !== joining) setJoining(outlook);
+  if (outlook?.is_attack === true && !wasAttackFound) setAttackFound(true);
 
   const checked = mode === 'live' ? systems.filter((one) => canCheck(one, draft, outlook)) : [];
   const isChecked = checked.length > 0 && isListed && isSettled;

@@ -76,16 +76,23 @@ describe('the runbook of each system', () => {
     is_example: false,
     runbooks: [],
   });
-  const planned = (selected: string[], servers = {}, alarmed: string[] = []) =>
+  const planned = (selected: string[], servers = {}, alarmed: string[] = [], isAttack = false) =>
     planSystems(
       { selected, mode: 'live', rows, catalog: { choices: [choice('wiki', 'srv1'), choice('shop', 'srv1')], alarmed } },
       servers,
+      isAttack,
     ).map(({ runbook, takesAddress }) => [runbook, takesAddress]);
 
   it('offers the rebuild and the restore in place as one recovery, and keeps other runbooks', () => {
     expect(findRecoveryPair(rows, 'shop-restore')).toEqual({ original: 'shop-restore', new: 'shop-rebuild' });
     expect(withPairsMerged(rows, 'Both').map(({ title }) => title)).toEqual(['Both', 'shop-failover', 'wiki-restore']);
     expect(findRecoveryPair([row('shop-rebuild', true), row('shop-a'), row('shop-b')], 'shop-rebuild')).toBeNull();
+  });
+
+  it('only keeps the original server after an attack if the user has selected it', () => {
+    expect(planned(['shop-restore'])).toEqual([['shop-restore', false]]);
+    expect(planned(['shop-restore'], {}, [], true)).toEqual([['shop-rebuild', true]]);
+    expect(planned(['shop-restore'], { srv1: 'original' }, [], true)).toEqual([['shop-restore', false]]);
   });
 
   it('moves all systems of a host together, in recovery order', () => {

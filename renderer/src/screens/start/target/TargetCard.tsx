@@ -4,7 +4,7 @@ import { judgePreflight } from '../../../../../electron/contract/incident-check.
 import { Site } from '../../../../../electron/contract/rebuild.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
-import { RadioField } from '../../../components/Fields.tsx';
+import { CheckField, RadioField } from '../../../components/Fields.tsx';
 import { Flag } from '../../../components/StatusLabels.tsx';
 import { systemName } from '../../../wording.ts';
 import type { OperatorChoice } from '../OperatorFields.tsx';
@@ -196,6 +196,22 @@ function SystemFields({ plan, onChange, system: { system, runbook, run } }: Targ
   );
 }
 
+/** A site that can be replaced has its choice in the header. */
+function AttackedSites(props: TargetProps) {
+  const { systems, outlook } = props.plan;
+  const fixed = new Set(systems.filter(({ hasChoice, isNew }) => !hasChoice && !isNew).map(({ site }) => site));
+  const isKept = (site: string): boolean => outlook.is_attack && props.draft.servers[site] === 'original';
+  const asked = [...fixed].filter((site) => isKept(site) || outlook.attacked_defaults?.includes(site) === true);
+  return asked.map((site) => (
+    <CheckField
+      key={site}
+      label={SERVER.attacked(site)}
+      value={isKept(site)}
+      onChange={(isOn) => chooseServers(props, [site], isOn ? 'original' : 'new')}
+    />
+  ));
+}
+
 interface TargetCardProps extends TargetProps {
   operator: OperatorChoice;
   map: RecoveryMap | undefined;
@@ -252,6 +268,7 @@ export function TargetCard({ operator, map, ...props }: TargetCardProps) {
         {free.length > 0 && !isNew && (
           <p className="t2">{isOriginalSilent ? SERVER.isGone(kind, sites.length) : SERVER.inPlace}</p>
         )}
+        <AttackedSites {...props} />
         {clusters.map(({ site, rebuilds }) => rebuilds.length > 0 && <ClusterFields key={site} systems={rebuilds} />)}
         {runsOf(plan).map((system) => (
           <SystemFields key={system.runbook} system={system} {...props} />

@@ -20,6 +20,8 @@ export const SERVER = {
   keep: 'Use original',
   replace: 'Replace',
   unknown: 'Set by the runbook',
+  attacked: (site: string) => `Restore onto ${site}, although the attacker may still control it`,
+  needChoice: (site: string) => `Confirm the restore onto ${site}.`,
   needAddress: (kind: Site = 'server') =>
     kind === 'server' ? 'Enter the SSH address of the new server.' : 'Select the context of the new cluster.',
 };
