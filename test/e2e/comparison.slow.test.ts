@@ -8,7 +8,7 @@ import { DATA, SETTINGS as FIELDS } from '../../renderer/src/screens/add-system/
 import { COMPARISON } from '../../renderer/src/screens/comparison/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
-import { tabTo, typeHere } from '../support/drive-console.ts';
+import { typeHere } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { choose, press, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';

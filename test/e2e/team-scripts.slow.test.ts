@@ -10,7 +10,6 @@ import { SERVER } from '../../renderer/src/screens/start/target/texts.ts';
 import { CONFIRM, PROVISION } from '../../renderer/src/screens/start/texts.ts';
 import { CHECKS, EDIT, NEW_CHECK, ROWS, SCRIPTS } from '../../renderer/src/screens/system/settings/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
-import { tabTo } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { press, write } from '../support/fill-in.ts';
 import { goToTab } from '../support/go-to.ts';

@@ -98,15 +98,23 @@ function hasRepository(outlook: IncidentOutlook | null): boolean {
   return slots.some(({ fetch_access }) => fetch_access !== undefined);
 }
 
+/** A sign of an attack is never forgotten, because the runbook that it selects may have other backups, which show none. */
+function useAttack({ isAttack }: StartDraft) {
+  const [wasFound, setFound] = useState(false);
+  const note = (outlook: IncidentOutlook | null): void => {
+    if (outlook?.is_attack === true && !wasFound) setFound(true);
+  };
+  return { isKnown: isAttack ?? wasFound, note };
+}
+
 const withFailover = (planned: PlannedSystem, runbook: string | undefined): PlannedSystem =>
   runbook === undefined ? planned : { ...planned, runbook, hasChoice: false, isNew: false, takesAddress: false };
 
 export function useRecoveryPlan(selection: Selection, home: HomeView, draft: StartDraft) {
   const { mode } = selection;
   const values = useTypedParams(mode);
-  // It is never reset, because the runbook that it selects may have other backups, which show no attack.
-  const [wasAttackFound, setAttackFound] = useState(false);
-  const systems = planSystems(selection, draft.servers, draft.isAttack ?? wasAttackFound).map((one) =>
+  const attack = useAttack(draft);
+  const systems = planSystems(selection, draft.servers, attack.isKnown).map((one) =>
     withFailover(one, mode === 'live' ? draft.failovers[one.system] : undefined),
   );
   const runbooks = systems.map(({ runbook }) => runbook);
@@ -138,7 +146,7 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const preview = useQuery('incident.prepare', isListed && isSettled ? requestWith(values.judgedOf) : null);
   const outlook = useLatest(preview.result);
   if (outlook !== null && outlook !== joining) setJoining(outlook);
-  if (outlook?.is_attack === true && !wasAttackFound) setAttackFound(true);
+  attack.note(outlook);
 
   const checked = mode === 'live' ? systems.filter((one) => canCheck(one, draft, outlook)) : [];
   const isChecked = checked.length > 0 && isListed && isSettled;

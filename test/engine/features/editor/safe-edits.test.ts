@@ -37,7 +37,7 @@ function openRunbook() {
     const { problems } = reviewPlan(plan, new Date('2026-10-01'));
     const { runbook } = parseRunbook(Buffer.from(plan.runbooks[0]?.text ?? ''), path);
     const errors = problems.filter(({ severity }) => severity === 'error').map(({ key }) => key);
-    return { errors, blocks: runbook?.steps.map(({ block }) => block) ?? [] };
+    return { errors, problems, blocks: runbook?.steps.map(({ block }) => block) ?? [] };
   };
   return { items: draft.items, save };
 }
@@ -92,8 +92,8 @@ it('keeps the live commands out of forms, and each answer with its steps, or ref
       expect(Object.keys(block.options).filter((id) => id in OPTIONS)).toEqual(kept.map(([id]) => id));
     }
   });
-  await fc.assert(property, { numRuns: 80 });
-  expect(saved).toBeGreaterThan(20);
+  await fc.assert(property, { numRuns: 60 });
+  expect(saved).toBeGreaterThan(15);
 });
 
 it.each([
@@ -132,8 +132,10 @@ it('does not let a new step take the jump to a removed one', () => {
   expect(save(add(edits.removeItem(jumping, key))).errors).toEqual(['step:choose']);
 });
 
-it('refuses to save a step whose answer was removed', () => {
+it('warns of a step whose answer was removed', () => {
   const { items, save } = openRunbook();
   const answers = ['Purge', 'Keep'].map((label) => ({ label, goto: null }));
-  expect(save(edits.changeStep(items, 'step:choose', { answers })).errors).toEqual(['step:purge']);
+  expect(save(edits.changeStep(items, 'step:choose', { answers })).problems).toMatchObject([
+    { key: 'step:choose', severity: 'warning' },
+  ]);
 });

@@ -6,7 +6,7 @@ import { WrittenStep, type WrittenStepOf } from '../../../../contract/written-st
 import { repeatsLiveCommand } from '../../format/drafts/rehearsal-forms.ts';
 import { expandListed } from '../../system-file/rebuild/listed-steps.ts';
 import { THIS_LAPTOP } from '../../system-file/resolved-targets.ts';
-import { describeCommand } from './command-text.ts';
+import { describeCommand, type StoredCommand } from './command-text.ts';
 import { asFields, type Fields, labelOfBlank, readYamlValue, type Surroundings } from './surroundings.ts';
 
 type Stored = NonNullable<StepItem['stored']>;
@@ -32,6 +32,16 @@ function stagesOf({ run, pipe = [] }: Pick<WrittenStepOf<'run'>, 'run' | 'pipe'>
   return plain.length === pipe.length && plain.length > 0 ? plain : null;
 }
 
+/** A form that is imported or has left its host does not inherit the step's settings, so its text must not get them. */
+function hasLiveOnlySettings(
+  { cwd, env = {}, inputFile }: Omit<StoredCommand, 'stages'>,
+  host: string,
+  { front }: Surroundings,
+): boolean {
+  const hasSettings = Object.keys(env).length > 0 || (cwd ?? inputFile) !== undefined;
+  return hasSettings && (host !== '' || front['source'] !== undefined);
+}
+
 function readCommand(step: WrittenStepOf<'run'>, around: Surroundings): Partial<StepForm> {
   const { on = '', cwd, env = {}, stdin, modes } = step;
   const instead: Rehearsal = modes?.rehearsal;
@@ -51,9 +61,7 @@ function readCommand(step: WrittenStepOf<'run'>, around: Surroundings): Partial<
   // A copy of the live command is no form, or it would stay behind as one when the command is edited.
   const isCopy = host === '' && repeatsLiveCommand(step);
   const hasForm = rehearsed.length > 0 && !isCopy;
-  // Such a form may not inherit the live settings, so they must not become a part of its text.
-  const hasSettings = texts.length > 0 || (cwd ?? shared.inputFile) !== undefined;
-  if (hasForm && hasSettings && (host !== '' || around.front['source'] !== undefined)) return {};
+  if (hasForm && hasLiveOnlySettings(shared, host, around)) return {};
   return {
     kind: step.is_health_check === true ? 'health-check' : 'command',
     command: describe(live),

@@ -68,6 +68,7 @@ export function writeRunbook(setting: RunbookSetting): WrittenRunbook {
   );
   const ids = assignIds(steps, savedSteps, blockIds);
   const entries = new RunbookEntries(around, listCaptured(steps));
+  const conditions = steps.flatMap(({ condition }) => condition || []);
   const problems: DraftProblem[] = [];
 
   const isPlan = asFields(around.front['source'])['imported'] === true || saved === null;
@@ -77,6 +78,7 @@ export function writeRunbook(setting: RunbookSetting): WrittenRunbook {
     runbook: entries,
     system,
     tested,
+    conditions,
     // A decision can jump to a step in an included file, which is no item.
     idOf: (other) => ids.get(other) ?? (savedSteps.some((step) => step.key === other) ? undefined : idOfKey(other)),
     report: (severity, message, fix) => problems.push({ key, severity, message, fix }),

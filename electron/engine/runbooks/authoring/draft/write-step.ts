@@ -10,7 +10,7 @@ import { asTitle, toId } from '../runbook-text.ts';
 import { type CommandNames, compileCommand, isValidShell } from './command-text.ts';
 import type { RunbookEntries, SystemEntries, TestedBackup } from './definitions.ts';
 import { readStepForm, readStoredFields } from './read-step.ts';
-import { asFields, type Fields, labelOfBlank, type Surroundings, withoutUndefined } from './surroundings.ts';
+import { asFields, asText, type Fields, labelOfBlank, type Surroundings, withoutUndefined } from './surroundings.ts';
 import { PLAIN_STATEMENTS } from '../../../../contract/run/confirm-statement.ts';
 import { findFreeName } from '../../../base/platform/free-name.ts';
 
@@ -31,6 +31,8 @@ export interface StepContext {
   runbook: RunbookEntries;
   system: SystemEntries;
   tested: ReadonlyMap<string, TestedBackup>;
+  /** Those of all steps. */
+  conditions: readonly string[];
   idOf(key: string): string | undefined;
   report(severity: 'error' | 'warning', message: string, fix: string): void;
 }
@@ -138,6 +140,12 @@ function writeDecision({ title, answers }: StepItem, stored: Fields, context: St
     }
     const isSameLabel = label === asFields(saved[id])['label'];
     options[id] = withoutUndefined({ label: isSameLabel ? label : escapeTemplate(label), goto: target });
+  }
+  for (const [id, option] of Object.entries(saved)) {
+    const isNamed = context.conditions.some((condition) => condition.split(/["']/u).includes(id));
+    if (!isNamed || Object.hasOwn(options, id)) continue;
+    const message = `The condition of a step still names the removed answer "${asText(asFields(option)['label'])}".`;
+    context.report('warning', message, 'No other answer takes its place. Undo the removal, or remove that step.');
   }
   const question = stored['question'] ?? asTitle(title);
   return { kind: 'decide', question, as: stored['as'] ?? context.runbook.addValue(title), options };
