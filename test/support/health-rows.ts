@@ -23,6 +23,7 @@ export function checkedRun(system: string, rows: HealthRow[]): RunView {
   return nightRun(system, {
     state: 'running',
     finished_at: null,
+    rebuild: { site: 'server', server: null, snapshot: null, handover: null },
     steps: [
       stepView({ id: 'client-checks', number: 1, verb: 'client-checks', is_health_check: true, attempts: 1, ...end }),
     ],

@@ -14,13 +14,16 @@ import { statementLines } from '../../contract/run/confirm-statement.ts';
 import { canCorrectDns, offerDnsCorrection } from './offer-dns-correction.ts';
 import { topicOfStep } from '../../contract/troubleshooting.ts';
 import { formatHelpLine } from '../help-line.ts';
-import { isClientChecks } from '../../contract/failed-checks.ts';
+import { holdsCutover } from '../../contract/failed-checks.ts';
+import { HEALTH_TEXTS } from '../../contract/health-table.ts';
 import { canBeDoneManually } from '../../contract/run/by-hand.ts';
 
 /** Maximum number of output bytes to show. */
 const SHOWN_BYTES = 8000;
 /** The actions that a brief menu lists at first. */
 const COMMON_ACTIONS: ReadonlySet<StepAction['way']> = new Set(['retry', 'dns', 'change', 'leave']);
+/** At failed health checks, only the override leads to the cutover. */
+const WAYS_AROUND: ReadonlySet<StepAction['way']> = new Set(['done', 'skip', 'defer']);
 
 export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { questions, terminal } = at;
@@ -32,6 +35,7 @@ export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: S
       questions.say(`  ${terminal.paint(colour, line)}`);
   const checks = step.state === 'failed' && step.is_health_check === true ? formatHealthTable(terminal, [view]) : [];
   if (checks.length > 0) questions.print(checks.join('\n'));
+  if (holdsCutover(view, step)) questions.say(`  ${HEALTH_TEXTS.consequence}`);
   if (step.missing.length > 0)
     questions.say(
       `  ${step.missing.join(' and ')} ${step.missing.length === 1 ? 'was' : 'were'} not found on this laptop. Install the missing program or add it to the kit's toolbox, then retry. You can also perform the step manually.`,
@@ -210,9 +214,9 @@ function availableStepActions(view: RunView, step: StepView, canCorrectDns = fal
   const isStillRunning = survivors.length > 0;
   const typed = step.typed_secrets ?? [];
   const byHand = canBeDoneManually(step.kind);
-  const isChecks = isClientChecks(step);
-  const retry = isChecks ? 'run the checks again' : 'retry the step';
-  const override = isChecks && view.mode === 'live' ? 'cut over anyway' : 'continue without completing the step';
+  const isHolding = holdsCutover(view, step);
+  const retry = step.is_health_check === true ? 'run the checks again' : 'retry the step';
+  const override = isHolding ? 'cut over anyway' : 'continue without completing the step';
   const actions: [isOffered: boolean, key: string, way: StepAction['way'], words: string][] = [
     [isStillRunning, 'k', 'kill', `stop the processes that are still running (PID ${survivors.join(', ')})`],
     [isStillRunning, 'w', 'look', 'check again whether they are still running'],
@@ -253,5 +257,6 @@ function availableStepActions(view: RunView, step: StepView, canCorrectDns = fal
     [true, 'a', 'abort', 'abort the run'],
     [true, 'q', 'leave', 'quit; you can resume the run later'],
   ];
-  return actions.flatMap(([isOffered, key, way, words]) => (isOffered ? [{ key, words, way }] : []));
+  const offered = actions.flatMap(([isOffered, key, way, words]) => (isOffered ? [{ key, words, way }] : []));
+  return isHolding ? offered.filter(({ way }) => !WAYS_AROUND.has(way)) : offered;
 }

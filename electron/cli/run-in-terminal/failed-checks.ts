@@ -1,6 +1,6 @@
 /** Shows the health checks that hold a run, and decides them once for all systems that share a script. */
 import { setTimeout } from 'node:timers/promises';
-import { findFailedChecks, isClientChecks, listFailedTogether } from '../../contract/failed-checks.ts';
+import { isClientChecks, listFailedTogether } from '../../contract/failed-checks.ts';
 import { mergeHandovers } from '../../contract/cutover.ts';
 import { listOldAddressLists } from '../../contract/handover-lists.ts';
 import { describeLists } from '../../engine/rebuild/describe-handover.ts';
@@ -14,8 +14,6 @@ import type { PromptResult, TerminalPrompt } from './terminal-prompt.ts';
 
 const POLL_MS = 500;
 const MAX_WAIT_MS = 5_000;
-
-export const isAtFailedChecks = (view: RunView, { id }: StepView): boolean => findFailedChecks(view)?.id === id;
 
 /** A run that the operator has paused keeps its failure. */
 function listRuns({ folder }: TerminalPrompt, view: RunView): RunView[] {

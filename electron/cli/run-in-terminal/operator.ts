@@ -6,7 +6,8 @@ import { askForm } from './forms.ts';
 import { showStagesBefore, stepHeading } from './start-stage.ts';
 import { indent, type TerminalPrompt, type PromptResult } from './terminal-prompt.ts';
 import { chooseStepAction, askAfterFailure } from './after-failure.ts';
-import { askAfterFailedChecks, isAtFailedChecks } from './failed-checks.ts';
+import { isAtClientResults } from '../../contract/failed-checks.ts';
+import { askAfterFailedChecks } from './failed-checks.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { needsInspection } from '../../engine/recovery/run/rules/next-actions.ts';
 
@@ -55,6 +56,6 @@ async function askStep(at: TerminalPrompt, view: RunView, step: StepView): Promi
   questions.say('');
   questions.say(terminal.paint('bold', stepHeading(view, step)));
   if (!needsDecision && step.prose.trim() !== '') questions.say(indent(step.prose.trim()));
-  if (isAtFailedChecks(view, step)) return askAfterFailedChecks(at, view, step);
+  if (isAtClientResults(view, step)) return askAfterFailedChecks(at, view, step);
   return needsDecision ? askAfterFailure(at, view, step) : askForm(at, view, step);
 }

@@ -13,7 +13,7 @@ import { ACTIONS, NEXT_ACTION, SHORTCUTS } from './texts.ts';
 import { TOOLS } from './unplanned/texts.ts';
 import { hasOpenTerminal } from './unplanned/use-run-tools.ts';
 import type { RunSession } from './use-run.ts';
-import { findFailedChecks } from '../../../../electron/contract/failed-checks.ts';
+import { holdsCutover } from '../../../../electron/contract/failed-checks.ts';
 import { HEALTH } from '../health/texts.ts';
 import { CORRECT_INCIDENT_START } from '../start/texts.ts';
 import { OtherAnswers } from './walk/WalkQuestion.tsx';
@@ -75,9 +75,8 @@ function moreItems({ view, step, tools, onDialog }: ActionBarProps, can: Allowed
   ];
 }
 
-/** Failed health checks have two ways on: they run again, or the operator overrides them. */
-const holdsCutover = (view: RunView, step: StepView | null): boolean =>
-  view.mode === 'live' && !takesNoCommands(view) && step !== null && findFailedChecks(view)?.id === step.id;
+const offersCutover = (view: RunView, step: StepView | null): boolean =>
+  !takesNoCommands(view) && step !== null && holdsCutover(view, step);
 
 function listStepActions(view: RunView, step: StepView | null): AllowedActions {
   // Hide step actions next to "Start stage", where "Skip" would appear to skip the whole stage.
@@ -123,7 +122,7 @@ export function ActionBar(props: ActionBarProps) {
           {ACTIONS.typeSecretAgain}
         </Button>
       )}
-      {holdsCutover(view, step) && <Button onPress={open({ kind: 'override-checks' })}>{HEALTH.override}</Button>}
+      {offersCutover(view, step) && <Button onPress={open({ kind: 'override-checks' })}>{HEALTH.override}</Button>}
       <StepActions can={can} step={step} onDialog={onDialog} />
       <span className="end">
         {!over && hasOpenTerminal(view) && (

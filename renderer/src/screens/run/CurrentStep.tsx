@@ -21,7 +21,7 @@ import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import { InterruptedStepNotice } from './InterruptedStepNotice.tsx';
 import { StepFailure } from './StepFailure.tsx';
 import { FailedChecks } from './rebuild/FailedChecks.tsx';
-import { findFailedChecks } from '../../../../electron/contract/failed-checks.ts';
+import { isAtClientResults } from '../../../../electron/contract/failed-checks.ts';
 import { LiveOutput } from './LiveOutput.tsx';
 import { NoReturnWarning } from './dialogs/NoReturnWarning.tsx';
 import { isWorking, watchedStep } from './stages/stage-steps.ts';
@@ -103,7 +103,7 @@ function Body({ run, view, step, onDialog }: Pick<CurrentStepProps, 'run' | 'vie
         )}
       </>
     );
-  if (findFailedChecks(view)?.id === step.id && view.abort_only !== true)
+  if (isAtClientResults(view, step) && view.abort_only !== true)
     return (
       <>
         {head}

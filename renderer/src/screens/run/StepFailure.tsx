@@ -1,6 +1,8 @@
 /** Shows a failed step: the error, stated once, followed by what to do about it. */
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { suspectValues } from '../../../../electron/contract/run/sort-values.ts';
+import { holdsCutover } from '../../../../electron/contract/failed-checks.ts';
+import { HEALTH_TEXTS } from '../../../../electron/contract/health-table.ts';
 import { Prose } from '../../components/Prose.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { Assertions } from './Assertions.tsx';
@@ -77,6 +79,7 @@ export function StepFailure({
   const labels = suspectValues(view, step).map(({ label }) => label);
   // A check has a single result, which is the error itself.
   const hasCriteria = step.kind !== 'check' && step.assertions.length + step.expected.length > 0;
+  const isHolding = holdsCutover(view, step);
   const surviving = view.survivors.filter((survivor) => survivor.step === step.id);
   return (
     <>
@@ -105,8 +108,9 @@ export function StepFailure({
         <Troubleshooting topic={topicOfStep(step)} />
       </div>
       <DnsCorrection run={run} />
-      {step.missing.length > 0 && <MissingPrograms step={step} />}
+      {step.missing.length > 0 && !isHolding && <MissingPrograms step={step} />}
       {step.is_health_check === true && <HealthResults runs={[view]} />}
+      {isHolding && <Notice tone="grey">{HEALTH_TEXTS.consequence}</Notice>}
       {surviving.length > 0 && (
         <Notice tone="amber">
           <b className="med">{FAILURE.stillRunning(surviving.length)}</b>{' '}
@@ -118,7 +122,7 @@ export function StepFailure({
           {FAILURE.typedSecrets(step.typed_secrets.join(', '), <kbd>R</kbd>)}
         </Notice>
       )}
-      {suspects.length === 0 && step.missing.length === 0 && step.waiting_for !== null && (
+      {suspects.length === 0 && step.missing.length === 0 && step.waiting_for !== null && !isHolding && (
         <p>
           <b className="semi">{FAILURE.whatToDo}:</b>{' '}
           {labels.length === 0 ? FAILURE.usualWay(view.targets.length > 0) : FAILURE.changeOrRetry(labels)}

@@ -7,7 +7,7 @@ import { NEXT_ACTION, RUN } from './texts.ts';
 import { STEP_PARAMS, TOOLS } from './unplanned/texts.ts';
 import { isDeferredStepDue } from './waiting-label.ts';
 import { findTargetToChange } from '../../../../electron/contract/cutover.ts';
-import { findFailedChecks } from '../../../../electron/contract/failed-checks.ts';
+import { isAtClientResults } from '../../../../electron/contract/failed-checks.ts';
 import { HEALTH_TEXTS } from '../../../../electron/contract/health-table.ts';
 import { HANDOVER } from './rebuild/texts.ts';
 import { WALK_LABELS } from '../../../../electron/contract/run/walk.ts';
@@ -140,13 +140,14 @@ function failureAction(view: RunView, step: StepView, id: string): NextAction {
   if (isDeferredStepDue(step)) return laterAction(step, id);
   if (view.survivors.some((survivor) => survivor.step === step.id))
     return { kind: 'dialog', id, label: NEXT_ACTION.checkRunningProcesses, dialog: 'outcome' };
-  if (findFailedChecks(view)?.id === step.id) return { kind: 'answer', id, label: HEALTH_TEXTS.retry };
+  if (isAtClientResults(view, step)) return { kind: 'answer', id, label: HEALTH_TEXTS.retry };
   const target = step.verb === 'check-target' ? findTargetToChange(view) : undefined;
   if (target !== undefined) return { kind: 'change', id, label: HANDOVER.changeTarget, name: target.name };
   const [value] = suspectValues(view, step);
   if (value !== undefined)
     return { kind: 'change', id, label: value.is_copy ? STEP_PARAMS.otherCopy : TOOLS.change, name: value.name };
-  return { kind: 'command', id, label: NEXT_ACTION.tryAgain, command: { do: 'retry', step: step.id } };
+  const label = step.is_health_check === true ? HEALTH_TEXTS.retry : NEXT_ACTION.tryAgain;
+  return { kind: 'command', id, label, command: { do: 'retry', step: step.id } };
 }
 
 /** Returns an action for another step that needs input when the selected step does not. */

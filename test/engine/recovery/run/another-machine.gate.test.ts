@@ -144,7 +144,7 @@ describe('pasted output', () => {
         reason: 'seen',
         pasted: { output: 'x', exit_code: 0 },
       }),
-    ).rejects.toThrow('does not run a command');
+    ).rejects.toThrow('does not run a single command');
     expect(lab.runs.view(live.id).steps[0]?.state).toBe('waiting');
   });
 

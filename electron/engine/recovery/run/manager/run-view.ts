@@ -259,6 +259,15 @@ export function findTypedSecrets(
 
 function preview(run: RunViewSource, step: StepState, names: TemplateVariables): string[][] {
   const { stages } = selectPrograms(run.runState, step);
+  return showPrograms(run, step, names, stages);
+}
+
+function showPrograms(
+  run: RunViewSource,
+  step: StepState,
+  names: TemplateVariables,
+  stages: readonly (readonly string[])[],
+): string[][] {
   if (stages.length === 0) return [];
   const files = secretFilePlaceholders(findStepSecrets(step.plan.block, stages), run.secrets);
   return stages.map((argv) =>
@@ -313,13 +322,17 @@ function rowsShown(
   const hasRestored = whole.state === 'succeeded' && whole.byHand === null && hasOpened;
   return rowStepsOf(whole, names)
     .filter((row) => !isLeftOut(row, names) && (row.isDone || !hasRestored))
-    .map(({ name, isDone, step }, index) => ({
+    .map(({ name, isDone, step, action }, index) => ({
       name,
       done: isDone,
       values: Object.fromEntries(
         Object.entries(table[index] ?? {}).map(([column, text]) => [column, shownText(run, text, names, {})]),
       ),
-      commands: preview(run, step, described),
+      // A health check does its work in its poll.
+      commands:
+        action?.health_check !== undefined && action.wait_until !== undefined
+          ? showPrograms(run, step, described, [action.wait_until.run])
+          : preview(run, step, described),
       env: environmentShown(run, step, names),
     }));
 }

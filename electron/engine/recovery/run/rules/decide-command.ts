@@ -7,7 +7,7 @@ import { runbookOf } from '../state/plan.ts';
 import { findProductionValueIn } from '../../../runbooks/format/drafts/unsafe-rehearsals.ts';
 import type { PastedOutput } from '../../../../contract/run/events.ts';
 import { type RunState, type StepState, approvalRequirement, approvers, siblingPath } from '../state/state.ts';
-import { canBeDoneManually } from '../../../../contract/run/by-hand.ts';
+import { canBeDoneManually, takesPastedOutput } from '../../../../contract/run/by-hand.ts';
 import { hasStages } from '../state/stage-pace.ts';
 import { applyExerciseAct } from '../../tabletop/exercise-rules.ts';
 import { areNeedsMet, isTeardownStep } from './next-actions.ts';
@@ -403,9 +403,9 @@ function markManual(
     );
   if ((how === 'done' || how === 'override') && !canBeDoneManually(block.kind))
     return reject(`Step ${path} is a decision that later steps depend on.`, 'Select an option, or skip the step.');
-  if (command.do === 'done' && command.pasted !== undefined && rowsOf(block).length > 0)
+  if (command.do === 'done' && command.pasted !== undefined && !takesPastedOutput(block.kind, rowsOf(block)))
     return reject(
-      `Step ${path} has several rows, which cannot be verified from a single output.`,
+      `Step ${path} does not run a single command, so there is no output to paste.`,
       'Mark it as done without pasting output.',
     );
   const wanted = approvalRequirement(step);
@@ -440,7 +440,6 @@ function doneManually(
       type: 'step.done',
       data: { ...data, ...(block.verify !== undefined && mayVerify(runState, step) ? { verify: true } : {}) },
     });
-  if (block.kind !== 'run') return reject(`Step ${path} does not run a command, so there is no output to paste.`);
   if (!mayVerify(runState, step))
     return reject(
       `Step ${path} does not run in this ${runState.mode}, so its output cannot be checked.`,

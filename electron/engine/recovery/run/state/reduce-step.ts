@@ -364,7 +364,7 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
   step.said = data.said ?? null;
   if (step.byHand !== null) step.searched = undefined; // The program ran elsewhere, so its absence here is not the cause.
   step.survivors = data.survivors.map((pid) => ({ pid, what: 'could not be killed' }));
-  if (!data.ok) step.hasFailed ||= !step.stopped && (step.pasted !== null || hasStarted(step, data));
+  step.hasFailed ||= isOwnFailure(step, data);
   if (!data.ok && step.byHand !== null)
     return halts(run, step, 'failed', `${step.byHand}; verification failed: ${data.reason ?? 'no reason given'}`, at);
   if (!data.ok) {
@@ -377,8 +377,11 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
   finish(run, step, 'succeeded', step.byHand, at);
 }
 
-const hasStarted = ({ missing }: StepState, { how }: RunEventOf<'step.result'>['data']): boolean =>
-  how !== 'not-started' && missing.length === 0;
+/** A program that was stopped or never started says nothing about the system. */
+function isOwnFailure(step: StepState, { ok, how }: RunEventOf<'step.result'>['data']): boolean {
+  const hasStarted = step.pasted !== null || (how !== 'not-started' && step.missing.length === 0);
+  return !ok && hasStarted && !step.stopped;
+}
 
 function kept<T>(inline: T | null, blob: BlobReference | null): InlineOrBlob<T> | null {
   if (inline !== null) return { inline };

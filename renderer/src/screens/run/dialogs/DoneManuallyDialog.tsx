@@ -1,6 +1,7 @@
 /** The dialog for completing a step manually. It shows the command to run elsewhere and takes its pasted output. */
 import { useState } from 'react';
 import { MAX_PASTED_CHARACTERS } from '../../../../../electron/contract/run.ts';
+import { takesPastedOutput } from '../../../../../electron/contract/run/by-hand.ts';
 import { formatShellScript } from '../../../command-line.ts';
 import { CopyField, TextArea, TextField } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
@@ -21,6 +22,7 @@ export function DoneManuallyDialog({ run, step, onClose }: StepDialogProps) {
   const [status, setStatus] = useState('0');
   const exit_code = statusOf(status);
   const pasted = output === '' || exit_code === null ? {} : { pasted: { output, exit_code } };
+  const takesOutput = takesPastedOutput(step.kind, step.rows);
   const text = (step.rows?.filter(({ done }) => !done) ?? [step])
     .map(({ commands, env }) => formatShellScript(commands, env))
     .join('\n');
@@ -42,15 +44,18 @@ export function DoneManuallyDialog({ run, step, onClose }: StepDialogProps) {
         <b className="med">{step.title}.</b>{' '}
         {MANUAL.consequence(step.missing.length, describeMissingPrograms(step.missing))}
       </p>
-      <CopyField {...MANUAL.command} value={text} />
-      <TextArea
-        label={MANUAL.outputOfCommand}
-        hint={MANUAL.outputHint(Math.max(step.expected.length, step.assertions.length))}
-        value={output}
-        onChange={setOutput}
-        rows={4}
-        mono
-      />
+      {step.is_health_check === true && <p>{MANUAL.ofCheck(step.check_result === 'failed', takesOutput)}</p>}
+      {text.trim() !== '' && <CopyField {...MANUAL.command} value={text} />}
+      {takesOutput && (
+        <TextArea
+          label={MANUAL.outputOfCommand}
+          hint={MANUAL.outputHint(Math.max(step.expected.length, step.assertions.length))}
+          value={output}
+          onChange={setOutput}
+          rows={4}
+          mono
+        />
+      )}
       {output !== '' && <TextField {...MANUAL.exitStatus} value={status} onChange={setStatus} mono />}
       <TextArea {...MANUAL.reason} value={reason} onChange={setReason} rows={2} autoFocus />
     </FormDialog>

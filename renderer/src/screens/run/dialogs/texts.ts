@@ -60,6 +60,8 @@ export const MANUAL = {
   title: (number: number) => `Complete step ${number} manually`,
   consequence: (count: number, missing: string) =>
     `${count > 0 ? `${missing}. ` : ''}The step is listed as done manually, with your name, in the warnings and the report.`,
+  ofCheck: (hasFailed: boolean, takesOutput: boolean) =>
+    `${takesOutput ? 'Without output that passes, the' : 'The'} health check ${hasFailed ? 'still counts as failed' : 'counts as not verified'}.`,
   command: {
     label: 'Command to run on a host that has the program',
     hint: 'Press Ctrl A, Ctrl C to copy. Replace any secret placeholders with their values.',
