@@ -17,6 +17,8 @@ export const CheckListing = z.object({
   origin: CheckOrigin,
   /** A direct check asks the new site itself, and never runs on production. */
   position: z.enum(['direct', 'client']),
+  /** The fields of a direct check, as its form shows them. */
+  settings: CheckSettings.optional(),
   is_safe: z.boolean(),
   /** The other systems that share it. */
   systems: z.array(z.string()),
@@ -49,7 +51,8 @@ export const ScriptEdit = z.strictObject({
 export type ScriptEdit = z.infer<typeof ScriptEdit>;
 
 export const NewCheck = z.union([
-  z.strictObject({ direct: CheckSettings, name: CheckName }),
+  /** `replaces` is the title of an edited check. It keeps its position, and the fields that the form does not show. */
+  z.strictObject({ direct: CheckSettings, name: CheckName, replaces: z.string().optional() }),
   z.strictObject({ client: z.union([ZoneCheck, PageCheck, ProtocolCheck]) }),
   z.strictObject({ script: NewScript }),
 ]);

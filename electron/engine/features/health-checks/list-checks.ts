@@ -11,6 +11,7 @@ import {
 import { originOf, type ProductionHealth } from '../../../contract/health-results.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { digestOfCheck } from '../../health/check-digest.ts';
+import { checkSettingsOf } from '../system-plan/health-check/plan-health-check.ts';
 
 function expectedTextOf(check: ListedCheck): string | undefined {
   if ('expect' in check) return check.expect?.contains;
@@ -28,7 +29,15 @@ function toListing(check: ListedCheck, health: ProductionHealth | null): CheckLi
     origin: originOf(check),
   };
   if (isDirectCheck(check))
-    return { ...common, position: 'direct', is_safe: false, systems: [], programs: [], production: [] };
+    return {
+      ...common,
+      position: 'direct',
+      settings: { ...checkSettingsOf(check), query_database: 'sql' in check ? check.on : '' },
+      is_safe: false,
+      systems: [],
+      programs: [],
+      production: [],
+    };
   const isSafe = isSafeOnProduction(check);
   return {
     ...common,

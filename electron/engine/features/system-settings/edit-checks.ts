@@ -6,11 +6,13 @@ import {
   isClientCheck,
   isDirectCheck,
   type ListedCheck,
+  listDirectChecks,
   listHealthChecks,
   titleOfCheck,
 } from '../../../contract/health-checks.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { authOf } from '../../runbooks/system-file/health-check-token.ts';
 import { invalid, openEditor } from '../editing/edit-system.ts';
 import { proposeChecks } from '../health-checks/propose-checks.ts';
 import { tryOnProduction } from '../health-checks/try-on-production.ts';
@@ -28,28 +30,38 @@ interface Additions {
   proposed: ReadonlyMap<string, readonly ClientCheck[]>;
 }
 
-function requireTitles(systems: readonly StoredSystem[], { remove = [], safe = {} }: CheckEdit): void {
+const findReplaced = ({ add }: CheckEdit): string | undefined => (add && 'direct' in add ? add.replaces : undefined);
+
+function requireTitles(systems: readonly StoredSystem[], edit: CheckEdit): void {
+  const { remove = [], safe = {} } = edit;
   const checks = systems.flatMap(({ definition }) => listHealthChecks(definition));
   const titles = [...new Set(checks.map(titleOfCheck))];
-  const unknown = [...remove, ...Object.keys(safe)].find((title) => !titles.includes(title));
+  const unknown = [...remove, ...Object.keys(safe), findReplaced(edit) ?? []]
+    .flat()
+    .find((title) => !titles.includes(title));
   const known = titles.map((title) => `“${title}”`).join(', ') || 'none';
   if (unknown !== undefined) throw invalid(`No health check is called “${unknown}”.`, `The checks are: ${known}.`);
   if (checks.some((check) => isDirectCheck(check) && safe[titleOfCheck(check)] === true))
     throw invalid('Only a check from a client can run on production.', 'Add a page, a protocol or a script instead.');
 }
 
-function toDirectCheck(stored: StoredSystem, { direct, name }: Extract<NewCheck, { direct: object }>): ListedCheck {
+function toDirectCheck(
+  stored: StoredSystem,
+  { direct, name, replaces }: Extract<NewCheck, { direct: object }>,
+): ListedCheck {
   const { check_kinds: kinds, sql_databases: databases } = viewSettings(stored);
   const ids = databases.map(({ id }) => id);
   const problem = kinds.includes(direct.check)
     ? checkProblem(direct, ids)
     : `This system only supports: ${kinds.join(', ')}.`;
   const settings = { ...direct, query_database: direct.query_database || (ids[0] ?? '') };
-  const check = toHealthCheck(settings, stored.definition, undefined, direct.text !== '');
+  const before = listDirectChecks(stored.definition).find((one) => titleOfCheck(one) === replaces);
+  const check = toHealthCheck(settings, stored.definition, before, direct.text !== '');
   if (problem !== null || check === undefined) throw invalid('The health check is invalid.', problem ?? undefined);
-  if (direct.auth !== null)
+  if (direct.auth !== null && authOf(before) === undefined)
     throw invalid('Only the first health check of a system can send a token.', 'Leave out its name, or use a script.');
-  return { name, ...check };
+  const { name: _former, ...fields } = check;
+  return { name, ...fields };
 }
 
 function listAdded(stored: StoredSystem, { add, systems }: CheckEdit, { script, proposed }: Additions): ListedCheck[] {
@@ -71,8 +83,8 @@ function applyEdit(stored: StoredSystem, edit: CheckEdit, additions: Additions):
   const isSame = (a: ListedCheck) => (b: ListedCheck) => titleOfCheck(a) === titleOfCheck(b);
   const kept = listHealthChecks(stored.definition)
     .filter((check) => !remove.includes(titleOfCheck(check)))
-    .map((check) => added.find(isSame(check)) ?? check);
-  return [...kept, ...added.filter((check) => !kept.some(isSame(check)))].map((check) => {
+    .map((check) => (titleOfCheck(check) === findReplaced(edit) ? added.at(-1) : added.find(isSame(check))) ?? check);
+  return [...new Set(kept), ...added.filter((check) => !kept.some(isSame(check)))].map((check) => {
     const isSafe = safe[titleOfCheck(check)];
     return isSafe === undefined || !isClientCheck(check) ? check : { ...check, safe: isSafe };
   });

@@ -14,7 +14,6 @@ import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { isExcluded } from '../../snapshots/checks/judge-coverage.ts';
 import { listExclusions } from '../../snapshots/links/link-systems.ts';
 import { listData, typeOf } from '../add-system/propose-system.ts';
-import { checkSettingsOf } from '../system-plan/health-check/plan-health-check.ts';
 import { listSettledRestores, restoredFrom } from '../system-plan/plan-added.ts';
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
 import type { StoredScan, StoredSystem } from './stored-system.ts';
@@ -111,12 +110,11 @@ function viewExclusions({ scan, definition }: StoredSystem): SystemSettings['exc
 function viewCheck(system: SystemFile) {
   const { places = {}, snapshot } = system;
   const works = mainCheckOf(system);
-  const queried = works !== undefined && 'sql' in works ? works.on : '';
-  const check = works === undefined ? NO_CHECK : { ...checkSettingsOf(works), query_database: queried };
+  const check = listChecks(system, null).find(({ position }) => position === 'direct')?.settings ?? NO_CHECK;
   const sql_databases = Object.entries(places).flatMap(([id, place]) => {
     const database = databaseOf(place);
     // A new server need not have a client for a database file.
-    const isUsable = database?.engine.sql !== undefined && (database.by !== 'path' || id === queried);
+    const isUsable = database?.engine.sql !== undefined && (database.by !== 'path' || id === check.query_database);
     return isUsable ? { id, name: database.address } : [];
   });
   const isPossible = { none: true, page: true, query: sql_databases.length > 0, command: !isOnCluster(snapshot) };

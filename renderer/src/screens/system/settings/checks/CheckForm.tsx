@@ -1,6 +1,6 @@
-/** The one form that adds a health check of any kind, and edits the first direct one. */
+/** The one form that adds a health check of any kind, and edits a direct one. */
 import { useState } from 'react';
-import type { CheckEdit } from '../../../../../../electron/contract/check-edits.ts';
+import type { CheckEdit, CheckListing } from '../../../../../../electron/contract/check-edits.ts';
 import {
   type CheckKind,
   checkProblem,
@@ -29,7 +29,7 @@ interface Props extends SettingProps {
   row: Pick<SystemRow, 'source'>;
   /** The systems that can share a script. */
   others: readonly string[];
-  isEdit?: boolean;
+  edited?: CheckListing;
 }
 
 /** What the dialog needs to save the selected kind. */
@@ -46,20 +46,24 @@ function chooseKind({ check: { check }, has_baseline: isCompared }: SystemSettin
   return check === 'none' && !isCompared ? 'page' : 'client-page';
 }
 
-export function CheckForm({ row, settings, others, isEdit = false, ...dialog }: Props) {
+export function CheckForm({ row, settings, others, edited, ...dialog }: Props) {
+  const isEdit = edited !== undefined;
+  // A new check is the first direct one if there is none yet.
+  const isFirst = edited === settings.checks.find(({ position }) => position === 'direct');
+  const shown = edited?.settings ?? NO_CHECK;
   const directKinds = settings.check_kinds.filter((one) => one !== 'none');
   const kinds = [...(isEdit || row.source === null ? [] : FROM_CLIENT), ...directKinds];
-  const [kind, setKind] = useState(chooseKind(settings, kinds));
-  const [typedName, setName] = useState('');
+  const [kind, setKind] = useState(chooseKind(isEdit ? { ...settings, check: shown } : settings, kinds));
+  const [typedName, setName] = useState(edited?.title ?? '');
   const [safe, setSafe] = useState(false);
-  const direct = useForm(isEdit ? settings.check : NO_CHECK);
+  const direct = useForm(shown);
   const client = useForm(NO_CLIENT_FIELDS);
   const script = useScript();
   const token = usePassphrase();
   const name = typedName.trim() || undefined;
   const systems = [...dialog.systems];
   // Only the first direct check can send a token, and has its text verified against the backups.
-  const isMain = isDirect(kind) && (isEdit || settings.check.check === 'none');
+  const isMain = isDirect(kind) && isFirst;
   const isSearched = isMain && kind === 'page' && direct.form.text !== '' && settings.services.length > 0;
   const databases = settings.sql_databases.map(({ id, name: label }) => ({ value: id, label }));
 
@@ -68,7 +72,7 @@ export function CheckForm({ row, settings, others, isEdit = false, ...dialog }: 
     if (!isMain) {
       const ids = databases.map(({ value }) => value);
       const missing = checkProblem(check, ids) ?? firstMissing([typedName, NEW_CHECK.needName]);
-      return { missing, toEdit: () => ({ systems, add: { direct: check, name: typedName } }) };
+      return { missing, toEdit: () => ({ systems, add: { direct: check, name: typedName, replaces: edited?.title } }) };
     }
     const hasToken = token.isTyped && selected === 'page' && check.auth !== null;
     return {
@@ -97,7 +101,7 @@ export function CheckForm({ row, settings, others, isEdit = false, ...dialog }: 
     script.forgetValues();
     setKind(selected);
   };
-  const isTaken = settings.checks.some(({ title }) => title === name);
+  const isTaken = settings.checks.some(({ title }) => title === name && title !== edited?.title);
   return (
     <SettingDialog {...dialog} {...(isDirect(kind) ? saveDirect(kind) : saveFromClient(kind))}>
       <SelectField

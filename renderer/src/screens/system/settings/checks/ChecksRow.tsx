@@ -79,10 +79,10 @@ function CheckRow({ check, ...props }: Props & { check: CheckListing }) {
   const confirm =
     (texts: ConfirmProps['texts'], change: ConfirmProps['change']): Form =>
     (dialog) => <ConfirmForm {...dialog} texts={texts} change={change} check={check} />;
-  const edit: Form = (dialog) => <CheckForm {...dialog} row={row} settings={settings} others={[]} isEdit />;
+  const edit: Form = (dialog) => <CheckForm {...dialog} row={row} settings={settings} others={[]} edited={check} />;
   const mark = isSafe ? CHECKS.unsafe : CHECKS.safe;
   const forms: Record<string, Form> = {
-    ...(isMain && { [EDIT.edit]: edit }),
+    ...(position === 'direct' && { [EDIT.edit]: edit }),
     ...(position === 'client' && { [mark.button]: confirm(mark, { safe: { [title]: !isSafe } }) }),
     [CHECKS.remove.button]: confirm(CHECKS.remove, { remove: [title] }),
   };
