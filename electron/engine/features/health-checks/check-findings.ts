@@ -37,9 +37,9 @@ function listFailures(definition: Pick<SystemFile, 'system' | 'works'>, catalog:
       subject: titleOfCheck(check),
       text: `The health check ${nameChecks(failed)} fails on production, so it cannot judge a rebuild.`,
       brief: 'A health check fails on production.',
-      evidence: failed[0]?.detail ?? '',
       action: actionFor(system, 'open', 'Correct the health checks of'),
-      ...('script' in check && { is_shared: true as const }),
+      // The recovery plan prints the evidence, so a script's output must not be in it.
+      ...('script' in check ? { is_shared: true as const } : { evidence: failed[0]?.detail ?? '' }),
     } as const;
     return createFinding(system, draft, digest);
   });

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hash } from 'node:crypto';
+import type { ProductionHealth } from '../../../contract/health-results.ts';
 import type { KitGap } from '../../../contract/kit.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
@@ -57,8 +58,18 @@ export async function addSnapshots(
       const text = tryReadText(join(systemFolder(store.dataDir, system), name));
       if (text !== null) draft.written.set(`${kitSystemPath(system)}/${name}`, text);
     }
+    const health = ids.length === 0 ? null : store.productionHealth(system);
+    if (health !== null) draft.written.set(`${kitSystemPath(system)}/health.json`, formatHealth(health));
   }
   return { snapshots, gaps };
+}
+
+/** The notes are not encrypted, and the detail of a result can quote the output of a script. */
+function formatHealth({ results, ...rest }: ProductionHealth): string {
+  const bare = Object.entries(results).map(
+    ([digest, rows]) => [digest, rows.map((row) => ({ ...row, detail: '' }))] as const,
+  );
+  return JSON.stringify({ ...rest, results: Object.fromEntries(bare) });
 }
 
 function reportUnencrypted(system: string, found: UnencryptedData): KitGap {

@@ -56,7 +56,8 @@ const NOTES = {
 };
 export type FetchedNote = z.infer<typeof NOTES.fetched>;
 export type ChangeTimes = z.infer<typeof NOTES.changed>;
-export const NOTE_FILES = Object.keys(NOTES).map((note) => `${note}.json`);
+/** The notes that a kit has as they are. */
+export const NOTE_FILES = Object.keys(NOTES).flatMap((note) => (note === 'health' ? [] : `${note}.json`));
 const MAX_FITS = 1_000;
 /** Keyed by the folder of a snapshot, which is never modified. The start page asks on every refresh. */
 const RUNNING_STATES = new Map<string, RunningState | undefined>();
