@@ -1,3 +1,5 @@
+import { EngineError } from '../contract/errors.ts';
+
 /**
  * npm forwards Ctrl-C, so the signal arrives twice. Only a signal after this grace period terminates the process
  * immediately.
@@ -20,6 +22,9 @@ export async function interruptible<T>(
   for (const signal of signals) process.on(signal, interrupt);
   try {
     return await work(stop.signal);
+  } catch (thrown) {
+    if (!stop.signal.aborted || thrown !== stop.signal.reason) throw thrown;
+    throw new EngineError('waiting', 'The command was interrupted.', { hint: 'Run it again to finish.' });
   } finally {
     release();
   }

@@ -3,7 +3,7 @@ import { lookup, Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { scriptFile } from '../base/shell/script-file.ts';
-import type { ToolOutcome } from '../base/tool/tool.ts';
+import type { ToolOutcome, ToolRequest } from '../base/tool/tool.ts';
 import type { RunProgram } from '../rebuild/run-clients.ts';
 import type { SandboxClient } from '../sandbox/host-group.ts';
 import type { SiteNames } from './site-names.ts';
@@ -13,7 +13,7 @@ const LOOK_UP = 'for name; do getent ahostsv4 "$name." | sed "s/ .*//; s/^/$name
 const ANSWER_MS = 2_000;
 const LOOKUP_MS = 60_000;
 
-export interface Command {
+export interface Command extends Pick<ToolRequest, 'stopsWhenFull' | 'endsLeftovers'> {
   argv: readonly string[];
   stdin?: Uint8Array;
   timeoutMs: number;
@@ -45,9 +45,14 @@ const formatResolver = ({ nameservers, search }: Pick<SiteNames, 'nameservers' |
 const formatHosts = ({ pins }: Pick<SiteNames, 'pins'>): string =>
   [`127.0.0.1 localhost ${hostname()}`, ...[...pins].map(([name, address]) => `${address} ${name}`)].join('\n');
 
-const toRequest = (argv: string[], { stdin, timeoutMs }: Command): Parameters<RunProgram>[0] => ({
+const toRequest = (
+  argv: string[],
+  { stdin, timeoutMs, stopsWhenFull, endsLeftovers }: Command,
+): Parameters<RunProgram>[0] => ({
   stages: [argv],
   timeoutMs,
+  stopsWhenFull,
+  endsLeftovers,
   ...(stdin !== undefined && { stdin: { bytes: stdin } }),
 });
 

@@ -89,6 +89,7 @@ export async function runTeamScript(run: ScriptRun): Promise<ScriptResult> {
       signal,
       redactor,
       okExitCodes: [0],
+      endsLeftovers: true,
       onOutput: (bytes) => run.print(decoder.decode(bytes, { stream: true })),
     });
     return { problem: outcome.ok ? null : describeFailure(reference, outcome), output: outcome.output };

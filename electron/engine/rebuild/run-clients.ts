@@ -13,7 +13,9 @@ export interface CompanySystem {
 }
 
 /** Runs a program on this laptop. */
-export type RunProgram = (request: Pick<ToolRequest, 'stages' | 'stdin' | 'timeoutMs'>) => Promise<ToolOutcome>;
+export type RunProgram = (
+  request: Pick<ToolRequest, 'stages' | 'stdin' | 'timeoutMs' | 'stopsWhenFull' | 'endsLeftovers'>,
+) => Promise<ToolOutcome>;
 
 export interface RunClients {
   /** Null in a live run, and if the sandbox has no network for a client. */

@@ -1,11 +1,12 @@
 /** Runs checks from this machine against real programs and servers on loopback. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { ClientCheck } from '../../../electron/contract/health-checks.ts';
+import { livingProcesses } from '../../../electron/engine/base/tool/process-table.ts';
 import { createRunTool } from '../../../electron/engine/base/tool/run-tool.ts';
 import { listPrograms, readScript } from '../../../electron/engine/features/system-settings/read-script.ts';
 import type { CheckedSite } from '../../../electron/engine/health/checked-site.ts';
@@ -130,6 +131,18 @@ it('runs only the script that the system file names', async () => {
   const { stored } = addScript('echo ok other\n');
   expect(await resultOf(check, stored)).toMatch(/^unknown The stored script is not the one/u);
   expect(await resultOf(check)).toMatch(/^unknown .* locked or lacks it/u);
+});
+
+it('ends the daemon of a script', async () => {
+  const pidFile = join(folder, 'daemon.pid');
+  const { check, stored } = addScript(`sleep 60 >/dev/null 2>&1 &\necho $! >'${pidFile}'\n`);
+  expect(await resultOf(check, stored)).toBe('passed');
+  expect(livingProcesses().some(({ pid }) => pid === Number(readFileSync(pidFile, 'utf8')))).toBe(false);
+});
+
+it('stops a script that floods its output', async () => {
+  const { check, stored } = addScript('yes\n');
+  expect(await resultOf(check, stored)).toMatch(/^unknown/u);
 });
 
 it('stops a script that hangs', async () => {

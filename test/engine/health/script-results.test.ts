@@ -51,6 +51,68 @@ it.each([
   ]);
 });
 
+it.each(['FAIL: 502', 'FAILED: 3', 'Passed: 4, Failed: 1', 'PASS 4 FAIL 1', '[FAIL] 404 from the wiki'])(
+  'fails at %j, although the script exits with 0',
+  (line) => expect(read(`ok web\n${line}\n`).map(([, result]) => result)).toEqual(['passed', 'failed']),
+);
+
+it.each([
+  ['an empty plan', '1..0 # Skipped: no LDAP module\n', 'no LDAP module'],
+  ['only skipped points', 'ok 1 # SKIP no printer\nnot ok 2 # TODO later\n1..2\n', 'no printer'],
+  ['a group of skipped points', '    ok 1 - print # SKIP no printer\n    1..1\nok 1 - office\n1..1\n', 'no printer'],
+  ['totals of zero', 'PASSED: 0\nFAILED: 0\n', 'PASSED: 0'],
+])('is not verified with %s, and gives the reason', (_, output, reason) => {
+  const results = readScriptResults(output, 0).filter(({ result }) => result !== 'skipped');
+  expect(results).toEqual([{ result: 'unknown', detail: expect.stringContaining(reason) }]);
+});
+
+it.each<[string, string[], string[]]>([
+  [
+    'nested subtests',
+    [
+      '# Subtest: mail',
+      '        ok 1 - TLS',
+      '        1..1',
+      '    ok 1 - IMAP',
+      '    ok 2 - SMTP',
+      '    1..2',
+      'ok 1 - mail',
+      '1..1',
+    ],
+    ['passed mail › IMAP › TLS', 'passed mail › SMTP'],
+  ],
+  [
+    'a failure in a subtest once',
+    ['1..1', '    1..1', '    not ok 1 - IMAP', 'not ok 1 - mail'],
+    ['failed mail › IMAP'],
+  ],
+  [
+    'a group that fails by itself',
+    ['    ok 1 - IMAP', '    1..1', 'not ok 1 - mail'],
+    ['passed mail › IMAP', 'failed mail'],
+  ],
+  ['a subtest that stops early', ['    1..2', '    ok 1 - IMAP', 'ok 1 - mail'], ['passed mail › IMAP', 'failed']],
+  ['a bail-out in a subtest', ['ok 1 - web', '    Bail out! No DNS'], ['passed web', 'failed']],
+  [
+    'a TODO group',
+    ['ok 1 - web', '    not ok 1 - fax', '    1..1', 'not ok 2 - old # TODO'],
+    ['passed web', 'skipped old › fax'],
+  ],
+  ['a point that is still to do', ['ok 1 - web', 'ok 2 - fax # todo'], ['passed web', 'skipped fax']],
+  ['an escaped directive', ['not ok 1 - ticket \\# TODO'], ['failed ticket # TODO']],
+  [
+    'no result in YAML',
+    ['1..1', 'ok 1 - web', '  ---', '  log: |-', '    not ok 9', '    1..9', '  ...'],
+    ['passed web'],
+  ],
+  ['a result after unclosed YAML', ['ok 1 - web', '  ---', '  a: b', 'not ok 2 - mail'], ['passed web', 'failed mail']],
+  ['indented lines without a plan', ['    ok IMAP', 'ok web'], ['passed IMAP', 'passed web']],
+  ['two suites', ['1..1', 'ok 1 - web', '1..1', 'ok 1 - mail'], ['passed web', 'passed mail']],
+  ['TAP without its plan', ['TAP version 14', 'ok 1 - web'], ['passed web', 'failed']],
+])('reads %s', (_, lines, expected) => {
+  expect(read(lines.join('\n')).map(([name = '', result]) => `${result} ${name}`.trim())).toEqual(expected);
+});
+
 it('fails if results had to be left out', () => {
   const results = read('ok x\n'.repeat(MAX_RESULTS + 1));
   expect(results).toHaveLength(MAX_RESULTS + 1);

@@ -11,6 +11,10 @@ export class CapturedBytes {
     this.#limit = limit;
   }
 
+  get isTruncated(): boolean {
+    return this.#truncated;
+  }
+
   add(bytes: Uint8Array): void {
     const room = this.#limit - this.#size;
     if (bytes.length > room) this.#truncated = true;

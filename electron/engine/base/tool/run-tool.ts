@@ -156,7 +156,9 @@ class ToolRun {
     this.#isRunning = false;
     if (limit !== null) clearTimeout(limit);
     this.#request.signal?.removeEventListener('abort', abort);
-    const survivors = this.#stop === null ? [] : await this.#killed;
+    const isEnding = this.#stop !== null || this.#request.endsLeftovers === true;
+    if (isEnding && this.#stop === null) this.#kill();
+    const survivors = isEnding ? await this.#killed : [];
     await waitAtMost(Promise.all([stdout.closed, stderr.closed]), this.#drainMs);
     await stdout.finish();
     await stderr.finish();
@@ -257,6 +259,7 @@ class ToolRun {
       if (bytes.length === 0 || this.#fault !== null) return;
       try {
         kept.add(bytes);
+        if (kept.isTruncated && this.#isRunning && this.#request.stopsWhenFull === true) this.#end('killed');
         this.#request.output.write(bytes);
         this.#request.onOutput?.(bytes);
         onBytes?.(bytes);

@@ -90,6 +90,10 @@ export interface ToolRequest {
   output: OutputSink;
   /** Maximum bytes of masked stdout to keep in memory for assertions and captures. Defaults to 16 MiB. */
   keepBytes?: number;
+  /** Stops the tool once its stdout exceeds `keepBytes`. */
+  stopsWhenFull?: boolean | undefined;
+  /** When the tool exits, the local processes that it has left are killed too, because they may hold its secrets. */
+  endsLeftovers?: boolean | undefined;
   onSpawn?: (process: ToolProcess) => void;
   /** The buffer is reused, so copy anything that must be kept. */
   onOutput?: (bytes: Uint8Array) => void;
