@@ -5,7 +5,7 @@ import { durationSeconds } from '../../contract/scalars.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { lastWords } from '../base/tool/last-words.ts';
 import { type CheckedSite, missingProgram, type Outcome, unknown, failed, passed } from './checked-site.ts';
-import { SHORTEST_SECRET, writeScriptInput } from './script-input.ts';
+import { createScriptRedactor, writeScriptInput } from './script-input.ts';
 import { readOutput } from './script-output.ts';
 import { type StoredScript, unpackScript } from './stored-script.ts';
 
@@ -14,11 +14,12 @@ const DEFAULT_TIMEOUT = '10m';
 const STARTED = /^started\n/mu;
 const PREPARATION = [['enter_temporary_folder'], ['isolate']];
 
-function mask(output: string, { variables }: StoredScript): string {
-  const secrets = Object.values(variables).filter(({ length }) => length >= SHORTEST_SECRET);
-  return secrets
-    .toSorted((a, b) => b.length - a.length)
-    .reduce((masked, secret) => masked.replaceAll(secret, '‹secret›'), output);
+/** A colour code inside a secret would hide it from the redactor. */
+function mask(output: string, script: StoredScript): string {
+  const redactor = createScriptRedactor(script);
+  const masked = redactor.text(stripVTControlCharacters(output));
+  redactor.forget();
+  return masked;
 }
 
 export async function checkScript(check: ScriptCheck, { client, readSecret }: CheckedSite): Promise<Outcome[]> {
@@ -39,7 +40,7 @@ export async function checkScript(check: ScriptCheck, { client, readSecret }: Ch
   if (start === null) {
     const lacking = /^needs (.+)$/mu.exec(stdout.text)?.[1];
     if (lacking !== undefined) return [missingProgram(lacking, client)];
-    const cause = toSentence(lastWords(stderr.text) || (reason ?? ''));
+    const cause = toSentence(lastWords(mask(stderr.text, script)) || (reason ?? ''));
     return [unknown(`The script did not start on ${client.machine}, which needs Linux with user namespaces. ${cause}`)];
   }
   if (stdout.truncated) return [unknown('The script printed too much to be read.')];

@@ -3,12 +3,10 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ScriptReference } from '../../contract/team-scripts.ts';
 import { attempt } from '../base/platform/attempt.ts';
-import { createRedactor } from '../base/secrets/create-redactor.ts';
-import { createSecretStore } from '../base/secrets/secret-store.ts';
 import type { SecretHandle } from '../base/secrets/secret.ts';
 import { lastWords } from '../base/tool/last-words.ts';
 import type { RunTool, StoredOutput, ToolOutcome, ToolRequest } from '../base/tool/tool.ts';
-import { filesOfScript, SHORTEST_SECRET, writeScriptInput } from './script-input.ts';
+import { createScriptRedactor, filesOfScript, writeScriptInput } from './script-input.ts';
 import { type StoredScript, unpackScript } from './stored-script.ts';
 
 export interface ScriptRun extends Pick<ToolRequest, 'cwd' | 'env' | 'marker' | 'output'> {
@@ -73,10 +71,7 @@ export async function runTeamScript(run: ScriptRun): Promise<ScriptResult> {
     return {
       problem: `The stored script ${reference.script} is not the one that the system file names. Set it again.`,
     };
-  const own = createSecretStore();
-  for (const [index, value] of Object.values(script.variables).entries())
-    if (value.length >= SHORTEST_SECRET) own.put(`variable_${index + 1}`, Buffer.from(value), 'the script');
-  const redactor = createRedactor([...run.secrets, ...own.all()]);
+  const redactor = createScriptRedactor(script, run.secrets);
   const decoder = new TextDecoder();
   try {
     const outcome = await run.runTool({
@@ -95,7 +90,6 @@ export async function runTeamScript(run: ScriptRun): Promise<ScriptResult> {
     return { problem: outcome.ok ? null : describeFailure(reference, outcome), output: outcome.output };
   } finally {
     redactor.forget();
-    own.forgetAll();
     removeGivenFiles(run, script);
   }
 }

@@ -118,7 +118,17 @@ function addScript(text: string, variables: Record<string, string> = {}) {
 it('gives a script its files and variables, and masks them in its output', async () => {
   const text = '[ "$(wc -c <client.key)" -eq 3 ] && echo "ok key"\r\necho "not ok login: wrong $PASSWORD"\r\n';
   const { check, stored } = addScript(text, { PASSWORD: "it's $made-up" });
-  expect(await resultOf(check, stored)).toBe('passed\nfailed wrong ‹secret›');
+  expect(await resultOf(check, stored)).toBe('passed\nfailed wrong ‹masked:variable_1›');
+});
+
+it.each([
+  ['Base64', 'printf "clerk:%s" "$PASSWORD" | base64', btoa('clerk:p@ss/made up').slice(8, 20)],
+  ['URL encoding', 'echo "https://clerk:p%40ss%2Fmade%20up@wiki"', 'made%20up'],
+])('masks a variable in %s', async (_, command, trace) => {
+  const { check, stored } = addScript(`echo "not ok login"; ${command}\n`, { PASSWORD: 'p@ss/made up' });
+  const result = await resultOf(check, stored);
+  expect(result).toContain('‹masked:variable_1›');
+  expect(result).not.toContain(trace);
 });
 
 it('does not let a missing program pass as a refusal', async () => {
