@@ -86,14 +86,10 @@ export const withLoadedSecrets = (command: PlacedCommand): PlacedCommand => ({
   env: {},
 });
 
-/** Runs the command as another user on the same host. */
+/** Runs the command as another user on the same host. Root needs no sudo, and `runuser` keeps its variables unlogged. */
 export function asAccount(command: PlacedCommand, account: string, isRoot: boolean): PlacedCommand {
-  const inner = withPlainSettings(command);
-  const kept = Object.keys(inner.env);
-  const words = isRoot
-    ? ['runuser', '-u', account, '--']
-    : ['sudo', '-n', ...(kept.length === 0 ? [] : [`--preserve-env=${kept.join(',')}`]), '-u', account, '--'];
-  return { ...inner, argv: [...words, ...inner.argv] };
+  const inner = isRoot ? withPlainSettings(command) : withLoadedSecrets(command);
+  return { ...inner, argv: [...(isRoot ? ['runuser'] : ['sudo', '-n']), '-u', account, '--', ...inner.argv] };
 }
 
 /** Escapes template values that appear inside quotes in SQL. */

@@ -28,6 +28,7 @@ import { killWindowsTree } from './processes-without-proc.ts';
 import { attempt } from '../platform/attempt.ts';
 import { setAnswerTimeout, waitAtMost } from '../platform/answer-timeout.ts';
 import { hasNamedPipes } from './pipes.ts';
+import { withLocalCopies } from './copy-secrets.ts';
 
 const KEEP_BYTES = 16 * 1024 * 1024;
 
@@ -113,7 +114,7 @@ class ToolRun {
     if (request.signal?.aborted === true) throw new StartFailure('The command was stopped before it started.', []);
     if (!(statSync(request.cwd, { throwIfNoEntry: false })?.isDirectory() ?? false))
       throw new StartFailure(`The working directory ${request.cwd} does not exist.`, []);
-    const stages = request.stages.map((argv) => this.#locate(argv));
+    const stages = request.stages.map((argv) => this.#locate(withLocalCopies(argv)));
     const { stdin } = request;
     const options: StartOptions = {
       cwd: request.cwd,

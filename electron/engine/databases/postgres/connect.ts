@@ -1,15 +1,9 @@
 /** Reaches a PostgreSQL target with its standard clients. */
 import type { DatabaseTarget } from '../../../contract/databases.ts';
-import {
-  programOf,
-  withOptions,
-  asAccount,
-  withLoadedSecrets,
-  withQuotedValues,
-} from '../../base/shell/placed-command.ts';
+import { programOf, withOptions, asAccount, withQuotedValues } from '../../base/shell/placed-command.ts';
 import type { TargetBehaviour } from '../../base/shell/target-behaviour.ts';
 import type { ClientSetting } from '../engine.ts';
-import { ANSWERS_ONE, databaseTitle, withLoginScript, STANDARD_QUOTES } from '../core/connect.ts';
+import { ANSWERS_ONE, databaseTitle, runsInContainer, withLoginScript, STANDARD_QUOTES } from '../core/connect.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { withSetting } from '../core/with-setting.ts';
 
@@ -35,7 +29,8 @@ const POSTGRES_CLIENTS: Readonly<Record<string, boolean>> = {
   dropdb: false,
 };
 
-export function connectPostgres(place: DatabaseTarget<'postgres'>, { parent }: ClientSetting): TargetBehaviour {
+export function connectPostgres(place: DatabaseTarget<'postgres'>, setting: ClientSetting): TargetBehaviour {
+  const { parent } = setting;
   const { postgres: database, host, port, user, password, owner } = place;
   const machine = typeof parent === 'object' && 'ssh' in parent ? parent : null;
   // By default, a server installed from a package only accepts its own OS user.
@@ -72,8 +67,8 @@ export function connectPostgres(place: DatabaseTarget<'postgres'>, { parent }: C
         return withLoginScript(inner, RUN_CLIENT, [user ?? '', host ?? '', String(port ?? '')]);
       if (account === undefined) return inner;
       const isRoot = machine?.sudo === true || machine?.ssh.startsWith('root@') === true;
-      // Only an SSH host gets a secret's file in a place that the account can read.
-      return asAccount(machine === null || isRoot ? inner : withLoadedSecrets(inner), account, isRoot);
+      // A container gets a password only in a variable, which sudo would log.
+      return asAccount(inner, account, isRoot || (password !== undefined && runsInContainer(setting)));
     },
     // Connect to `postgres`, because the target database may be what was lost.
     test: { run: [...ask(['SELECT 1']), '--dbname=postgres'], verify: ANSWERS_ONE },

@@ -5,6 +5,7 @@
  */
 import { shellText } from '../../../../contract/quoting.ts';
 import { scriptFile } from '../../shell/script-file.ts';
+import type { CopiedSecrets } from '../copy-secrets.ts';
 
 /**
  * How a program gets its stdin:
@@ -18,7 +19,7 @@ export type CommandInput =
   | { kind: 'segments'; chunks: AsyncIterable<Uint8Array> | readonly Uint8Array[] }
   | { kind: 'none' | 'marked' | 'direct' | 'terminal' };
 
-export interface HostCommand {
+export interface HostCommand extends CopiedSecrets {
   id: string;
   /**
    * The uploaded script. Removing it acts as a lock: either the command removes it and starts, or the command never
@@ -29,9 +30,6 @@ export interface HostCommand {
   key: string;
   /** The keys of the other steps whose work the command does. Each is a file in the state folder. */
   otherKeys: readonly string[];
-  line: string;
-  /** Shell commands that write and remove the command's secrets. */
-  secrets: { write: string; remove: string };
   input: CommandInput;
   /** Parent of the command's state folder. */
   stateIn: string;

@@ -3,12 +3,11 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { SshProblem, ToolInput, ToolRequest } from '../tool.ts';
 import { scriptFile } from '../../shell/script-file.ts';
-import { shellText } from '../../../../contract/quoting.ts';
-import { secretPaths } from '../../secrets/secret-paths.ts';
 import { type Connection, randomId } from './connection.ts';
 import { endScript, type HostCommand, printBytes, stopScript, uploadScript } from './host-scripts.ts';
 import { toSegments } from './segments.ts';
 import type { SshStage } from './ssh-stage.ts';
+import { withCopiedSecrets } from '../copy-secrets.ts';
 
 export interface StageProblem {
   problem: SshProblem;
@@ -28,54 +27,6 @@ const ANSWER_MS = 30_000;
 const BUSY = /\bbusy ([\d ]+)/u;
 
 const SSH_WRAPPER = scriptFile(new URL('./ssh-wrapper.sh', import.meta.url));
-
-const WORD = /(?:'[^']*'|\\.|[^\s'\\])+/gsu;
-/** Arguments cannot contain NUL, so it is a safe placeholder delimiter. */
-const PLACEHOLDER = /\0(\d+)\0/gu;
-
-/**
- * Copies the local secret files that a command refers to into private files on the remote host.
- * @param prefix name prefix for the remote folders, one for each account that reads a secret
- */
-function withHostSecrets(line: string, prefix: string): Pick<HostCommand, 'line' | 'secrets'> {
-  // Replace longer paths first, because the path of `key` is a prefix of the path of `key_old`.
-  const paths = [...secretPaths].sort((a, b) => b.length - a.length);
-  const marked = paths.reduce((text, path, index) => text.replaceAll(path, `\0${index}\0`), line);
-  const words = marked.match(WORD) ?? [];
-  const folders = new Map<string | null, string>();
-  const writes = new Map<string, string>();
-  const filled = words.map((word, position) =>
-    word.replace(PLACEHOLDER, (_, index: string) => {
-      const account = accountAfter(words.slice(0, position));
-      const folder = folders.get(account) ?? `${prefix}.${folders.size}`;
-      const file = `${folder}/${index}`;
-      const store = `umask 077; ${folders.has(account) ? '' : `mkdir ${folder} && `}cat >${file}`;
-      folders.set(account, folder);
-      if (!writes.has(file))
-        writes.set(file, `${printBytes(readFileSync(paths[Number(index)] ?? ''))} | ${runAs(account, store)} || exit`);
-      return file;
-    }),
-  );
-  const removals = [...folders].map(([account, folder]) => runAs(account, `rm -rf ${folder}`));
-  return { line: filled.join(' '), secrets: { write: [...writes.values()].join('\n'), remove: removals.join('\n') } };
-}
-
-/** Returns the account from the last `sudo -u` or `runuser -u` as a shell word, or null for the login user and root. */
-function accountAfter(words: readonly string[]): string | null {
-  let account: string | null = null;
-  let isInOptions = false;
-  for (const [index, word] of words.entries()) {
-    if (isInOptions && word === '-u') account = words[index + 1] ?? account;
-    isInOptions = word === 'sudo' || word === 'runuser' || (isInOptions && word.startsWith('-') && word !== '--');
-  }
-  return account === 'root' ? null : account;
-}
-
-function runAs(account: string | null, script: string): string {
-  const shell = `sh -c ${shellText(script)}`;
-  if (account === null) return shell;
-  return `if [ "$(id -u)" = 0 ]; then runuser -u ${account} -- ${shell}; else sudo -n -u ${account} -- ${shell}; fi`;
-}
 
 export class RemoteStage {
   readonly #stage: SshStage;
@@ -112,7 +63,7 @@ export class RemoteStage {
       otherKeys,
       input,
       stateIn,
-      ...withHostSecrets(stage.line, `${secretsIn}/blackstart-${id}`),
+      ...withCopiedSecrets(stage.line, `${secretsIn}/blackstart-${id}`, (path) => printBytes(readFileSync(path))),
     };
     // The first upload stops nothing. On a stale connection it may arrive late, when the transfer has started again.
     let answer = await connection.ask(uploadScript(command), ANSWER_MS);

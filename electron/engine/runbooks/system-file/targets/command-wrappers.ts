@@ -5,7 +5,7 @@ import { secretFilesIn } from '../../../base/shell/template.ts';
 import { TargetError } from './target-behaviour.ts';
 import { ENTER_ROOTLESS } from '../../../base/shell/enter-rootless.ts';
 
-export const withSudo = (command: PlacedCommand): PlacedCommand => asAccount(withLoadedSecrets(command), 'root', false);
+export const withSudo = (command: PlacedCommand): PlacedCommand => asAccount(command, 'root', false);
 
 /** Uses sudo only if the login is not root. */
 export function asRoot(command: PlacedCommand): PlacedCommand {
