@@ -32,7 +32,8 @@ const paramCommon = {
   tabletop: Value.optional(),
 };
 export const Param = z.discriminatedUnion('type', [
-  z.strictObject({ type: z.literal('string'), ...paramCommon }),
+  /** `secret` overrides the guess from the name. The value is then hidden, masked and never stored. */
+  z.strictObject({ type: z.literal('string'), secret: z.boolean().optional(), ...paramCommon }),
   z.strictObject({ type: z.literal('enum'), values: z.array(z.string()).min(1), ...paramCommon }),
   z.strictObject({
     type: z.literal('int'),

@@ -309,7 +309,7 @@ describe('a key is tested', { timeout: 600_000 }, () => {
     const { verdicts, proofs } = await verify();
     expect(verdicts).toEqual({ given: 'refused', fixed: 'cannot-tell', broken: 'cannot-tell' });
     expect(proofs).toContainEqual(expect.objectContaining({ set: 'given', which: 'oldest', verdict: 'opens' }));
-    expect(proofs.find(({ set }) => set === 'broken')?.detail).toContain('exit code 3: cannot reach ‹masked›');
+    expect(proofs.find(({ set }) => set === 'broken')?.detail).toContain('exit code 3: cannot reach ‹masked:key_');
   });
 
   it('on the backups of a system that uses it, and a failed nightly run appears in the status', async () => {

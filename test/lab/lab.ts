@@ -2,7 +2,6 @@
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { proxyPasswordSecrets } from '../../electron/engine/base/secrets/proxy-secrets.ts';
 import { createRedactor } from '../../electron/engine/base/secrets/create-redactor.ts';
 import { labPlace, say } from './place.ts';
 import { allUnits, inOrder } from './registry.ts';
@@ -69,9 +68,7 @@ async function startUnit(unit: LabUnit, place: LabPlace, pauseMs: number): Promi
 
 /** Redacts the proxy password, which some programs print when they cannot connect. */
 function reasonOf(error: unknown): string {
-  return createRedactor(proxyPasswordSecrets(process.env)).text(
-    error instanceof Error ? error.message.trim() : String(error),
-  );
+  return createRedactor([], process.env).text(error instanceof Error ? error.message.trim() : String(error));
 }
 
 async function reasonToLeave(unit: LabUnit, left: ReadonlyMap<string, string>): Promise<string | null> {

@@ -34,6 +34,7 @@ import {
 } from './reduce-action-items.ts';
 import { readBlobText } from '../journal/blob-text.ts';
 import { compareByDueDate } from './compare-by-due-date.ts';
+import { maskAllFields } from '../../base/secrets/typed-secrets.ts';
 
 export interface ActionItemsDeps {
   journal: Journal;
@@ -136,7 +137,7 @@ export class ActionItems {
   recordHotWash(run: string, by: string, said: HotWash): RecordedHotWash {
     const { journal } = this.#host;
     const view = this.#overRun(run, 'A debrief can only be recorded after the run has finished');
-    const words = HotWash.parse(said);
+    const words = HotWash.parse(maskAllFields(said));
     if (Object.values(words).every((part) => part === undefined))
       throw new EngineError('refused', 'The debrief is empty.', { hint: 'Answer at least one question.' });
     const who = this.#who(by);
@@ -246,7 +247,7 @@ export class ActionItems {
   ): NewEvent {
     const { journal } = this.#host;
     const who = this.#who(by);
-    const { sha256, size } = journal.blobs.put(Buffer.from(toCanonicalJson(set)));
+    const { sha256, size } = journal.blobs.put(Buffer.from(toCanonicalJson(maskAllFields(set))));
     return {
       type,
       run,

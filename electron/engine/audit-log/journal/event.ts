@@ -7,6 +7,7 @@ import type { Clock } from '../../base/platform/clock.ts';
 import { canonicalBytes } from './canonical.ts';
 import type { EventData, EventValue, JournalEvent, NewEvent } from './journal.ts';
 import { leafHash } from './merkle.ts';
+import { maskTypedFields } from '../../base/secrets/typed-secrets.ts';
 
 /** The `prev` value of the first entry. */
 export const FIRST_ENTRY_PREV = '0'.repeat(64);
@@ -67,7 +68,8 @@ export function buildEntry(
     run: said.run,
     type: said.type,
     actor: said.actor,
-    data: said.data,
+    // A run masks what is typed for a step. The other events of a step only quote programs.
+    data: said.type.startsWith('step.') ? said.data : maskTypedFields(said.data),
   };
   const bytes = canonicalBytes({ ...event });
   return { event, bytes, leaf: leafHash(bytes) };

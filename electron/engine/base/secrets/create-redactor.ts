@@ -1,7 +1,7 @@
 /** Masks secrets in tool output before it is stored or displayed. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { SecretHandle } from './secret.ts';
-import { encodedFormsOf, MIN_SECRET_BYTES } from './mask-forms.ts';
+import { encodedFormsOf, type MaskedSecret, MIN_SECRET_BYTES } from './mask-forms.ts';
+import { proxyPasswordSecrets } from './proxy-secrets.ts';
 import { MultiPatternSearch, type SearchPattern } from './multi-search.ts';
 import type { MaskedStream, Redactor } from './redactor.ts';
 
@@ -22,13 +22,17 @@ export function containsMask(text: string): boolean {
 
 /**
  * The masked output does not depend on how the stream is chunked. At each position, the longest match wins.
+ * @param env Its proxy passwords are masked too.
  * @throws EngineError `refused` if a secret is too short to mask
  */
-export function createRedactor(secrets: readonly SecretHandle[]): SecretRedactor {
+export function createRedactor(
+  secrets: readonly MaskedSecret[],
+  env: Readonly<Record<string, string | undefined>> = {},
+): SecretRedactor {
   const patterns: SearchPattern[] = [];
   const masks: Uint8Array[] = [];
-  for (const secret of secrets) {
-    refuseShortSecret(secret.name, secret.length);
+  for (const secret of [...secrets, ...proxyPasswordSecrets(env)]) {
+    refuseShortSecret(secret.name, secret.bytes().length);
     for (const form of encodedFormsOf(secret.bytes())) {
       patterns.push(form);
       masks.push(Buffer.from(maskOf(secret.name)));

@@ -1,11 +1,22 @@
 /** Generates the encodings in which a secret can appear in tool output. */
 
 import { MAX_WINDOW, type SearchPattern } from './multi-search.ts';
+import type { SecretHandle } from './secret.ts';
 
 /** Shorter secrets occur inside ordinary words. Masking them would garble the output and reveal the secret. */
 export const MIN_SECRET_BYTES = 6;
 /** Minimum length for masking a single line of a multi-line secret, such as a PEM key that is indented or reflowed. */
 const SHORTEST_LINE = 16;
+
+export type MaskedSecret = Pick<SecretHandle, 'name' | 'bytes'>;
+
+/** For values that are in no store. Each is masked as `NAME_NUMBER`, unless it is too short. */
+export function secretsToMask(name: string, values: readonly (string | Uint8Array)[]): MaskedSecret[] {
+  return values.flatMap((value, index) => {
+    const bytes = typeof value === 'string' ? Buffer.from(value) : value;
+    return bytes.length < MIN_SECRET_BYTES ? [] : { name: `${name}_${index + 1}`, bytes: () => bytes };
+  });
+}
 
 const UNRESERVED = /[A-Za-z0-9\-._~]/u;
 /**

@@ -4,15 +4,10 @@
  */
 import { proxyAddresses } from '../platform/network-environment.ts';
 import { decodePercent } from '../platform/attempt.ts';
-import { MIN_SECRET_BYTES } from './mask-forms.ts';
-import { createSecretStore } from './secret-store.ts';
-import type { SecretHandle } from './secret.ts';
+import { type MaskedSecret, MIN_SECRET_BYTES, secretsToMask } from './mask-forms.ts';
 
-export function proxyPasswordSecrets(env: Readonly<Record<string, string | undefined>>): SecretHandle[] {
-  const texts = new Set(proxyAddresses(env).flatMap(secretsOf));
-  const store = createSecretStore();
-  [...texts].forEach((text, index) => store.put(`proxy_${index + 1}`, Buffer.from(text), 'environment'));
-  return store.all();
+export function proxyPasswordSecrets(env: Readonly<Record<string, string | undefined>>): MaskedSecret[] {
+  return secretsToMask('proxy', [...new Set(proxyAddresses(env).flatMap(secretsOf))]);
 }
 
 /**
@@ -26,5 +21,5 @@ function secretsOf(address: string): string[] {
   const passwords = both.flatMap((text) => (text.includes(':') ? [text.slice(text.indexOf(':') + 1)] : []));
   const long = [...both, ...passwords].filter((text) => Buffer.byteLength(text) >= MIN_SECRET_BYTES);
   // A short pair could occur inside ordinary words, so it is masked together with its delimiters.
-  return long.length > 0 ? long : [`//${written}@`].filter((text) => Buffer.byteLength(text) >= MIN_SECRET_BYTES);
+  return long.length > 0 ? long : [`//${written}@`];
 }

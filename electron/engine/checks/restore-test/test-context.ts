@@ -12,7 +12,6 @@ import type { BackupContext } from '../../backups/core/context.ts';
 import { pickStoreVariables, withToolbox } from '../readiness/readiness.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
-import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
@@ -68,7 +67,7 @@ export async function withTestContext<T>(
   const secrets = createSecretStore();
   try {
     const passwordSecret = takeSecrets(secrets, source, access, deps.env);
-    const redactor = createRedactor([...secrets.all(), ...proxyPasswordSecrets(env)]);
+    const redactor = createRedactor(secrets.all(), env);
     const context: BackupContext = {
       clock,
       runTool,

@@ -19,7 +19,6 @@ import {
   withoutEmptyOptions,
 } from '../../base/shell/template.ts';
 import { obtainSecret } from '../../audit-log/credentials/obtain-secret.ts';
-import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
@@ -86,10 +85,10 @@ export async function runReadinessChecks(
           work({
             fill: (block) => fillCheck(block, valuesFor(folder, other)),
             secrets: () => store,
-            redactor: createRedactor([...store.all(), ...proxyPasswordSecrets(folder.options.env)]),
+            redactor: createRedactor(store.all(), folder.options.env),
           }),
         ),
-      redactor: createRedactor([...secrets, ...proxyPasswordSecrets(folder.options.env)]),
+      redactor: createRedactor(secrets, folder.options.env),
     });
   } finally {
     for (const { store } of rounds.values()) store.forgetAll();

@@ -7,7 +7,7 @@ import { isLocalWrapper, isShell, type StartedProgram } from '../../runbooks/for
 import { readDump, readFileCopy, type Dump } from '../../snapshots/inventory/copy-commands.ts';
 import { tryReadDeploymentFile } from '../../base/files/foreign-yaml.ts';
 import type { Inventory, ListedAsset } from '../../snapshots/inventory/inventory.ts';
-import { familyOf, isSecretVariable, expandVariables } from '../../snapshots/inventory/recognise.ts';
+import { familyOf, expandVariables } from '../../snapshots/inventory/recognise.ts';
 import { readArguments } from '../../snapshots/inventory/read-arguments.ts';
 import type { ShellCommand } from '../../base/shell/read-shell.ts';
 import { listCronLines } from '../../base/shell/cron-line.ts';
@@ -15,6 +15,7 @@ import { parseCrontabLine, withoutInput } from '../../platforms/jobs/crontab.ts'
 import { sqliteCopyIn } from '../../platforms/jobs/read/command-paths.ts';
 import { expandWord, UNKNOWN } from '../../platforms/jobs/read/expand-word.ts';
 import { INTERPRETER, operandsOf, type Shell, ShellWalk } from '../../platforms/jobs/read/shell-walk.ts';
+import { isSecretVariable } from '../../../contract/secret-names.ts';
 
 const SECRET_FILE_OPTIONS = '--password-file --passphrase-file --defaults-file --defaults-extra-file';
 const SYSTEM_PROGRAM = /^\/(?:usr\/|snap\/)?(?:s?bin|lib|libexec|share)\//u;

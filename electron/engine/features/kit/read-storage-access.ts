@@ -34,6 +34,7 @@ import {
   userInfoOf,
 } from '../../backups/sources/repository/login-text.ts';
 import { fileLocationOf } from '../../backups/sources/repository/file-location.ts';
+import { isSecretVariable } from '../../../contract/secret-names.ts';
 
 export interface StorageAccess {
   /** The content of the kit's file. Null if there are no credentials that would work on another laptop. */
@@ -195,7 +196,7 @@ function readRclone({ options: { env } }: DataFolder, name: string, carried: str
   return {
     ...NOTHING,
     text: formatRemotes(remotes),
-    values: options.flatMap(([key, value]) => (/pass|secret|token|key$/u.test(key) ? value : [])),
+    values: options.flatMap(([key, value]) => (isSecretVariable(key) ? value : [])),
     files: [file],
     problems: options.flatMap(([key, value]) =>
       key.endsWith('_file')

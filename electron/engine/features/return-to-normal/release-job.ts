@@ -2,7 +2,6 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { DAY_MS, iso, toSentence } from '../../../contract/wording.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
-import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { DISCARD } from '../../base/tool/run-quietly.ts';
 import type { ToolRequest } from '../../base/tool/tool.ts';
@@ -104,7 +103,7 @@ export function createRequest({ runs, dataDir, options }: DataFolder, rebuild: s
     marker: `${rebuild}/_release/${options.clock.now()}`,
     timeoutMs: TIMEOUT_MS,
     okExitCodes: [0],
-    redactor: createRedactor(proxyPasswordSecrets(options.env)),
+    redactor: createRedactor([], options.env),
     output: DISCARD,
   };
 }

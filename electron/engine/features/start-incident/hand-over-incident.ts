@@ -9,6 +9,7 @@ import { readHandover, requireHandover, unlockHandover } from '../../recovery/ru
 import { asEventData, type LiveRun } from '../../recovery/run/manager/live-run.ts';
 import { handoverRefusal } from '../../recovery/run/rules/handover-refusal.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { maskTypedFields } from '../../base/secrets/typed-secrets.ts';
 
 type Person = { id: string; name: string };
 
@@ -19,7 +20,7 @@ type Person = { id: string; name: string };
 export async function prepareHandover(folder: DataFolder, request: IncidentHandover): Promise<() => void> {
   const { journal, people, runs, options } = folder;
   const mask = (text: string): string => runs.liveRuns().reduce((masked, live) => live.redactor().text(masked), text);
-  const parties = readHandover(people, request, mask);
+  const parties = readHandover(people, maskTypedFields(request, mask));
   const { from, to } = parties;
   listRunsToHandOver(folder, request.id, from, to);
   const sign = await unlockHandover({ people, journal, clock: options.clock }, request, parties);

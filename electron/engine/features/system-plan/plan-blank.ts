@@ -1,7 +1,7 @@
 /** Plans a minimal runbook from five answers. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { NewRunbookAnswers } from '../../../contract/new-runbook.ts';
-import { findSecrets } from '../../runbooks/authoring/find-secrets.ts';
+import { findSecrets } from '../../base/secrets/find-secrets.ts';
 import type { KnownBackup } from '../../runbooks/authoring/known-backup.ts';
 import { type Author, formatBlock, shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { type PlannedStep, SystemPlan } from './system-plan.ts';

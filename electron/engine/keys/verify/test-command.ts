@@ -15,6 +15,8 @@ import { createPrivateTemporaryFolder } from '../../base/tool/temporary-folder.t
 import { type SampleVerdict, sampleOpened, sampleRefused, sampleUndecided } from './judge-plain.ts';
 import type { KeyTestContext } from './sample.ts';
 import { runBlocking } from '../../base/tool/run-blocking.ts';
+import { createRedactor } from '../../base/secrets/create-redactor.ts';
+import { secretsToMask } from '../../base/secrets/mask-forms.ts';
 
 export type CommandAnswer = Extract<KnownAnswer, { kind: 'command' }>;
 
@@ -63,10 +65,11 @@ export function judgeFailedCommand(status: number | null, stderr: string): Sampl
 
 /** Also drops lines that are not plain text, because they may contain fragments of a binary key. */
 function withoutSecret(text: string, secret: Uint8Array): string {
-  const bytes = Buffer.from(secret);
-  const forms = [bytes.toString('hex'), bytes.toString('base64'), ...nonEmptyLines(bytes.toString('utf8'))];
-  bytes.fill(0);
-  return nonEmptyLines(forms.reduce((rest, form) => rest.replaceAll(form.trim(), '‹masked›'), text))
+  const lines = nonEmptyLines(new TextDecoder().decode(secret)).map((line) => line.trim());
+  const redactor = createRedactor(secretsToMask('key', [secret, ...lines]));
+  const masked = redactor.text(text);
+  redactor.forget();
+  return nonEmptyLines(masked)
     .map((line) => (/\ufffd|[^\P{Cc}\t\x1b]/u.test(line) ? '‹masked›' : stripVTControlCharacters(line)))
     .join('\n');
 }

@@ -2,9 +2,9 @@
 
 import { isIP } from 'node:net';
 import { createNeed, formatHostPort, type HostNeed } from '../../../contract/links.ts';
-import { isSecretVariable } from '../../snapshots/inventory/recognise.ts';
 import { hasPlaceholder } from './file-settings.ts';
 import type { Address } from './server-map.ts';
+import { isSecretVariable } from '../../../contract/secret-names.ts';
 
 export type Settings = ReadonlyMap<string, string>;
 

@@ -24,6 +24,7 @@ import { planCopy, type PlannedObject } from './plan.ts';
 import { readReplications, REPLICATION_DONE, REPLICATION_FAILED, REPLICATION_STARTED } from './replications.ts';
 import { mapInParallel, verifyCopy } from './verify-copy.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
+import { secretsToMask } from '../../base/secrets/mask-forms.ts';
 
 /** The default retention is kept short, because a COMPLIANCE lock cannot be removed. */
 const DEFAULT_RETENTION = '1y';
@@ -172,9 +173,10 @@ async function withBucket<T>(
 
 /** An error response from the store may echo the secret key. */
 function withoutSecret(thrown: unknown, { facts: { access } }: LockedBucket): unknown {
-  const secret = access.credentials?.secretAccessKey ?? '';
-  if (secret === '' || !(thrown instanceof Error) || !thrown.message.includes(secret)) return thrown;
-  return new InconclusiveError('not-understood', thrown.message.replaceAll(secret, '‹masked›'));
+  const redactor = createRedactor(secretsToMask('storage_key', [access.credentials?.secretAccessKey ?? '']));
+  const message = errorMessage(thrown);
+  const masked = redactor.text(message);
+  return masked === message ? thrown : new InconclusiveError('not-understood', masked);
 }
 
 interface Copying {

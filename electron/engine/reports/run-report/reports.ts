@@ -26,6 +26,7 @@ import { readRunFacts } from './run-facts.ts';
 import { signerTitle } from './trust-parts.ts';
 import { nameKey } from '../../audit-log/people/person-name.ts';
 import { listUnassigned, refuseUnassigned } from './unassigned-items.ts';
+import { maskAllFields } from '../../base/secrets/typed-secrets.ts';
 
 export interface ReportCompletion {
   /** The name of the person who adds the details. */
@@ -70,7 +71,7 @@ export class ReportManager {
    */
   complete(view: RunView, { by, facts, reason }: ReportCompletion): ReportStatus {
     const { reader: journal } = this.#record;
-    const said = ReportFacts.parse(facts);
+    const said = ReportFacts.parse(maskAllFields(facts));
     if (Object.values(said).every((fact) => fact === undefined))
       throw new EngineError('refused', 'There is nothing to add to the report.', {
         hint: 'Fill in at least one field.',

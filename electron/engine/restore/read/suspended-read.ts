@@ -1,6 +1,5 @@
 /** Keeps one read of a backup open, and passes its files to several tests. */
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
-import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
 import { copySecrets } from '../../base/secrets/secret-store.ts';
 import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
 import type { CheckVerdict } from '../../backups/core/outcome.ts';
@@ -50,7 +49,7 @@ export class SuspendedRead implements KeptRead {
   /** A streamed backup fetches files on demand, so the read needs secrets that outlive the test that started it. */
   async #run(task: ReadTask, read: Read): Promise<CheckVerdict | null> {
     const secrets = copySecrets(task.context.secrets);
-    const redactor = createRedactor([...secrets.all(), ...proxyPasswordSecrets(task.context.env)]);
+    const redactor = createRedactor(secrets.all(), task.context.env);
     const context = { ...task.context, secrets, redactor, signal: this.#stop.signal };
     const use = async (copy: OpenBackupFile): Promise<void> => {
       // The restore was not possible. The reader reports why after this returns.

@@ -29,6 +29,7 @@ import { withSharedFront } from '../system-file/shared-values.ts';
 import { findImpliedStep, IMPLIED_VERBS, type ImpliedVerb } from '../system-file/rebuild/implied-steps.ts';
 import { moveEndOfRecovery } from '../system-file/rebuild/script-steps.ts';
 import type { PlatformSteps } from '../system-file/platforms/platform-steps.ts';
+import { withBlanksAsSecrets, withSecretVariables } from './secret-blanks.ts';
 
 export interface Assembled {
   /** The blocks that could be parsed, or null if the front matter is invalid. */
@@ -79,6 +80,7 @@ export class Assembly {
   private lookup: SystemLookup = { system: null, faults: [], digests: {} };
   private joiner: SystemJoiner;
   private ownParams: string[] = [];
+  private secretBlanks: string[] = [];
 
   private readonly outline: Outline;
   private readonly path: string;
@@ -200,9 +202,13 @@ export class Assembly {
     const data = isRecord(block.data) ? this.joinSystem(block.data, block.locate) : block.data;
     if (this.lookup.faults.length > 0) return null;
     const checked = validateBlock(WrittenFrontMatter, { ...block, data });
-    if (checked.ok) return { value: checked.value, locate: block.locate };
-    this.findings.push(...checked.findings);
-    return null;
+    if (!checked.ok) {
+      this.findings.push(...checked.findings);
+      return null;
+    }
+    const { front, names } = withBlanksAsSecrets(checked.value, this.ownParams);
+    this.secretBlanks = names;
+    return { value: front, locate: block.locate };
   }
 
   /** @returns The front matter merged with the system file's definitions. */
@@ -423,7 +429,7 @@ export class Assembly {
     { source, ...section }: Pick<Step, 'title' | 'prose' | 'line'> & { source: string },
     title: string,
   ): void {
-    const block = this.joiner.step(read.value, read.locate);
+    const block = this.joiner.step(withSecretVariables(read.value, this.secretBlanks), read.locate);
     if (block === null) {
       this.broken.add(read.value.id);
       return this.noteBroken(read.value, source);

@@ -26,6 +26,7 @@ import { withRenamedValues } from '../system-file/shared-values.ts';
 import { shownParams } from '../../../contract/shown-params.ts';
 import { defaultsOf, followHost } from '../system-file/health-check-address.ts';
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
+import { findSecrets } from '../../base/secrets/find-secrets.ts';
 
 export interface ParamContext {
   /** Values of `runbook_dir`, `data_dir` and `blackstart`, plus `run_dir` if it already exists. */
@@ -121,6 +122,10 @@ function affectsControlFlow(steps: Runbook['steps'], name: string): boolean {
 }
 
 function unknownParam(name: string, runbook: Pick<Runbook, 'front' | 'system'>): EngineError {
+  if (runbook.front.secrets?.[name] !== undefined)
+    return new EngineError('usage', `${name} is a secret, so it cannot be given as a parameter.`, {
+      hint: 'Enter it when its step asks, or name its variable or file under secrets in the answers file.',
+    });
   const names = shownParams(runbook).map(([shown]) => shown);
   const meant = closestWord(name, [...names, ...(runbook.system?.values ?? [])]);
   return new EngineError('usage', `The runbook has no parameter ${name}.`, {
@@ -227,7 +232,7 @@ function checkText(param: Param, text: string, own: boolean, mode: Mode, context
   if (names.some((name) => name.startsWith('scratch.') || !Object.hasOwn(context.builtIns, name)))
     return { ok: true, value: text };
   const filled = own ? fillTemplate(text, context.builtIns, { in: 'path' }) : text;
-  const unsafe = refusal(param, filled);
+  const unsafe = refusal(param, filled) ?? (own ? null : refuseSecret(param, text));
   if (unsafe !== null) return { ok: false, problem: unsafe };
   const checked = checkType(param, filled, own, mode, context);
   if (!checked.ok || param.pattern === undefined) return checked;
@@ -274,6 +279,14 @@ function refusal(param: Param, text: string): string | null {
   if (text.startsWith('-') && param.leading_dash !== true && !negative)
     return 'must not start with "-", because tools would treat it as an option (set leading_dash: true in the runbook to allow this)';
   return null;
+}
+
+/** A parameter is stored in clear. A URL has a check of its own. */
+function refuseSecret(param: Param, text: string): string | null {
+  const isFree = param.type === 'string' && param.secret !== false && text !== param.default;
+  return isFree && findSecrets(text).length > 0
+    ? 'must not contain a password or token, because it would appear in the audit log; in the runbook, set secret: true for this parameter, or secret: false if the value is harmless'
+    : null;
 }
 
 function good(value: string): Checked {

@@ -3,6 +3,7 @@ import { ENGINES, SERVER_ENGINES } from '../../databases/registry.ts';
 import { VARIABLE } from '../compose-file/variables.ts';
 import { baseNameOf } from '../../applications/detect.ts';
 import { parseKeywords } from '../checks/data/database-address.ts';
+import { isSecretVariable } from '../../../contract/secret-names.ts';
 
 const DATABASES = SERVER_ENGINES.map(({ family, server }) => ({ family, ...server.detect }));
 const OTHER_DATABASE =
@@ -90,12 +91,6 @@ export function isDataFolder(family: string | null, mount: string): boolean {
 /** Maps a backup engine, dump program or URL scheme to a database family. */
 export function familyOf(word: string): string | null {
   return ENGINES.find(({ words }) => words.test(word))?.family ?? null;
-}
-
-export function isSecretVariable(name: string, value = ''): boolean {
-  if (/:\/\/[^\s/]*:\S+@|password=/iu.test(value)) return true;
-  if (/_(?:FILE|PATH|DIR|LOCATION|ENABLED)$|ALLOW_EMPTY|RANDOM_ROOT|^PWD$/iu.test(name)) return false;
-  return /PASSW|PASSPHRASE|SECRET|TOKEN|CREDENTIAL|(?:PASS|PWD|_PW|KEYS?|SALT)(?:_|$)/iu.test(name);
 }
 
 /** Returns the database that a variable points to. Never print `host`, because an unusual password can end up in it. */

@@ -5,9 +5,9 @@ import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { parseDotenv } from '../../base/files/env-file.ts';
 import { parseSettings } from '../../base/files/read-settings.ts';
 import { decodePercent } from '../../base/platform/attempt.ts';
-import { isSecretVariable } from '../inventory/recognise.ts';
 import type { PrivateValues } from '../store/source.ts';
 import type { TextFile } from './certificates.ts';
+import { isSecretVariable } from '../../../contract/secret-names.ts';
 
 export interface SecretSources {
   /** The variables of each workload. */

@@ -3,7 +3,7 @@
  * explains why.
  */
 import { afterAll, expect, it } from 'vitest';
-import { findSecrets } from '../../../../electron/engine/runbooks/authoring/find-secrets.ts';
+import { findSecrets } from '../../../../electron/engine/base/secrets/find-secrets.ts';
 import { documentFolder, importPlan, sh } from '../../../support/import-plan.ts';
 
 const here = documentFolder();

@@ -4,9 +4,7 @@ import { join } from 'node:path';
 import type { BackupSource } from '../../../../contract/restore-test.ts';
 import { isOverSsh, type RepositoryAddress } from '../../../../contract/repository-address.ts';
 import { createRedactor } from '../../../base/secrets/create-redactor.ts';
-import { MIN_SECRET_BYTES } from '../../../base/secrets/mask-forms.ts';
-import { proxyPasswordSecrets } from '../../../base/secrets/proxy-secrets.ts';
-import { createSecretStore } from '../../../base/secrets/secret-store.ts';
+import { secretsToMask } from '../../../base/secrets/mask-forms.ts';
 import { createPrivateTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { GOOGLE_KEY_FILE, type RepositoryLogin, secretsOfLogin } from './login-text.ts';
@@ -52,10 +50,8 @@ export async function withBackend<T>(
     const env = { ...variables, ...ssh?.env };
     if (config !== undefined) env['RCLONE_CONFIG'] = write('rclone.conf', config);
     if (account !== undefined) env[GOOGLE_KEY_FILE] = write('google.json', account);
-    const masked = createSecretStore();
-    for (const [index, value] of secretsOfLogin(variables).entries())
-      if (value.length >= MIN_SECRET_BYTES) masked.put(`backend_${index}`, Buffer.from(value), 'repository login');
-    const redactor = createRedactor([...context.secrets.all(), ...masked.all(), ...proxyPasswordSecrets(context.env)]);
+    const masked = secretsToMask('backend', secretsOfLogin(variables));
+    const redactor = createRedactor([...context.secrets.all(), ...masked], context.env);
     try {
       return await withHttpsFallback(source.at, address, context, (route) =>
         work({ address, context: { ...context, redactor }, login, env, route, keyFile, ssh, write }),
@@ -63,7 +59,6 @@ export async function withBackend<T>(
     } finally {
       ssh?.remove();
       redactor.forget();
-      masked.forgetAll();
     }
   });
 }

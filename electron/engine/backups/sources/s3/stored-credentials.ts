@@ -6,7 +6,6 @@ import { createHash, randomUUID } from 'node:crypto';
 import type { Probe } from '../../../../contract/check.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { KeychainResult } from '../../../base/secrets/keychain.ts';
-import { proxyPasswordSecrets } from '../../../base/secrets/proxy-secrets.ts';
 import { createRedactor } from '../../../base/secrets/create-redactor.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
 import type { BackupContext } from '../../core/context.ts';
@@ -53,7 +52,7 @@ export async function withStoredCredentials<T, C extends AsksKeyring>(
     }
     if (stored.length === 0) return await work(context);
     if (kept.length === 0) return await work({ ...context, stored });
-    const redactor = createRedactor([...context.secrets.all(), ...proxyPasswordSecrets(context.env)]);
+    const redactor = createRedactor(context.secrets.all(), context.env);
     try {
       return await work({ ...context, stored, redactor });
     } finally {

@@ -9,7 +9,7 @@ import { readProjectVariables } from '../../../snapshots/compose-file/env-files.
 import { variablesIn } from '../../../snapshots/compose-file/variables.ts';
 import { projectName } from '../../../runbooks/system-file/targets/compose.ts';
 import type { Asset, Inventory } from '../../../snapshots/inventory/inventory.ts';
-import { expandVariables, isSecretVariable } from '../../../snapshots/inventory/recognise.ts';
+import { expandVariables } from '../../../snapshots/inventory/recognise.ts';
 import { engineOfFamily } from '../../../databases/registry.ts';
 import type { PlatformFiles } from '../../platform.ts';
 import { isDatabaseMount, type RoledService } from './mounts.ts';
@@ -17,6 +17,7 @@ import type { FileContents, ParsedProject } from './project-files.ts';
 import { declaredService, roleOf, type Service } from './services.ts';
 import { listOutsideConnections, type OutsideConnection } from './outside-databases.ts';
 import { expectedServer } from './assemble.ts';
+import { isSecretVariable } from '../../../../contract/secret-names.ts';
 
 export const COMPOSE_FILES: PlatformFiles = {
   select: (documents, file) =>

@@ -10,7 +10,6 @@ import { readDeploymentFile, tryReadDeploymentFile } from '../../../base/files/f
 import { readProjectVariables } from '../../../snapshots/compose-file/env-files.ts';
 import { findUnsetVariables } from '../../../snapshots/compose-file/variables.ts';
 import { withOverride } from '../../../snapshots/compose-file/override-file.ts';
-import { isSecretVariable } from '../../../snapshots/inventory/recognise.ts';
 import type { Reading } from '../../../snapshots/store/source.ts';
 import { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
 import { assumedDatabase } from '../../../snapshots/sources/read-database.ts';
@@ -32,6 +31,7 @@ import {
   type Listing,
   type Unreadable,
 } from '../../../snapshots/sources/host-files.ts';
+import { isSecretVariable } from '../../../../contract/secret-names.ts';
 
 export interface LocalCopy {
   /** The main Compose file on this laptop. */

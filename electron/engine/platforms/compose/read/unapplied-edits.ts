@@ -3,7 +3,6 @@ import type { SnapshotGap } from '../../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../../contract/wording.ts';
 import { valueAt } from '../../../base/files/foreign-yaml.ts';
 import { variablesIn } from '../../../snapshots/compose-file/variables.ts';
-import { isSecretVariable } from '../../../snapshots/inventory/recognise.ts';
 import type { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
@@ -12,6 +11,7 @@ import type { ProjectFiles } from './project-files.ts';
 import { declaredService, type Service } from './services.ts';
 import { labelledLocation, labelOf } from './container-labels.ts';
 import { isGenerated } from '../own-files.ts';
+import { isSecretVariable } from '../../../../contract/secret-names.ts';
 
 interface Comparison {
   files: ProjectFiles;

@@ -9,10 +9,11 @@ import { qualified, type Scope, writtenIn } from './asset-scope.ts';
 import type { LiveObject } from './kubectl.ts';
 import { LiveObjects, idOf } from './live-objects.ts';
 import { isPodSpec, containersOf, mainContainersOf, podSpecOf, volumesOf } from '../pod-spec.ts';
-import { isDataFolder, isSecretVariable } from '../../../snapshots/inventory/recognise.ts';
+import { isDataFolder } from '../../../snapshots/inventory/recognise.ts';
 import { connectionsOf } from './connections.ts';
 import { type Container, readContainer } from './pod-settings.ts';
 import { familyServedBy, readWorkload } from './workloads.ts';
+import { isSecretVariable } from '../../../../contract/secret-names.ts';
 
 export const isKustomization = (file: string): boolean => /^kustomization\.ya?ml$/u.test(basename(file));
 

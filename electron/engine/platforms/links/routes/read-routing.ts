@@ -7,7 +7,7 @@ import { readCaddy } from './caddy.ts';
 import { readNginx } from './nginx.ts';
 import type { ProxyFile, ProxyReader, Routing } from './route.ts';
 import { readTraefik } from './traefik.ts';
-import { isSecretVariable } from '../../../snapshots/inventory/recognise.ts';
+import { isSecretVariable } from '../../../../contract/secret-names.ts';
 
 const READERS = new Map<string, (reader: ProxyReader, containers: readonly Neighbour[]) => Promise<Routing>>([
   ['nginx', readNginx],

@@ -1,9 +1,9 @@
 /** Finds the settings of a unit that would not work after a rebuild. No side effects. */
 import type { SnapshotGap } from '../../../../contract/snapshot.ts';
-import { isSecretVariable } from '../../../snapshots/inventory/recognise.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { Service } from './read-service.ts';
 import { valuesOf } from './references.ts';
+import { isSecretVariable } from '../../../../contract/secret-names.ts';
 
 /**
  * @param environment The variables that the service would get at its next start.

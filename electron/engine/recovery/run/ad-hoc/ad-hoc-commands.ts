@@ -22,6 +22,10 @@ import { writeSecretFiles } from '../steps/secret-files.ts';
 import { exitCodes } from '../steps/step-result.ts';
 import { inputFor, listCommandTargets, type ReachableTarget } from './command-targets.ts';
 import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
+import { createRedactor } from '../../../base/secrets/create-redactor.ts';
+import { findSecrets, isDistinctive } from '../../../base/secrets/find-secrets.ts';
+import { secretsToMask } from '../../../base/secrets/mask-forms.ts';
+import { maskFoundSecrets } from '../../../base/secrets/typed-secrets.ts';
 
 /** The buffer limit for one output, and for all earlier outputs combined. Above it, only the tail is kept. */
 const HELD_BYTES = 1024 * 1024;
@@ -88,6 +92,12 @@ type CommandRequest = Extract<RunCommand, { do: 'command' }>;
 
 const refused = (message: string, hint: string): EngineError => new EngineError('refused', message, { hint });
 
+/** Without quotes, a shell ends the value at the next operator. */
+function listTypedSecrets(text: string): string[] {
+  const values = findSecrets(text).map(({ start, end }) => text.slice(start, end));
+  return [...new Set(values.flatMap((value) => [value, value.replace(/[;&|].*/su, '')]))];
+}
+
 /** Closing a terminal is not a failure, unless some of its processes may still be running. */
 function findProblem({ ok, how, reason, survivors, ssh }: ToolOutcome, { terminal }: CommandRequest): string | null {
   const isClosed = terminal !== undefined && how === 'killed' && survivors.length === 0 && ssh === undefined;
@@ -150,11 +160,14 @@ export class AdHocCommands {
     if (this.#running !== null)
       throw refused('Another command or terminal is still running.', 'Wait for it to finish, or stop it.');
     const number = runState.commands.length + 1;
-    if (order.password !== undefined) this.#maskFromNowOn(number, order.password);
+    if (order.password !== undefined) this.#maskFromNowOn(`password_${number}`, order.password);
+    // An ordinary word, such as "postgres", is only masked in this command's output.
+    for (const [index, value] of listTypedSecrets(order.text).filter(isDistinctive).entries())
+      if (context.redactor().text(value) === value) this.#maskFromNowOn(`typed_${number}_${index + 1}`, value);
     const title = fillForDisplay(target.title, context.templateVariables(''));
     const started: RunEventOf<'command.started'>['data'] = {
       number,
-      text: context.redactor().text(order.text.trim()),
+      text: maskFoundSecrets(context.redactor().text(order.text.trim())),
       ...(order.terminal === undefined ? {} : { terminal: true }),
       target: { id: target.id, title, language: target.language },
       step: order.step,
@@ -228,9 +241,9 @@ export class AdHocCommands {
     return names;
   }
 
-  #maskFromNowOn(number: number, password: string): void {
+  #maskFromNowOn(name: string, password: string): void {
     const context = this.#context;
-    storeSecret(`password_${number}`, { sources: ['prompt'] }, Buffer.from(password), 'command', context.secrets);
+    storeSecret(name, { sources: ['prompt'] }, Buffer.from(password), 'command', context.secrets);
     context.secretsChanged();
   }
 
@@ -264,6 +277,8 @@ export class AdHocCommands {
     const { block, scope } = step.plan;
     const output = this.#outputs.begin(number);
     let end: { exit_code: number | null; problem: string | null };
+    const typed = secretsToMask('typed', listTypedSecrets(order.text));
+    const redactor = createRedactor([...context.secrets.all(), ...typed], context.processEnv);
     const files = writeSecretFiles(context, secrets);
     try {
       const hasOwn =
@@ -276,7 +291,7 @@ export class AdHocCommands {
         env: { ...context.toolEnvironment(''), ...own },
         marker: `${context.id}/_command/${number}`,
         okExitCodes: [0],
-        redactor: context.redactor(),
+        redactor,
         output,
         signal,
       });
@@ -288,7 +303,8 @@ export class AdHocCommands {
       files.remove();
     }
     const { sha256, size } = await output.finish();
-    const problem = end.problem === null ? null : context.redactor().text(end.problem).slice(0, 1000);
+    const problem = end.problem === null ? null : redactor.text(end.problem).slice(0, 1000);
+    redactor.forget();
     await context.record(() => [
       { type: 'command.ended', data: { ...end, problem, number, output_sha256: sha256, output_bytes: size } },
     ]);

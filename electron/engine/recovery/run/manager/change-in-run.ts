@@ -30,7 +30,7 @@ export async function decideChange(live: LiveRun, command: Change, actor: Actor)
   const copy = isCopy && runState.mode === 'live' ? await findCopy(live, value, now) : null;
   const chosenForTime =
     value.name === RECOVERY_TIME && runState.mode === 'live' ? await findForTime(live, value, now) : [];
-  const reason = live.redactor().text(command.reason).slice(0, 1000);
+  const reason = command.reason.slice(0, 1000);
   const changed = changeValue(runState, { value, now, reason, step, repeat, by: actor.name }, (scope) =>
     live.templateVariables(scope),
   );

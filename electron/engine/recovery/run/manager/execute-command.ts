@@ -29,6 +29,7 @@ import { decideChange, decideEnteredValue } from './change-in-run.ts';
 import { readAudienceContacts } from '../../comms/contact-cards.ts';
 import { findNamedAudiences } from '../../comms/named-audiences.ts';
 import { findFrozenRunbook } from '../rules/template-variables.ts';
+import { maskTypedFields } from '../../../base/secrets/typed-secrets.ts';
 
 export interface CommandOptions {
   /** Defaults to the run's operator. */
@@ -56,7 +57,10 @@ export async function executeCommand(
   if (command.do === 'keep-output') return live.commands.keep(command.number, actor);
   if (command.do === 'attest' || command.do === 'confirm') requireAllowedAttester(live, people, command.step, actor);
   if (command.do === 'retry' || command.do === 'undo') await lookForSurvivors(live, command.step);
-  const decision = await decide(live, people, command, actor, options);
+  // These two carry bytes that must be zeroed, so they are not copied.
+  const isKey = command.do === 'secret' || command.do === 'quorum';
+  const masked = isKey ? command : maskTypedFields(command, (text) => live.redactor().text(text));
+  const decision = await decide(live, people, masked, actor, options);
   if (!decision.ok)
     throw new EngineError('refused', decision.reason, {
       hint: decision.hint ?? 'Check the current state of the run, then try again.',
@@ -168,26 +172,26 @@ async function resolveCommand(
     case 'attach':
       return { do: 'attach', step: command.step, name: basename(command.path), blob: storeFile(live, command.path) };
     case 'sent':
-      return { ...command, text: storeMasked(live, command.text), unattended };
+      return { ...command, text: storeText(live, command.text), unattended };
     case 'tell':
       return {
         ...command,
-        reached: shortened(live, command.reached),
-        text: storeMasked(live, command.text),
+        reached: shortened(command.reached),
+        text: storeText(live, command.text),
         unattended,
       };
     case 'not-reached':
-      return { ...command, whom: shortened(live, command.whom) };
+      return { ...command, whom: shortened(command.whom) };
     case 'handover':
       return createSignedHandover(live, people, command);
     case 'done':
       return {
         ...command,
-        reason: shortened(live, command.reason),
+        reason: shortened(command.reason),
         pasted:
           command.pasted === undefined
             ? undefined
-            : { output: storeMasked(live, command.pasted.output), exit_code: command.pasted.exit_code },
+            : { output: storeText(live, command.pasted.output), exit_code: command.pasted.exit_code },
       };
     case 'attest-time':
       return { ...command, offset_ms: Math.round(live.clock.now() - Date.parse(command.time)) };
@@ -198,10 +202,10 @@ async function resolveCommand(
     case 'status':
       return resolveStatus(live, command);
     case 'note':
-      return { ...command, text: shortened(live, command.text) };
+      return { ...command, text: shortened(command.text) };
     default:
       return 'reason' in command && command.reason !== undefined
-        ? { ...command, reason: shortened(live, command.reason) }
+        ? { ...command, reason: shortened(command.reason) }
         : command;
   }
 }
@@ -209,7 +213,7 @@ async function resolveCommand(
 /** A status update also counts as a notification for each audience that includes one of its recipients. */
 function resolveStatus(live: LiveRun, command: Extract<RunCommand, { do: 'status' }>): ResolvedCommand {
   const { runbook, folder } = findFrozenRunbook(live.runState, '');
-  const whom = shortened(live, command.whom).slice(0, 300);
+  const whom = shortened(command.whom).slice(0, 300);
   const audiences = runbook.audiences.map((audience) => ({
     id: audience.id,
     title: audience.title ?? audience.id,
@@ -219,15 +223,12 @@ function resolveStatus(live: LiveRun, command: Extract<RunCommand, { do: 'status
   const notifies = live
     .view()
     .audiences.filter(({ id }) => named.includes(id))
-    .map(({ id }) => ({ audience: id, text: storeMasked(live, command.text) }));
-  return { ...command, whom, text: shortened(live, command.text), notifies };
+    .map(({ id }) => ({ audience: id, text: storeText(live, command.text) }));
+  return { ...command, whom, text: shortened(command.text), notifies };
 }
 
-/** Masks secrets in user input and truncates it to fit in an event. */
-function shortened(live: LiveRun, text: string): string {
-  const masked = live.redactor().text(text);
-  return masked.length <= 2000 ? masked : `${masked.slice(0, 2000)}…`;
-}
+/** Truncates user input to fit in an event. */
+const shortened = (text: string): string => (text.length <= 2000 ? text : `${text.slice(0, 2000)}…`);
 
 /** Unlocks the approver's key with their passphrase and signs the approval statement. */
 async function authenticateApprover(
@@ -310,6 +311,6 @@ function storeFile(live: LiveRun, path: string): BlobReference {
   return live.journal.blobs.put(readNamedFile(path, SIZE_LIMITS.attachment));
 }
 
-function storeMasked(live: LiveRun, text: string): BlobReference {
-  return live.journal.blobs.put(Buffer.from(live.redactor().text(text)));
+function storeText(live: LiveRun, text: string): BlobReference {
+  return live.journal.blobs.put(Buffer.from(text));
 }

@@ -20,7 +20,7 @@ type Parties = Pick<SignedHandover, 'from' | 'to'> & { words: HandoverNotes };
  * unknown person.
  */
 export async function createSignedHandover(live: LiveRun, people: People, command: Handover): Promise<SignedHandover> {
-  const parties = readHandover(people, command, (text) => live.redactor().text(text));
+  const parties = readHandover(people, command);
   requireHandover(handoverRefusal(live.runState, parties.from, parties.to));
   const sign = await unlockHandover({ people, journal: live.journal, clock: live.clock }, command, parties);
   return { do: 'handover', ...sign(live.id) };
@@ -34,8 +34,8 @@ export function requireHandover(refusal: ReturnType<typeof handoverRefusal>): vo
 }
 
 /** @throws EngineError `refused` for an incomplete note, `not-found` for an unknown person. */
-export function readHandover(people: People, handover: Handover, mask: (text: string) => string): Parties {
-  const words = wordsOf(mask, handover);
+export function readHandover(people: People, handover: Handover): Parties {
+  const words = wordsOf(handover);
   return { words, from: whoIs(people, handover.outgoing.person), to: whoIs(people, handover.incoming.person) };
 }
 
@@ -57,8 +57,8 @@ export async function unlockHandover(
   };
 }
 
-function wordsOf(mask: (text: string) => string, { done, running, worries }: Handover): HandoverNotes {
-  const words = { done: mask(done).trim(), running: mask(running).trim(), worries: mask(worries).trim() };
+function wordsOf({ done, running, worries }: Handover): HandoverNotes {
+  const words = { done: done.trim(), running: running.trim(), worries: worries.trim() };
   const empty = Object.entries({
     'completed work': words.done,
     'work in progress': words.running,

@@ -23,7 +23,6 @@ import { withToolbox } from '../../../checks/readiness/readiness.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
 import type { RecoveryKeyAccess } from '../../../audit-log/credentials/recovery-key-access.ts';
 import type { Keychain } from '../../../base/secrets/keychain.ts';
-import { proxyPasswordSecrets } from '../../../base/secrets/proxy-secrets.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
 import type { RunTool } from '../../../base/tool/tool.ts';
 import { ClockChanges } from './clock-changes.ts';
@@ -509,7 +508,7 @@ export class LiveRun implements StepExecutorContext {
         .join(' ') + this.#generation;
     if (this.#redactor?.of !== of)
       this.#redactor = {
-        made: createRedactor([...this.secrets.all(), ...proxyPasswordSecrets(this.#deps.processEnv)]),
+        made: createRedactor(this.secrets.all(), this.#deps.processEnv),
         of,
       };
     return this.#redactor.made;

@@ -31,12 +31,13 @@ import { waitForRebuiltHost } from './rebuilt-host.ts';
 import type { RunClients } from '../../../rebuild/run-clients.ts';
 import { fetchFromSources } from './obtain-secrets.ts';
 import { recordHealth } from './record-health.ts';
+import { createRedactor } from '../../../base/secrets/create-redactor.ts';
+import { secretsToMask } from '../../../base/secrets/mask-forms.ts';
+import type { Redactor } from '../../../base/secrets/redactor.ts';
 
 /** Captures and reasons are stored in events, whose size is limited. */
 const CAPTURE_BYTES = 8_000;
 const REASON_CHARACTERS = 1_800;
-/** Masking a shorter secret would garble ordinary words. */
-const SHORTEST_SECRET = 6;
 /** The database already answered during the restore, so a query only has to outlast a restart. */
 const QUERY_PATIENCE_MS = 20_000;
 const TENANT_POLL_MS = 500;
@@ -135,9 +136,12 @@ export async function createTaskContext(
   const store = new SnapshotStore(dataDir);
   const isLive = context.runState.mode === 'live';
   const defaults = defaultsOf(runbook.front);
-  let secrets: string[] = [];
-  const mask = (text: string): string =>
-    context.redactor().text(secrets.reduce((masked, secret) => masked.replaceAll(secret, '‹secret›'), text));
+  const secrets = new Set<string>();
+  let redactor: Redactor | undefined;
+  const mask = (text: string): string => {
+    redactor ??= createRedactor(secretsToMask('production', [...secrets]));
+    return context.redactor().text(redactor.text(text));
+  };
   let selected: ReturnType<TaskContext['snapshot']> | undefined;
   const snapshot: TaskContext['snapshot'] = () =>
     (selected ??= store.get(system.system, fillWithVariables('{{snapshot_id}}', names, 'text')));
@@ -158,13 +162,9 @@ export async function createTaskContext(
     async open(wanted = snapshot()) {
       const opened = await store.open(wanted, context.secrets.get(SNAPSHOT_KEY)?.bytes() ?? '');
       const { secrets: named, database_accounts: accounts } = opened.values;
-      secrets = [
-        ...new Set(secrets),
-        ...Object.values(named).map(({ value }) => value),
-        ...Object.values(accounts).flatMap(({ hashes }) => Object.values(hashes)),
-      ]
-        .filter(({ length }) => length >= SHORTEST_SECRET)
-        .toSorted((a, b) => b.length - a.length);
+      for (const { value } of Object.values(named)) secrets.add(value);
+      for (const hash of Object.values(accounts).flatMap(({ hashes }) => Object.values(hashes))) secrets.add(hash);
+      redactor = undefined;
       return opened;
     },
     run: command(mask),

@@ -1,7 +1,7 @@
 /** Finds the suspected secrets in a draft, and removes those that the user has not declared harmless. */
 import type { Item, Passage } from '../../../../contract/editor/draft.ts';
 import type { SuspectedSecret } from '../../../../contract/editor/methods.ts';
-import { findSecrets, isDistinctive, REMOVED_SECRET } from '../find-secrets.ts';
+import { findSecrets, isDistinctive, REMOVED_SECRET } from '../../../base/secrets/find-secrets.ts';
 
 const CONTEXT_CHARACTERS = 60;
 

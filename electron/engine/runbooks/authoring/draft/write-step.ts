@@ -5,7 +5,7 @@ import { COMMON_STEP_FIELDS } from '../../../../contract/step.ts';
 import { isReadOnly } from '../../format/drafts/read-only-commands.ts';
 import { valuesFilledInto, escapeTemplate } from '../../../base/shell/template.ts';
 import { THIS_LAPTOP } from '../../system-file/resolved-targets.ts';
-import { REMOVED_SECRET } from '../find-secrets.ts';
+import { REMOVED_SECRET } from '../../../base/secrets/find-secrets.ts';
 import { asTitle, toId } from '../runbook-text.ts';
 import { type CommandNames, compileCommand, isValidShell } from './command-text.ts';
 import type { RunbookEntries, SystemEntries, TestedBackup } from './definitions.ts';

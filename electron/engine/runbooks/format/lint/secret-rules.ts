@@ -1,6 +1,7 @@
 /** Lint rules for commands that expose, print or extract secrets. */
 import { kubectlVerb, kubectlOperands } from '../commands.ts';
 import { type CommandRule, isInnermost, optionValue } from './subject.ts';
+import { findSecrets } from '../../../base/secrets/find-secrets.ts';
 
 /** Excludes Vault's own metadata and public data. */
 const VAULT_PRINTS =
@@ -46,9 +47,6 @@ export const printsSecret: CommandRule = ({ subject, command, used }) => {
     : null;
 };
 
-const SECRET_ARGUMENT =
-  /^(?:--env=|-e)?(?:[A-Z0-9_]*(?:PASSWORD|PASSWD|PWD|TOKEN|SECRET|SECRET_KEY|SECRET_ACCESS_KEY|API_KEY)=)(?<set>.+)|^--(?:[a-z]+-)*password=(?<given>.+)|^--from-literal=[^=]*(?:password|passwd|secret|token|api-?key)[\d_-]*=(?<literal>.+)/su;
-
 export const TEXT_TOOLS: ReadonlySet<string> = new Set([
   'grep',
   'egrep',
@@ -62,12 +60,10 @@ export const TEXT_TOOLS: ReadonlySet<string> = new Set([
 ]);
 
 export const plainSecret: CommandRule = (found) => {
-  if (!isInnermost(found) || TEXT_TOOLS.has(found.command.program)) return null;
-  const arg = found.used.argv.find((word) => {
-    const groups = SECRET_ARGUMENT.exec(word)?.groups;
-    const value = groups?.['set'] ?? groups?.['given'] ?? groups?.['literal'];
-    return value !== undefined && !/^(?:\/|file:)/u.test(value) && !value.includes('{{');
-  });
+  const { program } = found.command;
+  if (!isInnermost(found) || TEXT_TOOLS.has(program)) return null;
+  const isSetting = (word: string): boolean => /^[\w-]+=/u.test(word) && !word.includes('{{');
+  const arg = found.used.argv.filter(isSetting).find((word) => findSecrets(`${program} ${word}`).length > 0);
   return arg === undefined
     ? null
     : {

@@ -22,6 +22,7 @@ import { rolloutCheck } from './rollout-rules.ts';
 import { vacuous } from './vacuous-rules.ts';
 import { isPartOfRebuild, stageRequestOf } from '../../../../contract/step.ts';
 import { isImported } from '../drafts/imported-steps.ts';
+import { isSecretLabel } from '../../../../contract/secret-names.ts';
 
 function* unreviewed({ step }: LintSubject): SubjectAdvice {
   if (step?.block.unreviewed !== true) return;
@@ -294,7 +295,7 @@ function* secretInEnvText({ step }: LintSubject): SubjectAdvice {
   for (const [name, value] of Object.entries(step.block.env ?? {}))
     if (
       typeof value === 'string' &&
-      /PASS(?:WORD|WD)?$|_?SECRET(?:_|$)|TOKEN$|_KEY$/u.test(name) &&
+      isSecretLabel(name) &&
       value !== '' &&
       !value.includes('{{') &&
       !value.startsWith('/')

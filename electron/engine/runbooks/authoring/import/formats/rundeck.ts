@@ -6,10 +6,11 @@ import { isRecord } from '../../../../base/files/plain-data.ts';
 import { normalizeSpaces } from '../../../../base/files/plain-characters.ts';
 import { withoutFence } from '../../../../base/files/read-yaml.ts';
 import { errorMessage } from '../../../../../contract/error-message.ts';
-import { findSecrets, isSecretName } from '../../find-secrets.ts';
+import { findSecrets } from '../../../../base/secrets/find-secrets.ts';
 import { escapeMarkdown, formatFence } from '../../runbook-text.ts';
 import { wordSet, type Source, tooDeepToImport } from '../source.ts';
 import { isStackOverflow } from '../../../../base/files/nesting.ts';
+import { isSecretName } from '../../../../../contract/secret-names.ts';
 
 type Fields = Record<string, unknown>;
 type XmlRoot = ReturnType<typeof fromXml>;

@@ -1,10 +1,10 @@
 /** A shell keeps its folder and variables between commands, but steps do not. This gives each command what it needs. */
 import { type Assignment, type Command, parse, type Statement } from 'unbash';
-import { isSecretName } from '../../find-secrets.ts';
 import { wordSet } from '../source.ts';
 import { argvOf, effectsOf } from './effects.ts';
 import { isOpenValue, isSecretSetting, type Parameters } from './parameters.ts';
 import { BLANK } from './placeholders.ts';
+import { isSecretName } from '../../../../../contract/secret-names.ts';
 
 type Node = Statement['command'];
 

@@ -3,23 +3,16 @@ import { stripVTControlCharacters } from 'node:util';
 import { COMPARISON_LIMITS } from '../../../../../contract/production-comparison.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import type { Instance } from './instance.ts';
+import { maskFoundSecrets } from '../../../../base/secrets/typed-secrets.ts';
 
 /** The verb sends at most this many bytes. */
 const LOG_BYTES = 200_000;
 
-/** A secret that the snapshot does not list, or that is encoded, is recognised by what precedes it. */
-const SECRET_FORMS = [
-  /(:\/\/[^\s:/@]{0,200}:)\S{1,500}(?=@)/gu,
-  /(\b(?:Bearer|Basic) )[\w+/=.~-]{16,}/gu,
-  /((?:password|passwd|passphrase|_pass|_pwd|secret|token|[_-]key|apikey)["']?(?: is)? ?[=:] ?)(?:"[^"\n]*"|'[^'\n]*'|[^\s&]+)/giu,
-  /((?:PASSWORD|IDENTIFIED BY) )'[^\n]*/gu,
-  /(PRIVATE KEY-----\n)[\w+/=\n]{40,}/gu,
-];
-
 /** Masks before it shortens, because a part of a secret would no longer be recognised. */
 export function maskedLines(log: string, mask: (text: string) => string): string[] {
   const known = mask(stripVTControlCharacters(log));
-  const masked = SECRET_FORMS.reduce((text, form) => text.replace(form, '$1‹secret›'), known);
+  // The snapshot does not list every secret.
+  const masked = maskFoundSecrets(known, 'log');
   const lines = masked.split(/[\r\n]+/u).filter((line) => line.trim() !== '');
   return lines.slice(-COMPARISON_LIMITS.logLines).map((line) => line.slice(0, COMPARISON_LIMITS.text).toWellFormed());
 }

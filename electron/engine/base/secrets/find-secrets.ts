@@ -1,7 +1,8 @@
-/** Detects passwords, tokens and keys in imported pages and commands, by their format and the preceding text. */
+/** Detects passwords, tokens and keys in documents, commands and logs, by their format and the preceding text. */
+import { isSecretName, SECRET_NAME } from '../../../contract/secret-names.ts';
+
 export const REMOVED_SECRET = 'REMOVED_SECRET';
 
-const SECRET_NAME = String.raw`(?:pass(?:word|wort|wd|phrase)|(?<![a-z])(?:db|pg|ssh|my|root|admin)?pass|[_-]pwd?|\bpw|secret|token|(?:api|secret|access|private|encryption|master|account|app|unseal)\\?[_ -]?key(?:_base)?|rediscli_auth)\d?`;
 const VALUE = String.raw`(?:\\?"(?<double>(?:[^"\\\n]|\\[^"\n]|\\"(?=\w))+)\\?"|'(?<single>[^'\n]+)'|(?<bare>[^\s"'\x60]*[^\s"'\x60;,)]))`;
 const before = (lead: string, flags = ''): RegExp => new RegExp(`${lead}${VALUE}`, `dgmu${flags}`);
 
@@ -39,6 +40,8 @@ const ANYWHERE = [
     String.raw`\b(?:echo (?:-n )?|printf (?:['"]?%s(?:\\n)?['"]? )?)(?!['"]?\w+=)${VALUE} *(?:>>?|\| *(?:sudo )?tee) *\S{0,200}(?:pass(?:word|wd|phrase)?|secret|token|[._-]pw|[._-]key)(?:\.txt|[_-]?file)?(?![\w./-])`,
     'dgiu',
   ),
+  /\b[A-Z][A-Z\d_]{0,60}_KEY=["']?(?<bare>(?=[\w+=-]{0,200}\d)[\w+=-]{12,})(?![^\s"';])/dgu,
+  /[?&][\w-]{0,40}(?:sig|signature)=(?<bare>[^\s&'"]+)/dgiu,
   /hooks\.slack\.com\/services\/(?<bare>[\w/]+)/dgu,
   /PRIVATE KEY(?: BLOCK)?-----\s+(?<bare>[^]{20,10000}?)\s+-----END/dgu,
 ];
@@ -66,17 +69,20 @@ const IN_SENTENCES = [
   ),
   new RegExp(String.raw`${SECRET_NAME}\*{0,2}:\*{0,2} +(?<bare>\w[^\s"']*?)\\?$`, 'dgimu'),
 ];
+/** Nobody types a log, and a hidden word does little harm there. */
+const IN_LOGS = [
+  before(String.raw`(?:${SECRET_NAME}|[_-]key)["']?(?: is)? ?[=:] ?`, 'i'),
+  /\b(?:Bearer|Basic) (?<bare>[\w+/=.~-]{16,})/dgu,
+  /(?:PASSWORD|IDENTIFIED BY) (?<bare>'[^\n]*)/dgu,
+  /PRIVATE KEY-----\n(?<bare>[\w+/=\n]{40,})/dgu,
+];
 
 /** Variables, paths and placeholders. */
 const NO_SECRET =
-  /^(?:\\?[<[]|\{\{|`|@option\.|(?:~|\.{0,2})\/[a-z.][\w./-]*$|https?:|file:|(?:true|false|yes|no|null|none|\W+)$)/u;
+  /^(?:\\?[<[]|\{\{|`|@option\.|@?(?:~|\.{0,2})\/[a-z.][\w./-]*$|https?:|file:|(?:true|false|yes|no|null|none|\W+)$)/u;
 
 /** Code that refers to a secret without containing it: a call, an environment lookup, a type or a regex. */
 const PROGRAM_TEXT = /^(?:[a-z_][a-z_.()]*[([]$|process\.env\.|(?:str|string)(?:[,)]|$)|\.[*+])/iu;
-
-export function isSecretName(name: string): boolean {
-  return new RegExp(`${SECRET_NAME}$`, 'iu').test(name);
-}
 
 export interface FoundSecret {
   start: number;
@@ -109,15 +115,18 @@ function findInTable(text: string): FoundSecret[] {
 }
 
 /** Returns non-overlapping matches in document order. */
-export function findSecrets(text: string): FoundSecret[] {
-  const found = [...ANYWHERE, ...IN_OUTPUT, ...IN_CODE, ...IN_SENTENCES].flatMap((pattern) =>
+export function findSecrets(text: string, kind: 'typed' | 'log' = 'typed'): FoundSecret[] {
+  const patterns = [...ANYWHERE, ...IN_OUTPUT, ...IN_CODE, ...IN_SENTENCES, ...(kind === 'log' ? IN_LOGS : [])];
+  const found = patterns.flatMap((pattern) =>
     [...text.matchAll(pattern)].flatMap(({ indices }) => {
       const { double, single, bare } = indices?.groups ?? {};
       const [start, end] = double ?? single ?? bare ?? [0, 0];
       const value = text.slice(start, end);
       const isVariable = (single === undefined ? /^\\?\$/u : /^"?\$(?:\{\w+\}|[A-Z_]+)"?$/u).test(value);
       const isProgramText = bare !== undefined && PROGRAM_TEXT.test(value);
-      return isVariable || isProgramText || NO_SECRET.test(value) ? [] : [{ start, end }];
+      // A generated password can begin with a bracket, which a placeholder would close.
+      const isHarmless = NO_SECRET.test(value) && (bare !== undefined || !/^[<[][^>\]]{5,}$/u.test(value));
+      return isVariable || isProgramText || isHarmless ? [] : [{ start, end }];
     }),
   );
   const kept: FoundSecret[] = [];
