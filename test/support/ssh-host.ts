@@ -86,8 +86,9 @@ export class SshLab {
     return spawn(program, words, { env: { PATH: process.env['PATH'], SSH_LAB: this.folder }, stdio: 'ignore' });
   }
 
-  async onLoopback(settings: string[] = []): Promise<SshHost> {
-    return this.#startHost('127.0.0.1', await freePort(), [], settings);
+  /** @param inside The argv prefix of its sshd. */
+  async onLoopback(settings: string[] = [], inside: readonly string[] = []): Promise<SshHost> {
+    return this.#startHost('127.0.0.1', await freePort(), inside, settings);
   }
 
   /** Accepts no key yet. It has its own `/etc/shadow`, in which root has this password. */
