@@ -87,6 +87,8 @@ export const ComparisonSummary = z.object({
   at_risk: z.array(Difference.shape.id),
   /** A difference with the effect `not-ready` had not been accepted. */
   has_failed: z.boolean(),
+  /** One of those differences is in the files or the databases, so the data loss is greater than the backup's age. */
+  lacks_data: z.boolean().exactOptional(),
   /** A service needs the internet, so it never started in this rehearsal. */
   has_unstarted: z.boolean().exactOptional(),
 });

@@ -30,6 +30,10 @@ export type WaitingFor = z.infer<typeof WaitingFor>;
 export const VerificationLevel = z.enum(['seen', 'listed', 'intact', 'restored', 'asserted', 'key-proven']);
 export type VerificationLevel = z.infer<typeof VerificationLevel>;
 
+/** A backup is verified from the level `restored` on. Lower levels only read it. */
+export const isRestoredLevel = (level: unknown): boolean =>
+  level === 'restored' || level === 'asserted' || level === 'key-proven';
+
 /** Whether the checks of one runbook allow a run to start. A system has a `SystemVerdict` instead. */
 export const ReadinessState = z.enum(['READY', 'READY_WITH_OVERRIDES', 'NOT_READY', 'NEEDS_VERIFICATION']);
 export type ReadinessState = z.infer<typeof ReadinessState>;

@@ -82,7 +82,8 @@ it('calls a recovery and a rehearsal from a backup that lacks a file incomplete,
   const results = [...folder.journal.events({ types: ['check.result'] })].map(({ data }) => data['evidence']);
   await folder.close();
   expect(results).toContainEqual(expect.objectContaining({ fault: 'incomplete' }));
-  const rehearsed = await cli.run('rehearse', 'book', '--runbooks', join(cli.folder, 'books'), '--json');
+  const options = ['--runbooks', join(cli.folder, 'books'), '--answers', join(cli.folder, 'answers.yaml'), '--json'];
+  const rehearsed = await cli.run('rehearse', 'book', ...options);
   expect(rehearsed.json()).toMatchObject({ run: { coverage: { not_restored: ['part of backup pages'] } } });
   expect(rehearsed.status).toBe(1);
 });

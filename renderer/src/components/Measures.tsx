@@ -1,14 +1,6 @@
 /** Small decorative charts. Each is shown next to text that conveys the same information. */
 import type { CSSProperties, ReactNode } from 'react';
 import type { GlyphTone } from './Glyph.tsx';
-import { VerificationLevel } from '../../../electron/contract/vocabulary.ts';
-
-const LEVELS = VerificationLevel.options;
-
-/** A file counts as a verified backup only at level "restored" or higher. */
-export function countsAsBackup(level: VerificationLevel): boolean {
-  return LEVELS.indexOf(level) >= LEVELS.indexOf('restored');
-}
 
 /** A bar that compares a value with its limit. Over the limit, the bar turns red and the marker moves inside it. */
 export function Meter({ value, target, tone }: { value: number | null; target: number | null; tone?: GlyphTone }) {

@@ -7,15 +7,12 @@ import { VerificationLevel } from '../../../contract/vocabulary.ts';
 import { type Caveats, joinCaveats } from './caveats.ts';
 import type { FoundFault } from './fault.ts';
 
+export { isRestoredLevel } from '../../../contract/vocabulary.ts';
+
 export const VERIFICATION_LEVELS = VerificationLevel.options;
 
 export const isAtLeast = (level: VerificationLevel, other: VerificationLevel): boolean =>
   VERIFICATION_LEVELS.indexOf(level) >= VERIFICATION_LEVELS.indexOf(other);
-
-/** Returns true if the level involves a restore. Lower levels only read the backup. */
-export function isRestoredLevel(level: unknown): boolean {
-  return level === 'restored' || level === 'asserted' || level === 'key-proven';
-}
 
 export type LevelResult = Caveats & {
   /** Verification method, such as "sha256 in SHA256SUMS" or "pg_restore --list". */

@@ -1,7 +1,6 @@
 /** Derives a backup's verification levels from the evidence of its check. */
 import type { CheckResult } from '../../../../electron/contract/readiness.ts';
-import { VerificationLevel } from '../../../../electron/contract/vocabulary.ts';
-import { countsAsBackup } from '../../components/Measures.tsx';
+import { isRestoredLevel, VerificationLevel } from '../../../../electron/contract/vocabulary.ts';
 import { BACKUP, LEVEL_MEANINGS } from './texts.ts';
 import { capitalize } from '../../../../electron/contract/wording.ts';
 import { describeRead, factsOf } from '../../../../electron/contract/backup-facts.ts';
@@ -51,7 +50,7 @@ export function ladderLevels(check: Pick<CheckResult, 'evidence' | 'outcome'>): 
       ...(level === 'restored' && factsOf(check.evidence).streamed === true
         ? { name: capitalize(describeRead(factsOf(check.evidence))) }
         : {}),
-      state: countsAsBackup(level) ? 'counts' : 'proven',
+      state: isRestoredLevel(level) ? 'counts' : 'proven',
       detail: trial?.detail ?? LEVEL_MEANINGS[level],
     };
   });

@@ -7,7 +7,8 @@ import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import type { Route, ScreenProps } from '../../app/route.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
-import { countsAsBackup } from '../../components/Measures.tsx';
+import { isRestoredLevel } from '../../../../electron/contract/vocabulary.ts';
+import { isVerified } from '../../../../electron/contract/nightly.ts';
 import { Notice, StatusIcon, StatusWord } from '../../components/StatusLabels.tsx';
 import { useQuery, useEngine, useAction } from '../../engine-context.ts';
 import { ladderLevels } from '../readiness/ladder.ts';
@@ -30,9 +31,7 @@ import { topicOfTest } from '../../../../electron/contract/troubleshooting.ts';
 import { Troubleshooting } from '../../components/Troubleshooting.tsx';
 import '../audit-log/audit-log.css';
 
-function isRestored({ outcome, level }: RestoreTest): boolean {
-  return (outcome === 'pass' || outcome === 'warn') && level !== null && countsAsBackup(level);
-}
+const isRestored = ({ outcome, level }: RestoreTest): boolean => isVerified(outcome) && isRestoredLevel(level);
 
 function routeToBackup({ backup: { source } }: RestoreTest): Route {
   return { screen: 'prove', at: [source.at], source };

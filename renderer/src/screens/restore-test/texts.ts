@@ -15,7 +15,7 @@ import {
   pluralize,
   toSentence,
 } from '../../../../electron/contract/wording.ts';
-import { countsAsBackup } from '../../components/Measures.tsx';
+import { isRestoredLevel } from '../../../../electron/contract/vocabulary.ts';
 import { RESULT_STATUS, type StatusLabel } from '../../components/texts.ts';
 import { formatHourMinute, formatShortDay } from '../../wording.ts';
 import { describeNodeOutcome, type RestoreTestNode } from '../../../../electron/contract/restore-test-tree.ts';
@@ -36,7 +36,7 @@ const holdsFiles = (backup: Pick<RecognisedBackup, 'engine' | 'units'>): boolean
 
 export function restoreTestStatus({ outcome, level }: Pick<RestoreTest, 'outcome' | 'level'>): StatusLabel {
   if (outcome === 'fail') return RESULT_STATUS.failed;
-  if (outcome === 'unknown' || level === null || !countsAsBackup(level)) return RESULT_STATUS.inconclusive;
+  if (outcome === 'unknown' || !isRestoredLevel(level)) return RESULT_STATUS.inconclusive;
   return outcome === 'warn' ? { shape: 'needs', tone: 'amber', word: 'Verified with warning' } : RESULT_STATUS.verified;
 }
 

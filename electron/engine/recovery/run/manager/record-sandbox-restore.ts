@@ -14,7 +14,8 @@ const Passed = z.object({ findings: z.array(z.string().startsWith('pass:')) });
 /** @param blobs Those of the run's own journal. */
 export function recordSandboxRestore(journal: Journal, run: RunState, blobs: JournalReader['blobs']): void {
   if (run.mode !== 'rehearsal' || run.restoredCopies.size === 0) return;
-  const { scope, is_remote, snapshot, comparison, is_content_verified } = measureCoverage(run);
+  const { scope, is_remote, snapshot, comparison, is_content_verified, not_restored } = measureCoverage(run);
+  if (not_restored !== undefined) return;
   const isConfirmed = is_content_verified || comparison?.uncompared.length === 0;
   const hasSandbox = is_remote === true || snapshot !== null;
   if (scope !== 'full' || !hasSandbox || !isConfirmed || comparison?.has_failed === true) return;

@@ -120,7 +120,7 @@ function measureLoss(run: RunState): RunDocument['rpo'] {
   )[0];
   const atLeast = measured === undefined ? null : wholeSeconds(measured.achievedMs);
   const hasLateCopy = [...run.restoredCopies.values()].some((copy) => isLateBackup(copy, incidentStartOf(run)));
-  const isIncomplete = listUnrestored(run).length > 0;
+  const isIncomplete = listUnrestored(run).length > 0 || comparisonOf(run)?.lacks_data === true;
   const achieved_s = (hasLateCopy || isIncomplete) && (atLeast ?? 0) <= (target_s ?? Infinity) ? null : atLeast;
   const owners = run.mode === 'live' ? listDataOwners(run) : [];
   const isWithin = target_s === null || achieved_s === null ? null : achieved_s <= target_s;

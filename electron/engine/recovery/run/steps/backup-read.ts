@@ -17,8 +17,9 @@ import { nameInRecord } from '../../../checks/readiness/recorded-checks.ts';
 import type { PreparedInput } from '../../../restore/staging/prepared-input.ts';
 import { findingOfLoss, findKnownLoss, readKnownResults } from '../../point-selection/point-findings.ts';
 import { MAX_TRANSFER_REPEATS } from '../rules/interrupted-transfer.ts';
+import { modeRule } from '../rules/mode-rules.ts';
 import { runbookOf } from '../state/plan.ts';
-import type { StepState } from '../state/state.ts';
+import type { RunState, StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
 
 export const WAITING_FOR_STORE = 'Waiting for the store to answer again.';
@@ -42,6 +43,11 @@ export function awaitsStore(context: RunContext, step: StepState, { outcome, evi
   const isChosen = [...chosenCopies.values()].some(({ title }) => title.split(' ')[0] === name);
   return isChosen || step.isLinkLost || ANSWERED.get(context)?.has(keyOf(step)) === true;
 }
+
+/** Its own comparison finds the differences again, and the rehearsal counts as soon as they are accepted. */
+const comparesInRehearsal = (run: RunState): boolean =>
+  run.mode === 'rehearsal' &&
+  run.order.some((step) => step.plan.block.at?.verb === 'compare' && modeRule(run, step).do === 'run');
 
 export class BackupRead {
   readonly #context: RunContext;
@@ -84,8 +90,9 @@ export class BackupRead {
     const { backup, copy } = this.#selected;
     const { runState, folderJournal } = this.#context;
     const reader = this.#findCheck();
+    const { marks, compared } = readKnownResults(folderJournal);
     const known = findKnownLoss(
-      readKnownResults(folderJournal),
+      { marks, compared: comparesInRehearsal(runState) ? [] : compared },
       {
         place: { at: backup.source.at, check: this.#isUsualLocation(backup) ? (reader.planned?.id ?? null) : null },
         reader,

@@ -50,11 +50,13 @@ export function comparisonOfRun(context: RunContext, step: StepState): RunCompar
     record({ comparison, ...extent }) {
       const idsWith = (effect: Difference['effect']): string[] =>
         comparison.rows.flatMap(({ difference }) => (difference?.effect === effect ? difference.id : []));
+      const ofData = comparison.rows.filter(({ part }) => part === 'files' || part === 'databases');
       const summary = {
         ...extent,
         not_ready: idsWith('not-ready'),
         at_risk: idsWith('at-risk'),
         has_failed: effectOf(comparison.rows) === 'not-ready',
+        ...(effectOf(ofData) === 'not-ready' && { lacks_data: true }),
         ...(comparison.rows.some(({ raises }) => raises?.code === 'not-started') && { has_unstarted: true }),
       };
       return context.record(() => {
