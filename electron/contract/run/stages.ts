@@ -144,6 +144,7 @@ function endOf(steps: readonly StepView[]): StageStatus {
   const isDone = ({ state, simulated }: StepView): boolean => state === 'succeeded' && !simulated;
   const shortfall = steps.findLast((step) => step.shortfall !== undefined)?.shortfall;
   if (shortfall === 'not-restored' || (shortfall === 'partial' && work.some(isDone))) return shortfall;
+  if (steps.every(isDone) && steps.some(({ check_result }) => check_result !== undefined)) return 'partial';
   if (steps.every(isDone)) return steps.some(({ differs }) => differs !== undefined) ? 'different' : 'done';
   if (work.some(isDone) || steps.some(({ state, by_hand }) => state === 'overridden' || by_hand === true))
     return 'partial';

@@ -1,26 +1,10 @@
 /** Writes the shell input that unpacks a stored script and starts it. It has secrets, so it is only sent on stdin. */
 import { shellCommand } from '../../contract/quoting.ts';
 import type { ScriptReference } from '../../contract/team-scripts.ts';
-import { createRedactor, type SecretRedactor } from '../base/secrets/create-redactor.ts';
-import { MIN_SECRET_BYTES } from '../base/secrets/mask-forms.ts';
-import { createSecretStore } from '../base/secrets/secret-store.ts';
-import type { SecretHandle } from '../base/secrets/secret.ts';
 import { scriptFile } from '../base/shell/script-file.ts';
 import { FILE_NAME, interpreterOf, type StoredScript } from './stored-script.ts';
 
 const RUN_SCRIPT = scriptFile(new URL('./run-script.sh', import.meta.url));
-
-/** Masks the script's variables, unless they are so short that this would garble ordinary words. */
-export function createScriptRedactor(
-  { variables }: StoredScript,
-  others: readonly SecretHandle[] = [],
-): SecretRedactor {
-  const own = createSecretStore();
-  for (const [index, value] of Object.values(variables).entries())
-    if (Buffer.byteLength(value) >= MIN_SECRET_BYTES)
-      own.put(`variable_${index + 1}`, Buffer.from(value), 'the script');
-  return createRedactor([...others, ...own.all()]);
-}
 
 const nameOfScript = ({ script }: ScriptReference): string => (FILE_NAME.test(script) ? script : 'script');
 

@@ -2,10 +2,15 @@
 import { expect, it } from 'vitest';
 import { judgeHealth } from '../../../electron/contract/run/health.ts';
 import { judgeRun } from '../../../electron/contract/run/outcome.ts';
+import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
+import { readReport } from '../../../electron/engine/reports/run-report/read-report.ts';
 import { listAttempts } from '../../../electron/engine/features/status/rehearsals.ts';
 import { needsOldBackups } from '../../../electron/engine/recovery/incident/carried-findings.ts';
 import { toRunSummary } from '../../../electron/engine/recovery/run/state/run-document.ts';
 import { openLab, step } from '../../support/run-lab.ts';
+import { useCheapScryptStandIn } from '../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const FAILING = 'run: [echo, "0"]\nverify: [{ stdout: { contains: "7" } }]';
 const LACKING = 'run: [no-such-client]';
@@ -22,7 +27,9 @@ async function run(mode: 'live' | 'rehearsal', check: string, decision: object, 
   const answers = { failures: { probe: [{ ...decision, reason: 'No time', by: 'Kim' }] } };
   const live = mode === 'live' && { isAuthenticated: true, outage_at: '5 min ago' };
   const done = await lab.drive(steps.join(''), { mode, operator: 'Kim', ...live, answers });
-  return lab.runs.view(done.run.id);
+  const view = lab.runs.view(done.run.id);
+  const sources = { reader: lab.journal, dataDir: lab.dataDir, clock: systemClock(), device: null };
+  return { ...view, report: () => readReport(sources, view) };
 }
 
 const second = (program: string) => step('second', `kind: run\nrun: ["${program}"]\nis_health_check: true`);
@@ -53,6 +60,7 @@ it.each<[string, keyof typeof EXPECTED, string, object, string?]>([
   expect(live.findings?.map(({ level }) => level)[0]).toBe(expected.level);
   expect(live.findings?.some(needsOldBackups) ?? false).toBe(result === 'failed');
   expect(live.steps[0]?.is_verified ?? false).toBe('pasted' in decision);
+  if (result !== 'passed') expect(live.report().execution[0]?.verdict).not.toBe('pass');
   const attempts = listAttempts([toRunSummary(rehearsal)], [], false, []);
   expect(attempts[0]?.result === 'failed').toBe(result === 'failed');
 });

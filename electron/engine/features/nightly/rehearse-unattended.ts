@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProbeResult } from '../../../contract/readiness.ts';
-import { measureCoverage, showsSystemFault } from '../../recovery/run/state/coverage.ts';
+import { findFaultyStep, measureCoverage } from '../../recovery/run/state/coverage.ts';
 import { listHealthReports } from '../../recovery/run/state/health-results.ts';
 import { comparisonOf, type RunState } from '../../recovery/run/state/state.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
@@ -221,7 +221,7 @@ function judgeRebuild(run: RunState, { front }: Runbook): ProbeResult {
   const used = `snapshot ${measureCoverage(run).snapshot ?? ''} and the latest backups`;
   const next = `For details, run: blackstart rehearse ${front.id}`;
   const failed = order.find(({ state, attempts }) => state === 'failed' && attempts > 0);
-  const faulty = order.find(showsSystemFault);
+  const faulty = findFaultyStep(run);
   if (faulty !== undefined)
     return fail(`The rebuild does not work with ${used}: step ${faulty.plan.path} failed. ${next}`);
   const comparison = comparisonOf(run);

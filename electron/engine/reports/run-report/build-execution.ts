@@ -1,4 +1,5 @@
 /** Builds section 7: one row per step, plus the steps that were not executed and the reasons. */
+import { RESULT_LABELS } from '../../../contract/health-results.ts';
 import { describeOperator } from '../../../contract/run/operator.ts';
 import type { Report, ReportLine, ReportStep } from '../../../contract/report.ts';
 import type { RunView, StepView } from '../../../contract/run.ts';
@@ -106,9 +107,10 @@ export function programBaseName(program: string): string {
 
 function stepVerdict(step: StepView): ReportStep['verdict'] {
   if (step.simulated && step.state !== 'waiting') return 'simulated';
+  if (step.check_result === 'failed') return 'fail';
   switch (step.state) {
     case 'succeeded':
-      return 'pass';
+      return step.check_result === undefined ? 'pass' : 'open';
     case 'failed':
     case 'unknown':
       return 'fail';
@@ -136,14 +138,16 @@ function measureSeconds({ id, started_at, finished_at }: StepView, { readings }:
 }
 
 /** Describes why the step deviated from the runbook and whether it missed its deadline. */
-function deviationOf({ state, reason: why, due, unjudged, walked }: StepView): string | null {
+function deviationOf({ state, reason: why, due, unjudged, walked, check_result: result }: StepView): string | null {
   if (walked !== undefined) return why ?? null;
   const reason = state === 'overridden' && why !== undefined ? `Overridden: ${why}` : why;
   const open =
     unjudged === undefined ? undefined : `Not verified because the command did not run: ${unjudged.join('; ')}`;
   const late =
     due?.met === false && due.by !== null ? `Missed deadline: due by ${formatUtcTime(due.by)} UTC` : undefined;
-  const reasons = [reason, open, late].filter((part) => part !== undefined);
+  const reasons = [reason, result && `Health check: ${RESULT_LABELS[result]}`, open, late].filter(
+    (part) => part !== undefined,
+  );
   return reasons.length === 0 ? null : reasons.join('. ');
 }
 

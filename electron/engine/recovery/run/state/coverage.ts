@@ -70,6 +70,9 @@ export function showsSystemFault(step: StepEnd): boolean {
   return (state === 'failed' || state === 'overridden') && attempts > 0 && missing.length === 0 && !stopped && hasBegun;
 }
 
+export const findFaultyStep = (run: RunState, steps = run.order): StepState | undefined =>
+  steps.find((step) => (isHealthCheck(run, step) ? judgeChecksOfStep(run, step) === 'failed' : showsSystemFault(step)));
+
 export function measureCoverage(run: RunState): RunCoverage {
   const isDemo = exampleOfDemo(run.plan.snapshot.root.runbook.front.id) !== undefined;
   // A demo has one count of simulated steps, which includes approvals and notifications.
@@ -95,9 +98,6 @@ export function measureCoverage(run: RunState): RunCoverage {
   const unrestored = listUnrestored(run);
   const health = summariseHealthOf(run);
   const walk = summariseWalk(run);
-  const failed = counted.find((step) =>
-    isHealthCheck(run, step) ? judgeChecksOfStep(run, step) === 'failed' : showsSystemFault(step),
-  );
   return {
     scope: run.mode === 'live' ? 'live' : scopeOfRehearsal(run, counted, { untested, hasStarted, isRebuild }),
     ...(walk && { walk }),
@@ -108,7 +108,7 @@ export function measureCoverage(run: RunState): RunCoverage {
     ...(isDemo ? { is_demo: true } : {}),
     snapshot: run.order.findLast(({ captures }) => 'snapshot_id' in captures)?.captures['snapshot_id'] ?? null,
     is_content_verified: isHealthy && healthCheckOf(run, healthCheck) === 'content',
-    failed_step: failed?.plan.title ?? null,
+    failed_step: findFaultyStep(run, counted)?.plan.title ?? null,
     ...(unrestored.length > 0 && { not_restored: unrestored }),
     ...(lacksServer(run) && { lacks_server: true }),
     ...(procedure === undefined ? {} : { procedure, depends_on: definition?.depends_on ?? [] }),

@@ -380,7 +380,7 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
 /** A program that was stopped or never started says nothing about the system. */
 function isOwnFailure(step: StepState, { ok, how }: RunEventOf<'step.result'>['data']): boolean {
   const hasStarted = step.pasted !== null || (how !== 'not-started' && step.missing.length === 0);
-  return !ok && hasStarted && !step.stopped;
+  return !ok && hasStarted && how !== 'killed' && !step.stopped;
 }
 
 function kept<T>(inline: T | null, blob: BlobReference | null): InlineOrBlob<T> | null {

@@ -70,7 +70,12 @@ export function summariseStep(step: StepView): string {
   if (state === 'pending' || step.waiting_for === 'start') return outlookOf(step);
   if (state === 'waiting') return waitingLabel(step) ?? '';
   if (step.walked !== undefined && asks?.kind !== 'decide') return stepStatusLabel(step).word.toLowerCase();
-  if (state !== 'succeeded' || step.simulated || step.by_hand === true || step.differs !== undefined)
+  if (
+    state !== 'succeeded' ||
+    step.simulated ||
+    step.by_hand === true ||
+    (step.differs ?? step.check_result) !== undefined
+  )
     return stepStatusLabel(step).word.toLowerCase();
   if (asks?.kind === 'decide') return asks.options.find(({ id }) => Object.values(captures).includes(id))?.label ?? '';
   // A check's result is a readable sentence. For a command, it is raw output, so use the assertion's title instead.
