@@ -22,7 +22,7 @@ import {
   STATE_LABELS,
   type SystemVerdict,
 } from '../contract/prerequisites.ts';
-import { expectedSeconds, formatRecoveryTime, isComplete, isWithinRto } from '../contract/recovery-time.ts';
+import { describeUploadForecast, formatRecoveryTime, isComplete, isWithinRto } from '../contract/recovery-time.ts';
 import { toSinglePoints } from '../contract/single-points.ts';
 import { printKitStatus } from './print-kit-status.ts';
 import { toSystemJson } from './system-json.ts';
@@ -127,12 +127,13 @@ function describeBudget(seconds: number | null, limit: number | null, format = r
 function toCells(row: SystemRow): string[] {
   const { recovery_time: time, prerequisites } = row;
   const scope = time === null || isComplete(time) ? '' : time.scope === 'attended' ? ' (by people)' : ' (at least)';
+  const upload = time === null ? null : describeUploadForecast(time);
   const hasNoData = row.lost_s === null && prerequisites.backups.state === 'not-needed';
   return [
     systemName(row.system),
     row.answer,
     ...Prerequisite.options.map((one) => SIGNS[prerequisites[one].state]),
-    `${describeBudget(time && expectedSeconds(time), row.rto_s, formatDuration)}${scope}`,
+    `${describeBudget(time && time.seconds, row.rto_s, formatDuration)}${scope}${upload === null ? '' : `; ${upload}`}`,
     hasNoData ? '–' : describeBudget(row.lost_s, row.rpo_s),
   ];
 }
@@ -173,10 +174,16 @@ function printNextSteps({ terminal, command }: Output, systems: readonly SystemR
     );
 }
 
-function exitStatusOf(systems: readonly SystemRow[]): ExitStatus {
-  const isBad = ({ verdict, ransomware }: SystemRow): boolean =>
-    verdict === 'not-ready' || verdict === 'down' || ransomware !== undefined;
-  return systems.some(isBad) ? EXIT.bad : EXIT.good;
+/** A plan has no backups to check, so its rehearsal counts instead. */
+function isUnchecked({ verdict, checked, plan_only: plan }: SystemRow): boolean {
+  return plan === undefined ? verdict === 'not-checked' || !checked : plan.last_rehearsal === null;
+}
+
+/** @param unloaded The number of runbooks that are invalid or missing. */
+function exitStatusOf(systems: readonly SystemRow[], unloaded: number): ExitStatus {
+  const isBad = (row: SystemRow): boolean =>
+    row.verdict === 'not-ready' || row.verdict === 'down' || row.ransomware !== undefined || isUnchecked(row);
+  return unloaded > 0 || systems.some(isBad) ? EXIT.bad : EXIT.good;
 }
 
 /** Only a whole server needs this code. */
@@ -230,7 +237,7 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
     terminal.line(`  ${entry.runbook === null ? terminal.paint('red', describeEntry(entry)) : describeEntry(entry)}`);
   printNextSteps(output, [system]);
   printOpenRuns(output, open);
-  return exitStatusOf([system]);
+  return exitStatusOf([system], runbooks.filter(({ error }) => error !== null).length);
 }
 
 function printWrongClock(terminal: Terminal, { wrong_clock: warning }: HomeView): void {
@@ -276,9 +283,12 @@ function printInvalidRunbooks({ terminal, command }: Output, count = 0): void {
   terminal.line('', terminal.paint('amber', describeInvalidRunbooks(count)), 'To see the errors, run:', list);
 }
 
+const countUnloaded = ({ missing_paths = [], invalid_runbooks = 0 }: HomeView): number =>
+  missing_paths.length + invalid_runbooks;
+
 function printFirstSteps({ terminal, command }: Output, home: HomeView): void {
-  const { missing_paths = [], invalid_runbooks = 0, unstarted_uses: uses } = home;
-  if (missing_paths.length + invalid_runbooks > 0) return;
+  const { unstarted_uses: uses } = home;
+  if (countUnloaded(home) > 0) return;
   printUses({ terminal, command }, uses);
   terminal.line('', 'To test a single backup, run:', `  ${command(['prove', 'PATH'])}`);
   if (uses.includes('key')) terminal.line('To see it work first, run:', `  ${command(['demo'])}`);
@@ -343,5 +353,5 @@ export function printSystems({ terminal, command }: Output, home: JudgedHome, fo
   if (systems.length === 0) printFirstSteps({ terminal, command }, home);
   if (open.length + incidents.length + alarms.length === 0)
     printNextStep({ terminal, command }, findSetupStep(folder, home));
-  return exitStatusOf(systems);
+  return exitStatusOf(systems, countUnloaded(home));
 }

@@ -11,14 +11,15 @@ import {
 } from '../contract/run/stages.ts';
 import { formatClock, formatDuration, formatUtcDateTime, formatUtcTime, SPELLED_OUT } from '../contract/wording.ts';
 import type { Judgement } from '../contract/run/conclusion.ts';
-import { isRecoveryVerified, judgeRun } from '../contract/run/outcome.ts';
+import { isRecovered, judgeRun } from '../contract/run/outcome.ts';
+import { isWithinAsStated } from '../contract/run/stated-loss.ts';
 import { formatForShell } from './own-command.ts';
 import type { Colour, Terminal } from './terminal.ts';
 import { describeStartCorrection } from '../contract/start-correction.ts';
 import { describeResult, type ExerciseResult } from '../contract/tabletop/result.ts';
 import {
   formatRecoveryTime,
-  isWithinRto,
+  assessRto,
   recoveryTimeOf,
   describeLinkCondition,
   forecastOf,
@@ -167,16 +168,17 @@ export function printResult(terminal: Terminal, run: RunView): void {
   if (run.tabletop !== undefined) return terminal.line(formatExerciseResult(terminal, run.tabletop));
   const { rto, rpo, clocks } = run;
   const span = (seconds: number | null): string => (seconds === null ? 'not measured' : formatDuration(seconds));
-  const compared = ({ target_s, met }: RunDocument['rto'], objective: string): string => {
+  const compared = (figure: RunDocument['rto'], objective: string): string => {
+    const { target_s, met } = figure;
     if (target_s === null) return `no ${objective} set`;
+    if (isWithinAsStated(figure)) return `${objective} ${span(target_s)}: within it, as stated`;
     const verdict = met === null ? '' : `: ${terminal.paint(met ? 'green' : 'red', met ? 'met' : 'missed')}`;
     return `${objective} ${span(target_s)}${verdict}`;
   };
   for (const correction of run.outage_corrections ?? [])
     terminal.line(`Incident start corrected ${describeStartCorrection(correction)}`);
   const time = recoveryTimeOf(run);
-  const isInTime = time === null ? null : isWithinRto(time);
-  const met = isInTime === true && !(judgeRun(run)?.ok ?? isRecoveryVerified(run)) ? null : isInTime;
+  const met = assessRto(run, isRecovered(run));
   const transfer = forecastOf(time);
   const condition = met === true && transfer?.speed === null ? describeLinkCondition(time) : '';
   terminal.line(
@@ -187,7 +189,6 @@ export function printResult(terminal: Terminal, run: RunView): void {
   terminal.line(
     `Data loss:     ${hasUnrestored(run.coverage) ? NOT_RESTORED : loss}; ${compared(rpo, SPELLED_OUT.RPO)}`,
   );
-  if (rpo.stated_by !== undefined) terminal.line(`${rpo.stated_by} stated the time of the restored data.`);
   if (rpo.has_late_copy) terminal.line(terminal.paint('amber', describeLateBackup(rpo.has_future_copy).warning));
   terminal.line(
     `Time spent: automated ${span(clocks.tool_s)}, manual ${span(clocks.human_s)}, waiting for third parties ${span(clocks.blocked_s)}`,

@@ -49,6 +49,7 @@ export const SINGLE_POINT_CODES = [
 /** What could keep the next recovery from starting, or has not been tested. A rebuilt system does not have it. */
 const OF_READINESS = [
   'backup-missing',
+  'backups-paused',
   'production-shrank',
   'required-check',
   'draft-fault',

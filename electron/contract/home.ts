@@ -43,6 +43,8 @@ export const SystemRow = z.object({
   site: z.string().nullable(),
   /** When a full rehearsal or a live rebuild last passed. */
   rehearsed_at: z.string().nullable(),
+  /** `rehearsed_at` is the time of a live recovery. */
+  was_live: z.boolean().optional(),
   /** Set if the results are those of the nightly server, because they are newer than this laptop's. */
   tested_by: z.object({ host: z.string(), at: z.string() }).optional(),
   /** Worst first. The verdict and the prerequisites follow from them. */

@@ -5,6 +5,7 @@ import { describeFailedReboots, mergeNotes, nameSystems } from './incident-open-
 import { isComplete, isLateWithUpload } from './recovery-time.ts';
 import type { RunView } from './run.ts';
 import { judgeHealth } from './run/health.ts';
+import { findEndStater } from './run/recovery-end.ts';
 import { conclude, type Flaw, type Judgement } from './run/conclusion.ts';
 import { describeOpenFindings, describeOverrides, isRecoveryConfirmed, judgeRun } from './run/outcome.ts';
 
@@ -37,11 +38,12 @@ export function assessSystem(system: IncidentSystem, run: RunView | undefined): 
   const outcome = run === undefined ? null : judgeRun(run);
   const result = resultOf(system, run, outcome);
   const health = run === undefined ? ({ check: '', state: 'not-run' } as const) : judgeHealth(run);
+  const isStated = run !== undefined && findEndStater(run) !== undefined;
   const isDisputed = system.said === 'no' || system.said === 'partly';
   return {
     result,
     ...(outcome !== null && { run_result: outcome.verdict, flaws: outcome.flaws }),
-    is_timed: result === 'recovered' && (run?.coverage === undefined || isComplete(run.coverage)),
+    is_timed: result === 'recovered' && (run?.coverage === undefined || isComplete(run.coverage)) && !isStated,
     ...(isLateWithUpload(run) && { is_late_with_upload: true }),
     health: isDisputed ? { ...health, state: 'disputed' } : health,
     warnings: [...new Set(listWarnings(system, run, outcome))],

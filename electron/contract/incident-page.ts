@@ -14,6 +14,7 @@ import {
   hasData,
   type IncidentFacts,
   listLastAttempts,
+  lossOf,
   metRpo,
   metRto,
   type IncidentSummary,
@@ -32,6 +33,7 @@ import {
   toSentence,
 } from './wording.ts';
 import { judgeIncident, listIncidentWarnings } from './incident-outcome.ts';
+import { isWithinAsStated } from './run/stated-loss.ts';
 import type { Judgement } from './run/conclusion.ts';
 import { describeHealth } from './health-results.ts';
 import { toHealthList } from './health-table.ts';
@@ -176,6 +178,9 @@ function figuresOf(one: IncidentSystem, since: string): [IncidentFigure, Inciden
       ? `no ${word} set`
       : `${met === null ? 'not evaluated against' : met ? 'within' : 'exceeds'} the ${formatDuration(target)} ${word}`;
   const { down_s, rto_s, lost_s, rpo_s, state } = one;
+  const ofLoss = isWithinAsStated(lossOf(one))
+    ? `${judge(true, rpo_s, SPELLED_OUT.RPO)}, as stated`
+    : judge(metRpo(one), rpo_s, SPELLED_OUT.RPO);
   const unmeasured = one.not_restored === undefined ? 'Unknown' : NOT_RESTORED;
   return [
     {
@@ -190,7 +195,7 @@ function figuresOf(one: IncidentSystem, since: string): [IncidentFigure, Inciden
           label: one.loss_stated_by === undefined ? 'Data loss' : `Data loss, stated by ${one.loss_stated_by}`,
           value: lost_s === null ? unmeasured : formatDataLoss(lost_s, rpo_s),
           met: metRpo(one),
-          judgement: one.is_unstarted ? 'not evaluated' : judge(metRpo(one), rpo_s, SPELLED_OUT.RPO),
+          judgement: one.is_unstarted ? 'not evaluated' : ofLoss,
         },
   ];
 }
@@ -208,7 +213,13 @@ function rowOf(one: IncidentSystem, { since }: IncidentSummary): IncidentSystemR
     status: one.is_unstarted && one.state === 'down' ? 'not started' : status,
     isBack: state === 'back' && !hasWarnings,
     downtime: { ...downtime, judgement: judge(downtime.met, one.rto_s) },
-    loss: one.has_no_data ? loss : { ...loss, judgement: one.is_unstarted ? 'unknown' : judge(loss.met, one.rpo_s) },
+    loss: one.has_no_data
+      ? loss
+      : {
+          ...loss,
+          value: one.loss_stated_by === undefined ? loss.value : `${loss.value}, as stated`,
+          judgement: one.is_unstarted ? 'unknown' : judge(loss.met, one.rpo_s),
+        },
     restoredTo: one.newest_at === null ? '–' : timeInIncident(one.newest_at, since),
   };
 }

@@ -13,6 +13,7 @@ import { NoteView, type RunView, SiteChange, StepStatus } from './run.ts';
 import { Flaw } from './run/conclusion.ts';
 import { CreatedRole } from './run/created-roles.ts';
 import { Health } from './run/health.ts';
+import { isWithinAsStated, type StatedFigure } from './run/stated-loss.ts';
 import { ChangedValue, AdHocCommand } from './run/unplanned.ts';
 import { SecretRotation } from './secret-rotation.ts';
 import { RunStatus } from './vocabulary.ts';
@@ -29,7 +30,7 @@ const Assessment = z.object({
   /** The result of the system's last run, if that has finished. */
   run_result: RunResult.optional(),
   flaws: z.array(Flaw).optional(),
-  /** The downtime covers a complete and verified recovery. Otherwise it can miss the RTO, but not meet it. */
+  /** The downtime was measured, and covers a complete and verified recovery. Otherwise it can miss the RTO, but not meet it. */
   is_timed: z.boolean(),
   /** A rehearsal would have missed the RTO with the upload of a live recovery. */
   is_late_with_upload: z.literal(true).optional(),
@@ -218,6 +219,13 @@ export function confirmedStateOf({ state, assessment }: IncidentSystem): Inciden
   return state === 'back' && assessment !== undefined && assessment.result !== 'recovered' ? 'restored' : state;
 }
 
-export const metRpo = ({ lost_s, rpo_s }: IncidentSystem): boolean | null => isWithin(lost_s, rpo_s);
+export const lossOf = ({ lost_s, rpo_s, loss_stated_by }: IncidentSystem): StatedFigure => ({
+  achieved_s: lost_s,
+  target_s: rpo_s,
+  stated_by: loss_stated_by,
+});
+
+export const metRpo = (system: IncidentSystem): boolean | null =>
+  isWithinAsStated(lossOf(system)) ? null : isWithin(system.lost_s, system.rpo_s);
 
 export const hasData = ({ has_no_data }: IncidentSystem): boolean => has_no_data !== true;

@@ -107,10 +107,6 @@ export const describeUnrestored = (names: readonly string[]): string => `${NOT_R
 
 export const hasUnrestored = (coverage: RunCoverage | undefined): boolean => coverage?.not_restored !== undefined;
 
-/** A run can reach its end, and still fail. */
-export const hasFailedResult = (coverage: RunCoverage | undefined): boolean =>
-  hasUnrestored(coverage) || hasFailedComparison(coverage) || coverage?.walk?.has_failed === true;
-
 export const hasUsedLink = ({ scope, is_remote }: RunCoverage): boolean => scope === 'live' || is_remote === true;
 
 /** On this laptop, the upload is only known to overlap with the longest of the restores. */
@@ -172,6 +168,16 @@ export function isWithinRto(time: RecoveryTime): boolean | null {
   return isComplete(time) && time.comparison?.has_failed !== true && !hasUnrestored(time) ? true : null;
 }
 
+/**
+ * `rto.met` only compares the times. A run that is incomplete or unverified can miss its RTO, but never meet it.
+ * @param isRecovered The `ok` of its judgement.
+ */
+export function assessRto(run: MeasuredRun & { rto: { met: boolean | null } }, isRecovered: boolean): boolean | null {
+  const time = recoveryTimeOf(run);
+  const met = time === null || run.rto.met !== true ? run.rto.met : isWithinRto(time);
+  return met === true && !isRecovered ? null : met;
+}
+
 function describeAttended({ walk }: RunCoverage): string {
   if (walk?.has_failed === true) return 'failed attended rehearsal';
   const planned = walk?.planned_s ?? 0;
@@ -197,6 +203,12 @@ export function describeCoverage(coverage: RunCoverage): string {
 function describeUpload(time: RecoveryTime): string {
   const expected = expectedSeconds(time);
   return expected === time.seconds ? '' : `; ${formatMeasured(expected, time.rto_s)}${describeLinkCondition(time)}`;
+}
+
+/** For a table, beside the measured time. Returns null if the upload adds nothing to it. */
+export function describeUploadForecast(time: RecoveryTime): string | null {
+  const expected = expectedSeconds(time);
+  return expected === time.seconds ? null : `${formatMeasured(expected, time.rto_s)} with the upload`;
 }
 
 /** For the note below a figure that is shown against its RTO. */

@@ -80,32 +80,28 @@ export const NO_PERSONAL_SIGNATURE = {
   message: 'No person has signed this revision. To sign it, run: blackstart report sign RUN --as PERSON',
 };
 
-interface VerificationSummary extends Pick<ReportVerification, 'problems'> {
+interface VerificationSummary {
   tone: 'green' | 'amber' | 'red';
   headline: string;
 }
 
-/**
- * Gives the same answer for every kind of report. `ok` cannot decide it: as released, an unknown key is a problem for a
- * test report, but not for a run report.
- */
+/** Gives the same words for every kind of report. */
 export function summariseVerification(verification: ReportVerification): VerificationSummary {
-  const { page, run, revision, signatures, device, problems } = verification;
-  const isDraft = page != null && problems.some(({ kind }) => kind === NO_PERSONAL_SIGNATURE.kind);
-  if (problems.some(({ kind }) => kind !== (isDraft ? NO_PERSONAL_SIGNATURE : UNKNOWN_KEY).kind))
-    return { tone: 'red', headline: 'The report is NOT valid.', problems };
+  const { page, run, revision, signatures, problems } = verification;
+  const kinds = problems.map(({ kind }) => kind);
+  const isDraft = page != null && kinds.includes(NO_PERSONAL_SIGNATURE.kind);
+  if (kinds.some((kind) => kind !== UNKNOWN_KEY.kind && !(isDraft && kind === NO_PERSONAL_SIGNATURE.kind)))
+    return { tone: 'red', headline: 'The report is NOT valid.' };
   const subject =
     page == null
       ? `run ${run}, revision ${revision}, ${pluralize(signatures.length, 'signature', 'signatures')}`
       : `"${page.title}", signed ${isDraft ? 'by the device ' : ''}${formatUtcDateTime(page.at)}`;
-  // A personal signature covers the device key, so either one establishes where the report came from.
-  if (device?.known !== true && !signatures.some(({ known }) => known))
+  if (kinds.includes(UNKNOWN_KEY.kind))
     return {
       tone: 'amber',
       headline: `The ${isDraft ? 'draft' : 'report'} is intact, but its signer is NOT verified: ${subject}.`,
-      problems: [UNKNOWN_KEY, ...(isDraft ? problems : [])],
     };
   return isDraft
-    ? { tone: 'amber', headline: `The draft is intact, but NO person has signed it: ${subject}.`, problems }
-    : { tone: 'green', headline: `The report is valid: ${subject}.`, problems };
+    ? { tone: 'amber', headline: `The draft is intact, but NO person has signed it: ${subject}.` }
+    : { tone: 'green', headline: `The report is valid: ${subject}.` };
 }

@@ -22,18 +22,31 @@ export function rejected(subject: Inspection['subject'], problem: PackProblem): 
   return { subject, vkey: null, signed: null, problems: [problem], ignored: [] };
 }
 
-/**
- * @param expected The fingerprints that the reader entered. No other key is accepted then.
- * @param trusted Verifier keys that are accepted if the reader entered none.
- */
+export interface Trust {
+  /** The fingerprints that the reader entered. No other key is accepted then. */
+  expected?: readonly string[];
+  /** Verifier keys that are accepted if the reader entered none. */
+  trusted: readonly string[];
+}
+
+/** Judges the signer of a pack, a report or a page. One of its keys is enough. */
+export function judgeSigner(
+  vkeys: readonly string[],
+  { expected = [], trusted }: Trust,
+): 'known' | 'unknown' | 'other' {
+  if (expected.length > 0) return vkeys.some((vkey) => expected.includes(fingerprintOf(vkey))) ? 'known' : 'other';
+  return vkeys.some((vkey) => trusted.includes(vkey)) ? 'known' : 'unknown';
+}
+
 export function decideVerdict(
   { subject, vkey, signed, problems: found, ignored, caveat }: Inspection,
   expected: readonly string[],
   trusted: readonly string[] = [],
 ): PackVerification {
   const isEntered = expected.length > 0;
-  const isKnown = vkey !== null && (isEntered ? expected.includes(fingerprintOf(vkey)) : trusted.includes(vkey));
-  const problems = vkey !== null && isEntered && !isKnown ? [OTHER_KEY, ...found] : found;
+  const signer = vkey === null ? 'unknown' : judgeSigner([vkey], { expected, trusted });
+  const isKnown = signer === 'known';
+  const problems = signer === 'other' ? [OTHER_KEY, ...found] : found;
   const verdict = problems.length > 0 ? 'failed' : isKnown && caveat === undefined ? 'verified' : 'unconfirmed';
   const headline = {
     verified: `Verified: the ${subject} is unchanged, and was signed with the ${isEntered ? 'key that has this fingerprint' : 'key of a trusted laptop'}.`,

@@ -60,7 +60,8 @@ it('counts the upload of the selected files against the RTO', async () => {
   });
   expect((await run('system', 'set', 'wiki', '--link-speed', 'fast')).stderr).toContain('100 Mbit/s');
   await run('system', 'set', 'wiki', '--link-speed', '56k');
-  const { stdout, stderr } = await run('rehearse', 'wiki');
+  const { status: exit, stdout, stderr } = await run('rehearse', 'wiki');
+  expect(exit).toBe(1);
   expect(stdout, stderr).toMatch(/20 min.* with the upload at 56 kbit\/s \(entered\); RTO.*: missed/u);
   expect((await status()).last_drill?.status).toBe('missed');
   expect((await run('status')).stdout).toContain('which exceeds the RTO of 10 min');

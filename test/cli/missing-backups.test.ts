@@ -39,14 +39,15 @@ it('only warns while the second location has the backup', async () => {
   expect((await ledger.status()).verdict).toBe('at-risk');
 });
 
-it('exits with 1 only while a system is not ready', async () => {
+it('exits with 1 only while a system is unchecked or not ready', async () => {
   const ledger = prepareLedger();
   await ledger.add();
-  await ledger.run('ready', 'ledger');
   const readExitStatuses = async () => [
     (await ledger.run('status')).status,
     (await ledger.run('status', 'ledger')).status,
   ];
+  expect(await readExitStatuses()).toEqual([1, 1]);
+  await ledger.run('ready', 'ledger');
   expect(await readExitStatuses()).toEqual([0, 0]);
   rmSync(ledger.backups, { recursive: true });
   expect(await readExitStatuses()).toEqual([1, 1]);

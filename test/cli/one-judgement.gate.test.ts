@@ -59,7 +59,10 @@ it('takes the time of the restored data from a person, and says so', async () =>
   const close = (time: string) => here.run('incident', 'close', ...BY, '--data-as-of', time, '--json');
   expect(errorOf(await close('2026-03-04 05:01')).message).toContain('later than the incident start');
   await close('2026-03-04 04:40');
-  expect((await lastRun()).rpo).toMatchObject({ achieved_s: 1200, met: true });
+  expect((await lastRun()).rpo).toMatchObject({ achieved_s: 1200, met: null });
+  expect((await year()).tests).toMatchObject([
+    { result: 'inconclusive', detail: expect.stringContaining('as stated') },
+  ]);
   expect(await pageOne()).toContain('Ines Roth stated that the data was restored as of 04:40 UTC.');
   await here.run('incident', 'correct', 'last', ...BY, '--data-as-of', '2026-03-04 03:00', '--reason', 'Orders');
   expect((await here.run('runs', '--json')).json()).toMatchObject({

@@ -1,11 +1,12 @@
 /** Tests the status and the live start of a system that is only a plan. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { RunCoverage } from '../../electron/contract/recovery-time.ts';
+import type { RunView } from '../../electron/contract/run.ts';
 import type { RunSummary } from '../../electron/contract/run/summary.ts';
 import { findPlanGap, viewPlan } from '../../electron/engine/features/status/judge-plan.ts';
 import { toRunSummary } from '../../electron/engine/recovery/run/state/run-document.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
-import { runView } from '../support/run-view.ts';
+import { runView, stepView } from '../support/run-view.ts';
 import { checkText, runbookText, systemText } from '../support/system-folder.ts';
 import { REBUILT } from '../support/system-row.ts';
 import { USES } from '../../electron/contract/uses.ts';
@@ -85,9 +86,9 @@ it.each([
   expect(stderr.includes('--proceed-not-ready'), stderr).toBe(needsReason);
 });
 
-function rehearsal(day: number, coverage: Partial<RunCoverage>, more: Partial<RunSummary> = {}): RunSummary {
-  const ended = { mode: 'rehearsal', state: 'succeeded', finished_at: `2026-10-0${day}T08:00:00.000Z` } as const;
-  return { ...toRunSummary(runView()), ...ended, coverage: { ...REBUILT, ...coverage }, ...more };
+function rehearsal(day: number, coverage: Partial<RunCoverage>, more: Partial<RunView> = {}): RunSummary {
+  const ended = { finished_at: `2026-10-0${day}T08:00:00.000Z`, steps: [stepView({ id: 'open', number: 1 })] };
+  return toRunSummary(runView({ ...ended, coverage: { ...REBUILT, ...coverage }, ...more }));
 }
 
 it.each([
@@ -95,6 +96,7 @@ it.each([
   [rehearsal(2, { scope: 'attended', untested_steps: 3 }), 'confirmed', undefined],
   [rehearsal(2, { scope: 'partial', untested_steps: 1 }), 'incomplete', 'not-rehearsed'],
   [rehearsal(2, {}, { rto: { target_s: 60, achieved_s: 90, met: false } }), 'late', 'at-risk'],
+  [rehearsal(2, { not_restored: ['Folder scans'] }), 'failed', 'at-risk'],
   [rehearsal(2, { failed_step: 'Switch DNS' }, { state: 'aborted' }), 'failed', 'at-risk'],
   [rehearsal(2, { scope: 'partial' }, { state: 'aborted' }), 'completed', undefined],
 ])('judges the latest rehearsal that shows something: %#', (latest, result, level) => {

@@ -124,10 +124,10 @@ describe('a report on the command line', { timeout: 180_000 }, () => {
     }
   });
 
-  it('verifies on another laptop, which recognises the signers only if given their keys', async () => {
+  it('verifies on another laptop only if it is given the keys of the signers', async () => {
     const stranger = await second.run('report', 'verify', file('report.json'), '--json');
     expect([stranger.status, ReportVerification.parse(stranger.json()).signatures.map(({ known }) => known)]).toEqual([
-      0,
+      1,
       [false, false, false],
     ]);
     const { signatures } = readApproval();
@@ -225,7 +225,9 @@ describe('a bundle from another laptop', { timeout: 180_000 }, () => {
     expect((await second.run('report', id, '--format', 'html', '-o', 'theirs.html')).status).toBe(0);
     expect((await here.run('report', 'last', '--format', 'html', '-o', 'ours.html')).status).toBe(0);
     expect(readFileSync(join(second.folder, 'theirs.html')).equals(readFileSync(file('ours.html')))).toBe(true);
-    expect((await second.run('report', 'verify', 'theirs.html')).status).toBe(0);
+    expect((await second.run('report', 'verify', 'theirs.html')).status).toBe(1);
+    const trust = ['--trust', join(here.data, 'keys/device.vkey')];
+    expect((await second.run('report', 'verify', 'theirs.html', ...trust)).status).toBe(0);
     expect((await second.run('resume', id)).status).toBe(3);
   });
 

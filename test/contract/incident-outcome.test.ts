@@ -7,6 +7,8 @@ import type { RunView } from '../../electron/contract/run.ts';
 import { summariseHealth } from '../../electron/contract/health-results.ts';
 import { proposed } from '../support/health-rows.ts';
 import { judgeHealth } from '../../electron/contract/run/health.ts';
+import { judgeRun } from '../../electron/contract/run/outcome.ts';
+import { withStatedLoss } from '../../electron/contract/run/stated-loss.ts';
 import { summariseIncident } from '../../electron/contract/summarise-incident.ts';
 import { FULL_REHEARSAL, runView, stepView } from '../support/run-view.ts';
 import { ROWS, sampleComparison, summaryOf } from '../support/sample-comparison.ts';
@@ -163,6 +165,20 @@ describe('the result', () => {
     expect(judgeIncident(summary).title).toBe('Recovery not verified');
     expect(summary.systems[1]?.assessment?.health.state).toBe('failed');
     expect(describeIncidentPage(summary).headline).toContain('Wiki is not confirmed');
+  });
+
+  it('never shows a stated data loss as met, but as missed if it exceeds the RPO', () => {
+    const figureOf = (as_of: string) => {
+      const rpo = withStatedLoss(runView().rpo, OUTAGE, { as_of, by: 'Lou' });
+      return describeIncidentPage(summariseIncident([good('shop', { rpo })], null)).figures[1];
+    };
+    expect(figureOf(OUTAGE)).toMatchObject({ met: null, judgement: expect.stringMatching(/as stated$/u) });
+    expect(figureOf('2026-09-14T01:00:00.000Z')?.met).toBe(false);
+  });
+
+  it('has the result of a run that lacks data', () => {
+    const lacking = { left_behind: ['db: not removed'] };
+    expect(judge(lacking).verdict).toBe(judgeRun(good('wiki', lacking))?.verdict);
   });
 
   it('leaves a system without data out of the data loss, but not one whose loss is unknown', () => {

@@ -1,25 +1,29 @@
 import { expect, it } from 'vitest';
 import {
+  NO_PERSONAL_SIGNATURE,
   type ReportVerification,
   summariseVerification,
   UNKNOWN_KEY,
 } from '../../electron/contract/report-signature.ts';
+import { generateSigner } from '../../electron/engine/base/signed-note/note.ts';
+import { FILE_CHANGED, withSignerProblem } from '../../electron/engine/reports/signed-pages/signed-page.ts';
+import { fingerprintOf } from '../../electron/verifier/fingerprint.ts';
+import { OTHER_KEY, type Trust } from '../../electron/verifier/verdict.ts';
 
+const keyOf = (name: string): string => generateSigner(name).vkey;
 const KIM = { name: 'Kim', role: 'operator', at: '2026-03-01T02:00:00.000Z', holds: true, known: false };
 const OF_RUN: ReportVerification = {
-  ok: true,
+  ok: false,
   run: 'r1',
   revision: 1,
   sha256: '',
   signatures: [KIM],
-  problems: [],
+  problems: [UNKNOWN_KEY],
   device: { name: 'device/1', known: false },
 };
 const OF_TEST: ReportVerification = {
   ...OF_RUN,
-  ok: false,
   signatures: [],
-  problems: [UNKNOWN_KEY],
   page: { title: 'Shop', at: KIM.at },
 };
 
@@ -27,13 +31,21 @@ it.each([OF_RUN, OF_TEST])('gives the same answer for an unknown key, whatever t
   expect(summariseVerification(verification)).toEqual({
     tone: 'amber',
     headline: expect.stringContaining('The report is intact, but its signer is NOT verified: '),
-    problems: [UNKNOWN_KEY],
   });
   const problems = [{ kind: 'file.changed', message: 'Modified.' }];
-  expect(summariseVerification({ ...verification, ok: false, problems })).toMatchObject({ tone: 'red', problems });
+  expect(summariseVerification({ ...verification, problems }).tone).toBe('red');
 });
 
-it('accepts a trusted device key or a trusted signer', () => {
-  expect(summariseVerification({ ...OF_RUN, device: { name: 'device/1', known: true } }).tone).toBe('green');
-  expect(summariseVerification({ ...OF_RUN, signatures: [{ ...KIM, known: true }] }).tone).toBe('green');
+const [DEVICE, PERSON, STRANGER] = [keyOf('device/1'), keyOf('person/kim'), keyOf('device/1')];
+
+it.each<[Trust, ReportVerification['problems'], string[]]>([
+  [{ trusted: [DEVICE] }, [], []],
+  [{ trusted: [PERSON] }, [], []],
+  [{ trusted: [], expected: [fingerprintOf(PERSON)] }, [], []],
+  [{ trusted: [STRANGER] }, [], [UNKNOWN_KEY.kind]],
+  [{ trusted: [] }, [NO_PERSONAL_SIGNATURE], [UNKNOWN_KEY.kind, NO_PERSONAL_SIGNATURE.kind]],
+  [{ trusted: [] }, [FILE_CHANGED], [FILE_CHANGED.kind]],
+  [{ trusted: [DEVICE], expected: [fingerprintOf(STRANGER)] }, [], [OTHER_KEY.kind]],
+])('needs one known signer, and a given fingerprint excludes all others: %#', (trust, found, kinds) => {
+  expect(withSignerProblem(found, [DEVICE, PERSON], trust).map(({ kind }) => kind)).toEqual(kinds);
 });

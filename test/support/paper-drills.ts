@@ -47,6 +47,7 @@ export function stubRunSummary(part: Partial<RunSummary>): RunSummary {
     forecast_finish: null,
     title: 't',
     system: 'harbour',
+    flaws: [],
     ...part,
   };
 }

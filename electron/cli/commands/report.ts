@@ -1,13 +1,7 @@
 import { HOT_WASH_PARTS, HOT_WASH_QUESTIONS, type RecordedHotWash, HotWash } from '../../contract/after-action.ts';
 import { EngineError } from '../../contract/errors.ts';
-import {
-  type ReportStatus,
-  type ReportVerification,
-  summariseVerification,
-  UNKNOWN_KEY,
-} from '../../contract/report-signature.ts';
+import { type ReportStatus, type ReportVerification, summariseVerification } from '../../contract/report-signature.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
-import { OTHER_KEY } from '../../verifier/verdict.ts';
 import { isPack, requireFingerprint, verifyPack } from '../../engine/features/audit-pack/verify-pack.ts';
 import { exportReport } from '../../engine/features/after-incident/export-report.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
@@ -235,29 +229,14 @@ function verifyCommand(): CliCommand {
       if (await isPack(session.path(file)))
         return printPackVerification(session.terminal, await verifyPack(session.dataDir, session.path(file), keys));
       const bytes = session.read(file, SIZE_LIMITS.report);
-      const fingerprints = keys.filter(isWords).map(requireFingerprint);
-      const trusted = [...keys.filter((key) => !isWords(key)), ...fingerprints];
-      const verification = session.reader().reports.verify(bytes, trusted);
-      return printVerification(session.terminal, requireSigner(verification, fingerprints));
+      return printVerification(session.terminal, session.reader().reports.verify(bytes, keys.map(requireFingerprint)));
     });
-}
-
-/** Tells a fingerprint from a verifier key, and from the path of a key file that was not found. */
-const isWords = (given: string): boolean => /^[^+/\\]*[\s,][^+/\\]*$/u.test(given);
-
-/** As for an audit pack, a given fingerprint excludes every other device key. */
-function requireSigner(verification: ReportVerification, fingerprints: readonly string[]): ReportVerification {
-  const { device, problems } = verification;
-  if (fingerprints.length === 0 || device === null || fingerprints.includes(device.fingerprint ?? ''))
-    return verification;
-  const others = problems.filter(({ kind }) => kind !== UNKNOWN_KEY.kind);
-  return { ...verification, ok: false, problems: [{ kind: OTHER_KEY.kind, message: OTHER_KEY.message }, ...others] };
 }
 
 function printVerification(terminal: Terminal, verification: ReportVerification): ExitStatus {
   terminal.document(verification);
-  const { ok, sha256, signatures, device } = verification;
-  const { tone, headline, problems } = summariseVerification(verification);
+  const { ok, sha256, signatures, device, problems } = verification;
+  const { tone, headline } = summariseVerification(verification);
   terminal.line(terminal.paint(tone, headline));
   if (sha256 !== '') terminal.line(`SHA-256 ${sha256}`);
   for (const { name, role, at, holds, known } of signatures)

@@ -17,6 +17,7 @@ import {
 import { describeComparisons, nameOpenDifferences } from '../comparison-view.ts';
 import { findingsFor } from '../findings.ts';
 import type { ProductionComparison } from '../production-comparison.ts';
+import { findEndStater } from './recovery-end.ts';
 import { conclude, type Flaw, type Judgement } from './conclusion.ts';
 import { describeOpenChecks, judgeChecks } from '../health-results.ts';
 
@@ -150,6 +151,19 @@ export function servicesStillDown(view: RunView): string[] {
 const isLossUnknown = ({ rpo }: RunView): boolean =>
   rpo.target_s !== null && rpo.achieved_s === null && rpo.has_no_data !== true;
 
+export function describeStatements(view: RunView): string[] {
+  const staters = { 'recovery time': findEndStater(view), 'data loss': view.rpo.stated_by };
+  return Object.entries(staters).flatMap(([figure, by]) =>
+    by === undefined ? [] : `The ${figure} is as stated by ${by}, and was not measured.`,
+  );
+}
+
+/** The whole result of an attended rehearsal rests on people, which its title says. */
+const restsOnStatement = (view: RunView): boolean =>
+  view.coverage?.scope !== 'attended' &&
+  ((view.rpo.target_s !== null && view.rpo.stated_by !== undefined) ||
+    (view.rto.target_s !== null && findEndStater(view) !== undefined));
+
 export function objectiveWarnings(view: RunView): string[] {
   const { rto, rpo, wrong_clock: wrongClock } = view;
   const link = describeLinkCondition(recoveryTimeOf(view));
@@ -157,6 +171,7 @@ export function objectiveWarnings(view: RunView): string[] {
     formatDuration(Math.ceil((achieved_s ?? 0) - (target_s ?? 0)));
   return [
     wrongClock !== undefined && wrongClock,
+    ...describeStatements(view),
     rto.met === false &&
       `The recovery time exceeded the RTO by ${formatDuration(Math.ceil(secondsOverRto(view)))}${link}.`,
     rpo.met === false && `The data loss exceeded the RPO by ${excess(rpo)}.`,
@@ -258,7 +273,8 @@ function listFlaws(view: RunView, said: HealthCheckAnswer | null): (Flaw | false
     !isServiceShown(view, said) && 'unverified',
     (rto.met === false || rpo.met === false) && 'missed-objective',
     // The answer at the closing confirms a recovery, but is no evidence for a test.
-    (!isServiceShown(view, null) || isDataUnverified(coverage) || isLossUnknown(view)) && 'unmeasured',
+    !isServiceShown(view, null) && 'unmeasured',
+    (isDataUnverified(coverage) || isLossUnknown(view) || restsOnStatement(view)) && 'unmeasured',
   ];
 }
 
@@ -310,3 +326,6 @@ export function judgeRun(view: RunView): Judgement | null {
   const isByPeople = coverage?.scope === 'attended' && judgement.verdict === 'passed';
   return isByPeople ? { ...judgement, title: 'Rehearsal passed, confirmed by people' } : judgement;
 }
+
+/** Also answers for a run that still has steps to do after its service is back. */
+export const isRecovered = (view: RunView): boolean => judgeRun(view)?.ok ?? isRecoveryVerified(view);

@@ -22,3 +22,11 @@ export function recoveryEndOf(run: RecoveryMoments): string | null {
   const hasDecisiveStep = run.steps.some(({ restores_service, off_path }) => restores_service && off_path !== true);
   return closing.works_at ?? (restoredAt === null && hasDecisiveStep ? closing.at : ownEnd);
 }
+
+/** Returns who has given a time of recovery that the run does not bear out. A later time only makes the result worse. */
+export function findEndStater(run: RecoveryMoments): string | undefined {
+  const { works_at: stated = null, works, by } = run.closing ?? {};
+  if (stated === null || (works?.[run.system] ?? 'no') === 'no') return undefined;
+  const ownEnd = recoveryEndOf({ ...run, closing: undefined });
+  return ownEnd === null || Date.parse(stated) < Date.parse(ownEnd) ? by : undefined;
+}

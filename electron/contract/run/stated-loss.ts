@@ -14,8 +14,14 @@ export function acceptsDataTime({ mode, state, rpo, coverage }: RunView): boolea
   return mode !== 'tabletop' && state === 'succeeded' && hasData && !isMeasured;
 }
 
+/** Anyone can state any time, so a stated loss can miss the RPO, but never meet it. */
 export function withStatedLoss(rpo: Rpo, incidentStart: string, { as_of, by }: StatedDataTime): Rpo {
   const achieved_s = Math.max(0, Date.parse(incidentStart) - Date.parse(as_of)) / 1000;
-  const met = rpo.target_s === null ? null : achieved_s <= rpo.target_s;
+  const met = achieved_s > (rpo.target_s ?? Infinity) ? false : null;
   return { target_s: rpo.target_s, achieved_s, met, newest_at: as_of, stated_by: by };
 }
+
+export type StatedFigure = Pick<Rpo, 'target_s' | 'achieved_s' | 'stated_by'>;
+
+export const isWithinAsStated = ({ target_s, achieved_s, stated_by }: StatedFigure): boolean =>
+  stated_by !== undefined && target_s !== null && achieved_s !== null && achieved_s <= target_s;

@@ -4,9 +4,9 @@ import { Id, Sha256, Timestamp } from '../scalars.ts';
 import { Mode, RunStatus } from '../vocabulary.ts';
 import { StartCorrection } from '../start-correction.ts';
 import { TabletopSummary } from '../tabletop/result.ts';
-import { RunCoverage } from '../recovery-time.ts';
+import { isComplete, RunCoverage } from '../recovery-time.ts';
 import { RunResult } from '../results.ts';
-import { Flaw } from './conclusion.ts';
+import { Flaw, gradeOf } from './conclusion.ts';
 
 const Seconds = z.number().nullable();
 
@@ -85,4 +85,11 @@ export type RunSummary = z.infer<typeof RunSummary>;
 /** Excludes tabletop exercises, which run nothing, and runs in which all steps were skipped. */
 export function isMeasuredRecovery({ mode, state, rto }: RunSummary): boolean {
   return mode !== 'tabletop' && state === 'succeeded' && rto.achieved_s !== null;
+}
+
+/** A part of a recovery can miss its objectives, but never meet them. */
+export function judgeExercise({ flaws = ['unverified'], coverage }: RunSummary): 'met' | 'missed' | 'unmeasured' {
+  const grade = gradeOf(flaws);
+  if (grade === 'failed') return 'missed';
+  return grade === 'passed' && (coverage === undefined || isComplete(coverage)) ? 'met' : 'unmeasured';
 }

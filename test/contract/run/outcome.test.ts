@@ -5,6 +5,7 @@ import type { ComparisonRow } from '../../../electron/contract/production-compar
 import { judgeRun, servicesStillDown } from '../../../electron/contract/run/outcome.ts';
 import { type HealthResult, summariseHealth } from '../../../electron/contract/health-results.ts';
 import { proposed } from '../../support/health-rows.ts';
+import { withStatedLoss } from '../../../electron/contract/run/stated-loss.ts';
 import { FULL_REHEARSAL, runView, stepView } from '../../support/run-view.ts';
 import { ROWS, sampleComparison, summaryOf } from '../../support/sample-comparison.ts';
 
@@ -108,12 +109,14 @@ describe('the exit status and the count in the audit pack', () => {
     const comparison = { ...summaryOf(sampleComparison({ rows: [row] })), uncompared };
     return { coverage: { ...FULL_REHEARSAL, scope: 'live', is_content_verified: false, comparison } };
   };
-  const closedAs = (said: HealthCheckAnswer): Partial<RunView> => ({
-    closing: { ...NOTHING_SAID, works: { ampora: said }, by: 'Nina', at: '2026-09-15T02:00:00Z', unattended: false },
-  });
   const checked = (result: HealthResult): Partial<RunView> => ({
     coverage: { ...FULL_REHEARSAL, scope: 'live', health: summariseHealth([proposed('SMTP', result)]) },
   });
+  const closedAs = (said: HealthCheckAnswer, works_at: string | null = null): Partial<RunView> => {
+    const answers = { ...NOTHING_SAID, works: { ampora: said }, works_at };
+    return { closing: { ...answers, by: 'Nina', at: '2026-09-15T02:00:00Z', unattended: false } };
+  };
+  const START = '2026-09-15T01:12:00.000Z';
 
   it.each<[string, Partial<RunView>, number, string]>([
     ['a rebuild without a health check', compared(ROWS.site), 0, 'passed'],
@@ -124,6 +127,14 @@ describe('the exit status and the count in the audit pack', () => {
       0,
       'inconclusive',
     ],
+    [
+      'a stated data loss',
+      { rpo: withStatedLoss(UNKNOWN_LOSS, START, { as_of: START, by: 'Lou' }) },
+      0,
+      'inconclusive',
+    ],
+    ['a stated recovery time before the measured one', closedAs('yes', '2026-09-15T01:30:00Z'), 0, 'inconclusive'],
+    ['a stated recovery time after the measured one', closedAs('yes', '2026-09-15T01:50:00Z'), 0, 'passed'],
     ['data that was not compared', compared(ROWS.site, ['files']), 0, 'inconclusive'],
     ['a skipped step beside the decisive one', before({ state: 'skipped' }), 0, 'passed'],
     ['a check that does not apply', checked('skipped'), 0, 'passed'],

@@ -11,18 +11,16 @@ import {
 import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod, optionalSeconds } from '../../../contract/scalars.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
-import type { RunSummary } from '../../../contract/run/summary.ts';
+import { judgeExercise, type RunSummary } from '../../../contract/run/summary.ts';
 import { type KeySchedule, listDueCeremonies } from './due-ceremonies.ts';
 import { describeExercise, listDueExercises, findLastExercise, isEmulatedRun } from './due-exercises.ts';
 import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
 import { isPassed } from '../../../contract/tabletop/result.ts';
 import {
   hasFailedComparison,
-  hasFailedResult,
   describeCoverage,
-  describeLinkCondition,
   isComplete,
-  expectedSeconds,
+  describeUploadForecast,
   recoveryTimeOf,
   hasUnrestored,
 } from '../../../contract/recovery-time.ts';
@@ -103,23 +101,22 @@ type Measured = Omit<ExerciseEntry, 'runbook' | 'runbook_title'>;
 function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
   const isEmulated = isEmulatedRun(runbook, run);
   const time = recoveryTimeOf(run);
-  const expected = time === null ? run.rto.achieved_s : expectedSeconds(time);
+  const upload = time && describeUploadForecast(time);
   // Timings from an emulation do not reflect the real system, so exclude them from the trend.
   const figures = {
-    rto_s: isEmulated ? null : expected,
+    rto_s: isEmulated ? null : run.rto.achieved_s,
     rto_target_s: run.rto.target_s,
     rpo_s: isEmulated ? null : run.rpo.achieved_s,
     rpo_target_s: run.rpo.target_s,
   };
   const isPartial = time !== null && !isEmulated && !isComplete(time);
-  const verdict = against(figures);
-  // A part of the recovery can miss the RTO, but never meet it.
-  const status = verdict === 'met' && isPartial && time.rto_s !== null ? 'unmeasured' : verdict;
+  const status = judgeExercise(run);
   const notes = [
     ...(isPartial ? [capitalize(describeCoverage(time))] : []),
     ...(hasUnrestored(run.coverage) ? ['Data was not restored'] : []),
     ...(hasFailedComparison(run.coverage) ? ['The rebuild differed from production'] : []),
-    ...(expected === run.rto.achieved_s ? [] : [`Recovery time${describeLinkCondition(time)}`]),
+    ...(upload === null ? [] : [upload]),
+    ...(run.rpo.stated_by === undefined ? [] : [`Data loss as stated by ${run.rpo.stated_by}`]),
     ...(isEmulated ? ['Emulated, not counted'] : []),
     ...(run.left_behind === undefined ? [] : [`Not cleaned up: ${run.left_behind.join('; ')}`]),
   ];
@@ -129,7 +126,7 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
     mode: run.mode,
     at,
     ...figures,
-    status: run.left_behind === undefined && !hasFailedResult(run.coverage) ? status : 'missed',
+    status: status === 'met' ? against(figures) : status,
     said: null,
     note: notes.length === 0 ? null : notes.join('. '),
   };

@@ -32,7 +32,7 @@ export interface ReportReader {
    * @param trust Additional trusted verifier keys.
    * @throws EngineError `refused` if the file is not a report.
    */
-  verify(bytes: Uint8Array, trust?: readonly string[]): ReportVerification;
+  verify(bytes: Uint8Array, fingerprints?: readonly string[]): ReportVerification;
 }
 
 export function createReportReader(record: ReportRecord, view: (run: string) => RunView): ReportReader {
@@ -42,7 +42,7 @@ export function createReportReader(record: ReportRecord, view: (run: string) => 
     fileOfRun: (run, format, revision) => readReportFile(record, view(run), format, revision),
     summaryOfIncident: (incident) => readIncidentSummary(record, incident, view),
     statusOfRun: (run) => readReportStatus(record, view(run), readPeople(record.reader)),
-    verify: (bytes, trust = []) => verifyReport(bytes, knownHere(record, trust, view)),
+    verify: (bytes, expected = []) => verifyReport(bytes, { ...knownHere(record, view), expected }),
   };
 }
 
@@ -67,7 +67,7 @@ export async function exportReportFile(
     : { text: await exportPaper(draft), unsigned: 'draft' };
 }
 
-function knownHere(record: ReportRecord, trust: readonly string[], view: (run: string) => RunView): LocalKnowledge {
+function knownHere(record: ReportRecord, view: (run: string) => RunView): LocalKnowledge {
   const { reader, dataDir, device } = record;
   const people = new Map<string, string[]>();
   for (const { data } of reader.events({ types: ['person.enrolled'] })) {
@@ -83,7 +83,7 @@ function knownHere(record: ReportRecord, trust: readonly string[], view: (run: s
     ).revisions;
   return {
     people,
-    trusted: [...readTrustedKeys(dataDir, device).map(({ vkey }) => vkey), ...trust],
+    trusted: readTrustedKeys(dataDir, device).map(({ vkey }) => vkey),
     issued: (run, revision) => revisionsOf(run).find(({ number }) => number === revision)?.sha256 ?? null,
     findByFile: (sha256) => {
       for (const run of runs)

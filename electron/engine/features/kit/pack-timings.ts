@@ -1,5 +1,5 @@
 /** Collects what this laptop has measured, so that another one can estimate a recovery without a rehearsal of its own. */
-import { hasFailedResult, hasProcedure, isComplete } from '../../../contract/recovery-time.ts';
+import { hasFailedComparison, hasProcedure, hasUnrestored, isComplete } from '../../../contract/recovery-time.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
 import { isRebuild } from '../../../contract/step.ts';
@@ -9,7 +9,8 @@ import type { SystemRow } from '../../../contract/home.ts';
 export function collectTimings(folder: DataFolder, systems: readonly SystemRow[]): KitContents['timings'] {
   const rebuilds = ownRunbooksIn(folder.library.list()).filter(isRebuild);
   const recoveries = systems.flatMap(({ system, recovery_time: measured }) => {
-    if (measured === null || !isComplete(measured) || hasFailedResult(measured)) return [];
+    if (measured === null || !isComplete(measured) || hasUnrestored(measured) || hasFailedComparison(measured))
+      return [];
     // The comparison names tables and files, and the index of a kit is not encrypted.
     const time = { ...measured };
     delete time.comparison;

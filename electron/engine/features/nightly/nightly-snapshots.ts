@@ -168,14 +168,19 @@ export async function rehearseSnapshots(
 }
 
 /** A rehearsal that could not run on this laptop says nothing about the snapshot, so only its reason is recorded. */
-function recordRehearsal(folder: DataFolder, system: string, { result, run }: UnattendedRehearsal): NightlyRehearsal {
+function recordRehearsal(
+  folder: DataFolder,
+  system: string,
+  { result, run, isOnlyLate = false }: UnattendedRehearsal,
+): NightlyRehearsal {
   const snapshot = new SnapshotCatalog(folder.dataDir).latestId(system) ?? '';
   const { outcome, summary } = result;
   if (run !== null && (outcome === 'pass' || outcome === 'fail')) {
     const seconds = Math.round(measureRto(run).achieved_s ?? (run.last.wall - run.createdAt.wall) / 1000);
     recordNightlyRehearsal(folder.journal, {
       system,
-      outcome,
+      // The status compares the recorded time with the RTO that applies then.
+      outcome: isOnlyLate ? 'pass' : outcome,
       coverage: measureCoverage(run),
       seconds,
       step_ms: measureSteps(run),

@@ -5,6 +5,8 @@ import type { ProbeResult } from '../../../contract/readiness.ts';
 import { findFaultyStep, measureCoverage } from '../../recovery/run/state/coverage.ts';
 import { listHealthReports } from '../../recovery/run/state/health-results.ts';
 import { comparisonOf, type RunState } from '../../recovery/run/state/state.ts';
+import type { RunView } from '../../../contract/run.ts';
+import { judgeRun, objectiveWarnings } from '../../../contract/run/outcome.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { endingWhenKilled } from '../../base/tool/end-when-killed.ts';
@@ -61,6 +63,8 @@ export function listNightlyApplications(folder: DataFolder): NightlyApplication[
 export interface UnattendedRehearsal {
   /** `fail` is the fault of the snapshot or the data. It never quotes the application, which may print restored data. */
   result: ProbeResult;
+  /** The system works, but the rehearsal has missed an objective. */
+  isOnlyLate?: boolean;
   /** Null if nothing was started. */
   run: RunState | null;
 }
@@ -103,7 +107,7 @@ export async function rehearseUnattended(
         folder.journal.blobs.put(own.journal.blobs.read(sha256));
       recordSandboxRestore(folder.journal, run, own.journal.blobs);
       rmSync(live.runDir, { recursive: true, force: true });
-      results.set(run.created.system, { result: judgeRun(run, signal), run });
+      results.set(run.created.system, { ...judgeNight(live.view(), run, signal), run });
       return outcome;
     };
     for (const { result, outcome } of await conductRehearsal(own, { systems }, { drive, signal, isTolerant: true }))
@@ -114,11 +118,19 @@ export async function rehearseUnattended(
   return results;
 }
 
-function judgeRun(run: RunState, signal: AbortSignal): ProbeResult {
-  if (signal.aborted) return unknown('cancelled', 'The restore test was cancelled.');
+/** The steps explain a fault without quoting the application, but the result is never better than the run's judgement. */
+function judgeNight(view: RunView, run: RunState, signal: AbortSignal): Omit<UnattendedRehearsal, 'run'> {
+  if (signal.aborted) return { result: unknown('cancelled', 'The restore test was cancelled.') };
   const { runbook } = run.plan.snapshot.root;
-  return (isRebuild(runbook) ? judgeRebuild : judgeApplication)(run, runbook);
+  const result = (isRebuild(runbook) ? judgeRebuild : judgeApplication)(run, runbook);
+  const judgement = judgeRun(view);
+  if (result.outcome !== 'pass' || judgement?.grade !== 'failed') return { result };
+  if (view.left_behind !== undefined) return { result: unknown('fault', judgement.summary) };
+  const sentences = [`${judgement.title}.`, ...objectiveWarnings(view), describeNextStep(runbook)];
+  return { result: fail(sentences.join(' ')), isOnlyLate: judgement.ok };
 }
+
+const describeNextStep = ({ front }: Runbook): string => `For details, run: blackstart rehearse ${front.id}`;
 
 /** With a separate journal, the runs do not count as exercises, and their lock cannot block a recovery. */
 async function withOwnJournal(
@@ -215,11 +227,11 @@ function withoutPeople(runbook: Runbook): Runbook {
   return { ...runbook, steps, audiences: [], front: { ...runbook.front, pace: undefined } };
 }
 
-function judgeRebuild(run: RunState, { front }: Runbook): ProbeResult {
+function judgeRebuild(run: RunState, runbook: Runbook): ProbeResult {
   const { order, aborted } = run;
   // The latest backup may belong to an earlier snapshot than the latest.
   const used = `snapshot ${measureCoverage(run).snapshot ?? ''} and the latest backups`;
-  const next = `For details, run: blackstart rehearse ${front.id}`;
+  const next = describeNextStep(runbook);
   const failed = order.find(({ state, attempts }) => state === 'failed' && attempts > 0);
   const faulty = findFaultyStep(run);
   if (faulty !== undefined)
@@ -261,12 +273,12 @@ function isAutomated(step: Step): boolean {
   );
 }
 
-function judgeApplication({ order, aborted }: RunState, { front }: Runbook): ProbeResult {
+function judgeApplication({ order, aborted }: RunState, runbook: Runbook): ProbeResult {
   const own = order.filter(({ plan }) => isOfApplication(plan));
   const left = own.find(({ plan }) => plan.block.modes?.rehearsal === 'simulate');
   if (left !== undefined)
     return unknown('not-started', `The application was not started. Requires: ${left.plan.block.proven_by ?? ''}`);
-  const next = `For details, run: blackstart rehearse ${front.id}`;
+  const next = describeNextStep(runbook);
   const failed = own.find(({ state, attempts }) => state === 'failed' && attempts > 0);
   if (failed !== undefined)
     return fail(`The application does not work with the latest backups: step ${failed.plan.path} failed. ${next}`);

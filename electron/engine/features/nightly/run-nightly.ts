@@ -340,12 +340,13 @@ async function startApplication(
   const { runbook } = application;
   request.onApplication?.(runbook);
   const start = folder.options.clock.uptime();
-  const result = await rehearseUnattended(folder, [runbook], request.signal)
-    .then((results) => results.get(runbook.front.system)?.result ?? unknown('fault', 'The rehearsal has no result.'))
-    .catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
+  const rehearsal = await rehearseUnattended(folder, [runbook], request.signal)
+    .then((results) => results.get(runbook.front.system))
+    .catch((thrown: unknown) => ({ result: unknown('not-started', describeError(thrown)), isOnlyLate: false }));
+  const result = rehearsal?.result ?? unknown('fault', 'The rehearsal has no result.');
+  const fault = rehearsal?.isOnlyLate ? 'missed an objective' : 'does not work with the restored data';
   const item = toItem(runbook.front.id, HEALTH_CHECK, result);
-  const brief =
-    result.outcome === 'fail' ? 'FAILED (the application does not work with the restored data)' : item.brief;
+  const brief = result.outcome === 'fail' ? `FAILED (the application ${fault})` : item.brief;
   return { ...item, is_application: true, brief, duration_ms: Math.round(folder.options.clock.uptime() - start) };
 }
 

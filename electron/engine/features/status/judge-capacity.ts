@@ -37,7 +37,7 @@ interface Capacity {
   shortages?: Shortages;
 }
 
-/** The recovery time gets today's sizes and speed, which may have changed since it was measured. */
+/** A rehearsal's time gets today's sizes and speed. That of a live recovery already includes its upload. */
 export function judgeCapacity(
   { runbooks, checks, time, rto_s }: MeasuredSystem,
   { capacity, runs }: { capacity?: CapacityFacts; runs: readonly PastRun[] },
@@ -57,7 +57,7 @@ export function judgeCapacity(
   const needsSandbox = free < sizes.rehearsal && isRebuild(runbook) && !hasSandbox(definition);
   return {
     figures: {
-      recovery_time: time && { ...time, ...(transfer && { transfer }) },
+      recovery_time: time && { ...time, ...(transfer && time.scope !== 'live' && { transfer }) },
       ...(transfer && { transfer: withRequiredSpeed(transfer, rto_s, time) }),
       disk_space: {
         recovery_bytes: sizes.laptop,
@@ -76,7 +76,8 @@ export function judgeCapacity(
 }
 
 /** The system can still be recovered, so this is a note. */
-export function findExceededRto(system: string, { recovery_time: time }: Capacity['figures']): Finding[] {
+export function findExceededRto(system: string, { recovery_time: measured, transfer }: Capacity['figures']): Finding[] {
+  const time = measured && { ...measured, ...(transfer && { transfer }) };
   if (time === null || time.rto_s === null || isWithinRto(time) !== false) return [];
   const note = createFinding(system, {
     code: 'exceeds-rto',

@@ -7,19 +7,20 @@ import {
   type LastRehearsal,
   type PlanOnly,
 } from '../../../contract/plan-only.ts';
-import { hasFailedResult, isComplete } from '../../../contract/recovery-time.ts';
+import { isComplete } from '../../../contract/recovery-time.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import { actionFor, type FindingDraft } from '../../findings/create-finding.ts';
-import { Grade } from '../../../contract/results.ts';
+import { gradeOf } from '../../../contract/run/conclusion.ts';
 
 /** Returns null for a run that is still open, or that was aborted before anything had failed. */
-function resultOf({ state, coverage, rto, rpo, finished_at }: RunSummary): LastRehearsal['result'] | null {
-  if (coverage === undefined || finished_at === null) return null;
-  if (coverage.failed_step !== null || hasFailedResult(coverage) || (coverage.health?.failed ?? 0) > 0) return 'failed';
-  if (state !== 'succeeded') return null;
-  if (rto.met === false || rpo.met === false) return 'late';
-  if ((coverage.health?.unknown ?? 0) > 0) return 'incomplete';
-  if (coverage.scope === 'attended') return 'confirmed';
+function resultOf({ coverage, flaws }: RunSummary): LastRehearsal['result'] | null {
+  if (coverage === undefined || flaws === undefined) return null;
+  const { failed_step: step, walk, health, scope } = coverage;
+  if (flaws.includes('aborted')) return step !== null || walk?.has_failed || health?.failed ? 'failed' : null;
+  if (flaws.includes('incomplete') || flaws.includes('failed-check')) return 'failed';
+  if (flaws.includes('missed-objective')) return 'late';
+  if (flaws.includes('unverified')) return 'incomplete';
+  if (scope === 'attended') return 'confirmed';
   return isComplete(coverage) ? 'completed' : 'incomplete';
 }
 
@@ -28,8 +29,7 @@ export function viewPlan(runs: readonly RunSummary[], schedule: readonly Schedul
   const rehearsals = runs.flatMap((run) => {
     const result = run.mode === 'rehearsal' ? resultOf(run) : null;
     if (result === null) return [];
-    // A rehearsal that was aborted only has a result here if a step had failed.
-    const grade = Grade.safeParse(run.result).data ?? 'failed';
+    const grade = gradeOf(run.flaws ?? []);
     return { run: run.id, at: run.finished_at ?? '', result, grade, seconds: run.rto.achieved_s };
   });
   const [next] = schedule

@@ -24,6 +24,7 @@ const TestedSystem = SystemRow.pick({
   findings: true,
   ransomware: true,
   rehearsed_at: true,
+  was_live: true,
   recovery_time: true,
   lost_s: true,
   backup: true,

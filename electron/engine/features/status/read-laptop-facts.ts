@@ -25,7 +25,11 @@ import { kitRoot } from '../../base/files/kit-folder.ts';
 import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { judgeMissingBackups, type MissingBackup } from './missing-backups.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
-import { listSettledRebuilds, listCarriedFindings } from '../../recovery/incident/carried-findings.ts';
+import {
+  findPausedBackups,
+  listSettledRebuilds,
+  listCarriedFindings,
+} from '../../recovery/incident/carried-findings.ts';
 import { type ComparisonReader, createComparisonReader } from './rebuild-comparison.ts';
 import type { ServerStatus } from '../../../contract/not-protected.ts';
 import { findingsOfServer, readServerStatus } from '../servers/server-status.ts';
@@ -200,6 +204,7 @@ function listStoredFindings(stored: StoredSystem, known: KnownWays): Finding[] {
     ...(definition === undefined ? [] : listCheckFindings(definition, stored.store)),
     ...findingsOfExclusions(stored.system, exclude),
     ...listCarriedFindings(stored.journal, stored.system),
+    ...findPausedBackups(stored.journal, stored.system),
     ...stored.store.unrestored(stored.system).flatMap((backup) => findingsOfUnrestored(stored.system, backup)),
   ];
 }

@@ -48,7 +48,9 @@ export function listAttempts(
     // A live rebuild can fail because of its target. Only a rebuild selects a snapshot.
     const hasRebuildFailed = coverage.failed_step !== null && coverage.snapshot !== null;
     const hasFailed = mode === 'rehearsal' && (hasRebuildFailed || judgeChecks(coverage.health) === 'failed');
-    const hasEnded = state === 'succeeded' && leftBehind === undefined;
+    // A difference is judged again below, because it can be accepted later.
+    const lacksData = run.flaws?.includes('incomplete') === true && !hasFailedComparison(coverage);
+    const hasEnded = state === 'succeeded' && leftBehind === undefined && !lacksData;
     const at = run.finished_at ?? run.declared_at ?? '';
     const attempts = toAttempt({ at, coverage, time: recoveryTimeOf(run), hasFailed, hasEnded }, acceptances);
     return attempts.filter(({ result }) => result !== 'different' || !settled.includes(run.id));

@@ -7,7 +7,7 @@ import type { ScheduledExercise } from '../../../contract/exercises.ts';
 import type { SystemRow } from '../../../contract/home.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
-import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
+import { isMeasuredRecovery, judgeExercise, type RunSummary } from '../../../contract/run/summary.ts';
 import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
@@ -40,7 +40,6 @@ import { sourceKindOf, isFromLocalFile } from '../../../contract/system.ts';
 import { withoutFalseAges } from './backup-history.ts';
 import { modelOf, bootsOwnSoftware } from '../../runbooks/system-file/platforms/models.ts';
 import type { SystemComparisons } from '../../../contract/production-comparison.ts';
-import { hasFailedResult, isComplete } from '../../../contract/recovery-time.ts';
 import { selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
 import { type JudgedDependency, judgeUnloaded, withDatabaseLoss } from './judge-dependencies.ts';
@@ -225,6 +224,7 @@ function buildRow(
     rpoSeconds: objectives.rpo_s,
   };
   const judged = judgeSystem(limitToShare(share, verdictFacts));
+  const passed = attempts.find(({ result }) => result === 'passed');
   const row: JudgedSystem = {
     system,
     ...namesOf(system, inherited, runbooks, links),
@@ -232,7 +232,8 @@ function buildRow(
     backup: latestBackup(reports),
     key: keyLevel(reports),
     site: siteOfSystem(runbooks),
-    rehearsed_at: findLastPass(attempts),
+    rehearsed_at: passed?.at ?? null,
+    was_live: passed?.coverage.scope === 'live',
     last_drill: drill,
     next_due: nextDue(schedule),
     plan_only: plan,
@@ -272,8 +273,6 @@ export const chainOf = (facts: SystemFacts): Chain =>
   (facts.linked && facts.chainOf?.(facts.linked)) ?? { items: [], links: [] };
 
 const allRunbooksOf = ({ linked, runbooks }: SystemFacts) => linked?.runbooks ?? runbooks;
-
-const findLastPass = (attempts: readonly Attempt[]) => attempts.find(({ result }) => result === 'passed')?.at ?? null;
 
 const findKitTime = (system: string, { kitTimes = [] }: SystemFacts) =>
   kitTimes.find((one) => one.system === system)?.time ?? null;
@@ -349,8 +348,6 @@ export function lastExercise(runbooks: readonly Runbook[], runs: readonly RunSum
   const ids = runbooks.map(({ front }) => front.id);
   const run = runs.find((one) => ids.includes(one.runbook.id) && isMeasuredRecovery(one));
   if (run !== undefined) {
-    const hasFailed = run.left_behind !== undefined || hasFailedResult(run.coverage);
-    const passed = run.coverage == null || isComplete(run.coverage) ? 'met' : 'unmeasured';
     return {
       run: run.id,
       title: run.title,
@@ -360,7 +357,7 @@ export function lastExercise(runbooks: readonly Runbook[], runs: readonly RunSum
       rto_target_s: run.rto.target_s,
       rpo_s: run.rpo.achieved_s,
       rpo_target_s: run.rpo.target_s,
-      status: run.rto.met === false || run.rpo.met === false || hasFailed ? 'missed' : passed,
+      status: judgeExercise(run),
     };
   }
   const past = runbooks

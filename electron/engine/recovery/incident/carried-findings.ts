@@ -1,7 +1,9 @@
 /** A rebuilt system carries its findings until each is fixed or accepted, although the new site no longer shows them. */
 import type { Finding, FindingCode } from '../../../contract/findings.ts';
+import { joinWithAnd } from '../../../contract/wording.ts';
 import { applyAcceptances, readAcceptances } from '../../findings/acceptances.ts';
-import { type NewSite, readNewSites, type SiteJournal } from './new-sites.ts';
+import { createFinding } from '../../findings/create-finding.ts';
+import { listPausedJobs, type NewSite, readNewSites, type SiteJournal } from './new-sites.ts';
 
 /** The checks of the new site find these again for as long as they apply. */
 const REMEASURED: ReadonlySet<FindingCode> = new Set([
@@ -92,6 +94,24 @@ export function listCarriedFindings(journal: SiteJournal, system: string, dataAt
   const site = readNewSites(journal).find((one) => one.system === system);
   if (site === undefined || dataAt < Date.parse(site.opened_at)) return [];
   return findingsOfSite(journal, site).filter(isLasting);
+}
+
+/** The old restore points may still pass their tests, but none will have what the new site writes. */
+export function findPausedBackups(journal: SiteJournal, system: string): Finding[] {
+  const site = readNewSites(journal).find((one) => one.system === system);
+  if (site === undefined) return [];
+  const names = listPausedJobs(site)
+    .filter(({ id, job }) => job.backup !== undefined && site.results.get(id)?.state !== 'done')
+    .map(({ job }) => job.name);
+  if (names.length === 0) return [];
+  const finding = createFinding(system, {
+    code: 'backups-paused',
+    level: 'at-risk',
+    subject: 'Backup jobs',
+    text: `New data is not backed up until you release ${joinWithAnd(names)} in the return to normal.`,
+    since: site.opened_at,
+  });
+  return [finding];
 }
 
 /** The old restore points may have the only copy of what it is about. */

@@ -3,7 +3,7 @@
  * they do not outdate a signed report, and reading them replays no run.
  */
 import { z } from 'zod';
-import { NormalWork } from '../../../contract/rebuild.ts';
+import { NormalWork, type PausedJob } from '../../../contract/rebuild.ts';
 import { NormalState } from '../../../contract/return-to-normal.ts';
 import { defineEvent } from '../../../contract/run/define-event.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
@@ -85,6 +85,14 @@ export function recordSiteEvent(journal: Journal, event: SiteEvent, by?: string)
 export function recordNewSite(journal: Journal, opened: Opened, work: RemainingWork): void {
   const { sha256, size } = journal.blobs.put(Buffer.from(JSON.stringify(work)));
   recordSiteEvent(journal, { type: 'normal.opened', data: { ...opened, work: { sha256, size } } });
+}
+
+/** Returns the jobs that the rebuild has paused, with the ids of their items on the list. */
+export function listPausedJobs({ system, paused }: NewSite): { id: string; job: PausedJob }[] {
+  return paused.map((job, index) => {
+    const namesakes = paused.slice(0, index).filter(({ name }) => name === job.name).length;
+    return { id: `${system}/${job.name}${namesakes === 0 ? '' : `#${namesakes + 1}`}`, job };
+  });
 }
 
 /** The job's item on the list gets the result, as if the operator had released it. */

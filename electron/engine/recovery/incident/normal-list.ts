@@ -9,7 +9,14 @@ import { readActionItems } from '../../audit-log/action-items/action-items.ts';
 import { readSecretLists } from '../../audit-log/action-items/listed-secrets.ts';
 import { actionItemKey, listActionItems } from '../../audit-log/action-items/reduce-action-items.ts';
 import { listFailbackItems, readFailovers } from './failovers.ts';
-import { type ItemResult, KEY_ITEM, type NewSite, readNewSites, type SiteJournal } from './new-sites.ts';
+import {
+  type ItemResult,
+  KEY_ITEM,
+  listPausedJobs,
+  type NewSite,
+  readNewSites,
+  type SiteJournal,
+} from './new-sites.ts';
 import { readIncidents } from './read-incidents.ts';
 import { countFindings, type Finding, findingsFor, mergeFindings } from '../../../contract/findings.ts';
 import { FINDINGS_ITEM, findingsOfSite, needsOldBackups } from './carried-findings.ts';
@@ -189,10 +196,9 @@ function describeHold({ backup }: PausedJob, undecided: readonly Finding[]): str
 
 /** The backup jobs come last, because releasing them can remove the way back. Only the login that they need is later. */
 function listJobs(sites: readonly NewSite[], undecided: readonly Finding[]): NormalItem[] {
-  const jobs = sites.flatMap(({ system, address, paused, results }) =>
-    paused.map((job, index): NormalItem => {
-      const namesakes = paused.slice(0, index).filter(({ name }) => name === job.name).length;
-      const id = `${system}/${job.name}${namesakes === 0 ? '' : `#${namesakes + 1}`}`;
+  const jobs = sites.flatMap((site) =>
+    listPausedJobs(site).map(({ id, job }): NormalItem => {
+      const { system, address, results } = site;
       const hold = describeHold(job, undecided);
       const caution = `${job.caution ?? describeCaution(job)} ${hold ?? ''}`.trim();
       const { state, text, is_manual } = results.get(id) ?? open(caution);

@@ -17,14 +17,14 @@ import { roleTitle } from './trust-parts.ts';
 import { renderPairs, renderPart, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
 import { describeNoDeviations } from './execution-part.ts';
-import { assessRto } from './results-part.ts';
+import { assessedRto } from './results-part.ts';
+import { isWithinAsStated } from '../../../contract/run/stated-loss.ts';
 import { headlineOf } from './headline.ts';
 import {
   describeCoverage,
   isComplete,
   recoveryTimeOf,
   describeLinkCondition,
-  isWithinRto,
   hasUnrestored,
   NOT_RESTORED,
 } from '../../../contract/recovery-time.ts';
@@ -164,23 +164,22 @@ function countWalked({ steps }: NonNullable<Report['walk']>): [label: string, va
 }
 
 function judgedRpo({ rpo }: Report['results']): StatusMark {
-  if (rpo.stated_by === undefined || rpo.met !== true) return judged(rpo);
-  return statusMark('quiet', 'Within the RPO, as stated', '☑');
+  return isWithinAsStated(rpo) ? statusMark('quiet', 'Within the RPO, as stated', '☑') : judged(rpo);
 }
 
 function judgedRto(results: Report['results']): StatusMark {
-  if (results.coverage?.scope === 'attended' && results.rto.met === true)
+  const { judgement, coverage } = results;
+  if (coverage?.scope === 'attended' && results.rto.met === true && judgement?.ok !== false)
     return statusMark('good', 'Within the RTO, as confirmed by people', '☑');
   const time = recoveryTimeOf(results);
-  const { judgement, rto } = results;
-  if (time !== null && isComplete(time) && judgement?.ok === false && rto.met !== false)
+  const rto = assessedRto(results);
+  if (time === null) return judged(rto);
+  if (rto.met === null && !isComplete(time)) return statusMark('quiet', `– ${describeCoverage(time)}`);
+  if (rto.met === null && judgement?.ok === false)
     return statusMark('quiet', `– not assessed: ${judgement.title.toLowerCase()}`);
   const link = describeLinkCondition(time);
-  const isWithin = time === null || link === '' ? null : isWithinRto(time);
-  if (isWithin !== null) return isWithin ? statusMark('good', `Met${link}`) : statusMark('bad', `Not met${link}`);
-  return time === null || isComplete(time) || results.rto.met === false
-    ? judged(assessRto(results))
-    : statusMark('quiet', `– ${describeCoverage(time)}`);
+  if (rto.met === null || link === '') return judged(rto);
+  return rto.met ? statusMark('good', `Met${link}`) : statusMark('bad', `Not met${link}`);
 }
 
 function judged({ target_s: target, achieved_s: achieved, met }: Report['results']['rto']): StatusMark {

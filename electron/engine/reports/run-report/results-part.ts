@@ -10,45 +10,42 @@ import {
 } from '../../base/document/block.ts';
 import {
   formatRecoveryTime,
-  isWithinRto,
+  assessRto,
   recoveryTimeOf,
   forecastOf,
   hasUnrestored,
   NOT_RESTORED,
 } from '../../../contract/recovery-time.ts';
+import { isWithinAsStated } from '../../../contract/run/stated-loss.ts';
 import { formatMeasured } from '../../../contract/wording.ts';
 import { describeTransfer } from '../../../contract/transfer-forecast.ts';
 
-function targetMark(met: boolean | null): StatusMark {
-  return met === null
-    ? statusMark('quiet', '– not assessed')
-    : met
-      ? statusMark('good', 'met')
-      : statusMark('bad', 'not met');
+function targetMark(objective: Report['results']['rpo']): StatusMark {
+  if (isWithinAsStated(objective)) return statusMark('quiet', 'within the objective, as stated', '☑');
+  if (objective.met === null) return statusMark('quiet', '– not assessed');
+  return objective.met ? statusMark('good', 'met') : statusMark('bad', 'not met');
 }
 
-/** The stored `rto.met` compares any measured time with the RTO, but an incomplete or unverified run cannot meet it. */
-export function assessRto(results: Report['results']): Report['results']['rto'] {
-  const time = recoveryTimeOf(results);
-  const met = time === null ? results.rto.met : isWithinRto(time);
-  return { ...results.rto, met: met === true && results.judgement?.ok === false ? null : met };
-}
+export const assessedRto = (results: Report['results']): Report['results']['rto'] => ({
+  ...results.rto,
+  met: assessRto(results, results.judgement?.ok !== false),
+});
 
 export function results({ results: r, said }: Report): ReportBlock[] {
   const time = recoveryTimeOf(r);
   const transfer = forecastOf(time);
   const unmeasured = hasUnrestored(r.coverage) ? NOT_RESTORED : 'not measured';
-  const row = (label: string, { target_s, achieved_s, met }: Report['results']['rto']) => [
+  const row = (label: string, objective: Report['results']['rpo']) => [
     label,
-    target_s === null ? 'not set' : formatSpan(target_s),
-    achieved_s === null ? unmeasured : formatMeasured(achieved_s, target_s),
-    targetMark(met),
+    objective.target_s === null ? 'not set' : formatSpan(objective.target_s),
+    objective.achieved_s === null ? unmeasured : formatMeasured(objective.achieved_s, objective.target_s),
+    targetMark(objective),
   ];
   return [
     {
       kind: 'table',
       head: ['', 'Objective', 'Actual', 'Result'],
-      rows: [row('Recovery time (RTO)', assessRto(r)), row('Data loss (RPO)', r.rpo)],
+      rows: [row('Recovery time (RTO)', assessedRto(r)), row('Data loss (RPO)', r.rpo)],
       none: '',
     },
     pairs([

@@ -11,6 +11,7 @@ import {
   type ReportVerification,
   type RevisionSignatures,
 } from '../../../contract/report-signature.ts';
+import { judgeSigner, type Trust } from '../../../verifier/verdict.ts';
 import { openNote, parseVerifier, splitNote, type Verifier } from '../../base/signed-note/note.ts';
 import { isApprovalSigned } from '../../audit-log/verify/approvals.ts';
 import { reportDigest, formatStatement } from './canonical-report.ts';
@@ -23,17 +24,16 @@ import {
   FILE_CHANGED,
   readByteSignature,
   verifyPage,
+  withSignerProblem,
 } from '../signed-pages/signed-page.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../base/files/nesting.ts';
 
 /** Data available on the laptop that issued the report. On other laptops, all of it is empty. */
-export interface LocalKnowledge {
+export interface LocalKnowledge extends Trust {
   /** All verifier keys ever enrolled, keyed by person ID. */
   people: ReadonlyMap<string, readonly string[]>;
-  /** Device keys and other explicitly trusted keys, or their fingerprints. */
-  trusted: readonly string[];
   /** Returns the digest of a revision issued in this audit log, or null. */
   issued(run: string, revision: number): string | null;
   /** Returns the report whose stored Markdown or CSV file has this digest, or null. */
@@ -57,7 +57,7 @@ interface EmbeddedData {
  * @throws EngineError `refused` if the file is not a report.
  */
 export function verifyReport(bytes: Uint8Array, known: LocalKnowledge): ReportVerification {
-  const page = verifyPage(bytes, known.trusted);
+  const page = verifyPage(bytes, known);
   if (page !== null) return page;
   const recorded = known.findByFile(hash('sha256', bytes));
   if (recorded !== null) return judge(recorded, null, known);
@@ -152,14 +152,19 @@ function judge(report: Report, embedded: EmbeddedData | null, known: LocalKnowle
   judgeApproval(report, sha256, known, problems);
   problems.push(...findInvalidApprovals(report, known));
   const signer = draft?.key ?? device;
+  // A personal signature covers the device key, so either one establishes where the report came from.
+  const vkeys = [signer?.vkey ?? [], approval.signatures.map(({ vkey }) => vkey)].flat();
+  const trust = { ...known, trusted: [...known.trusted, ...known.people.values()].flat() };
+  const isSigned = draft !== null || signatures.length > 0;
+  const all = isSigned ? withSignerProblem(problems, vkeys, trust) : problems;
   return {
-    ok: problems.length === 0,
+    ok: all.length === 0,
     run: identity.run,
     revision: approval.revision.number,
     sha256,
     signatures,
-    problems,
-    device: signer === null ? null : describeDevice(signer, known.trusted),
+    problems: all,
+    device: signer === null ? null : describeDevice(signer, known),
     ...(draft === null ? {} : { page: { title: draft.title, at: draft.at } }),
   };
 }
@@ -247,7 +252,7 @@ function judgeSignatures(
       role: signature.role,
       at: signature.at,
       holds: fault === null,
-      known: enrolled.includes(signature.vkey) || known.trusted.some((vkey) => vkey.trim() === signature.vkey),
+      known: enrolled.includes(signature.vkey) || judgeSigner([signature.vkey], known) === 'known',
     };
   });
 }

@@ -4,7 +4,8 @@
  */
 import { hash } from 'node:crypto';
 import { nullIfRefused } from '../../../contract/errors.ts';
-import { type ReportVerification, UNKNOWN_KEY } from '../../../contract/report-signature.ts';
+import { NO_PERSONAL_SIGNATURE, type ReportVerification, UNKNOWN_KEY } from '../../../contract/report-signature.ts';
+import { judgeSigner, OTHER_KEY, type Trust } from '../../../verifier/verdict.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import { keyFingerprint } from '../../audit-log/journal/hash-to-words.ts';
 import { PAGE_META } from '../../base/document/paper.ts';
@@ -61,21 +62,27 @@ export function splitSignedPage(file: string): SignedFile | null {
   return addPageSignature(signed) === file ? signed : null;
 }
 
+/** Omits the fingerprint of an unknown key, because a reader could paste it and so trust a forger. */
+export function describeDevice({ name, vkey }: Verifier, trust: Trust): NonNullable<ReportVerification['device']> {
+  const known = judgeSigner([vkey], trust) === 'known';
+  return { name, known, ...(known ? { fingerprint: keyFingerprint(vkey) } : {}) };
+}
+
+type Problems = ReportVerification['problems'];
+
 /**
- * Omits the fingerprint of an unknown key, because a reader could paste it and so trust a forger.
- * @param trusted Verifier keys, or their fingerprints.
+ * Anyone can modify a file and sign it again with a new key of the same name, so an intact file needs a known signer.
+ * @param vkeys The keys that have signed it.
  */
-export function describeDevice(
-  { name, vkey }: Verifier,
-  trusted: readonly string[],
-): NonNullable<ReportVerification['device']> {
-  const fingerprint = keyFingerprint(vkey);
-  const known = trusted.some((key) => key.trim() === vkey || key === fingerprint);
-  return { name, known, ...(known ? { fingerprint } : {}) };
+export function withSignerProblem(problems: Problems, vkeys: readonly string[], trust: Trust): Problems {
+  const signer = judgeSigner(vkeys, trust);
+  if (signer === 'other') return [{ kind: OTHER_KEY.kind, message: OTHER_KEY.message }, ...problems];
+  const isIntact = problems.every(({ kind }) => kind === NO_PERSONAL_SIGNATURE.kind);
+  return signer === 'unknown' && isIntact ? [UNKNOWN_KEY, ...problems] : problems;
 }
 
 /** Returns null for any other kind of file, which includes run reports. */
-export function verifyPage(bytes: Uint8Array, trusted: readonly string[]): ReportVerification | null {
+export function verifyPage(bytes: Uint8Array, trust: Trust): ReportVerification | null {
   // Latin-1 preserves every byte, even if the file is no longer valid UTF-8.
   const file = Buffer.from(bytes).toString('latin1');
   // Only match HTML. In a JSON or Markdown report, the marker could appear in user text.
@@ -88,8 +95,7 @@ export function verifyPage(bytes: Uint8Array, trusted: readonly string[]): Repor
     const message = `The signature at the end of the file is missing or corrupt. ${ASK_FOR_ORIGINAL}`;
     return { ...common, ok: false, page: null, device: null, problems: [{ kind: 'signature.wrong', message }] };
   }
-  const device = describeDevice(signed.key, trusted);
-  // Anyone can modify a page and sign it again with a new key of the same name.
-  const problems = signed.sha256 === sha256 ? (device.known ? [] : [UNKNOWN_KEY]) : [FILE_CHANGED];
+  const device = describeDevice(signed.key, trust);
+  const problems = withSignerProblem(signed.sha256 === sha256 ? [] : [FILE_CHANGED], [signed.key.vkey], trust);
   return { ...common, ok: problems.length === 0, page: { title: signed.title, at: signed.at }, device, problems };
 }

@@ -36,6 +36,7 @@ export const VERIFICATION = {
 };
 
 export const RUNS = {
+  asStated: (figure: string) => `${figure}, as stated`,
   missed: (text: string) => `${text}, missed`,
   evidenceBundleSaved: 'Evidence bundle saved:',
   digest: (sha256: string) => `SHA-256 ${sha256}`,

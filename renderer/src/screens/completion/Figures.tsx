@@ -4,6 +4,7 @@ import {
   hasData,
   type IncidentSummary,
   type IncidentSystem,
+  lossOf,
   metRpo,
   metRto,
 } from '../../../../electron/contract/incident-summary.ts';
@@ -14,6 +15,7 @@ import {
   NOT_RESTORED,
   nameUnrestored,
 } from '../../../../electron/contract/recovery-time.ts';
+import { isWithinAsStated } from '../../../../electron/contract/run/stated-loss.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { formatDataLoss, capitalize, formatMeasured } from '../../../../electron/contract/wording.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
@@ -76,7 +78,7 @@ interface Measured {
   seconds: number | null;
   target: number | null;
   isMet: boolean | null;
-  /** A person gave the time, and nothing has measured it. */
+  /** It is only within the objective by a person's statement. */
   isStated?: boolean;
 }
 
@@ -93,7 +95,7 @@ function Objective({ name, rows, value, ...figure }: ObjectiveProps) {
   const judged = rows.filter(({ target }) => target !== null).map(({ isMet }) => isMet);
   const isMet = judged.includes(false) ? false : judged.includes(null) ? null : true;
   const hasAll = rows.every(({ result }) => result.view !== undefined);
-  const isStated = isMet === true && hasAll && rows.some((row) => row.isStated === true);
+  const isStated = isMet === null && hasAll && rows.every((row) => row.target === null || row.isMet || row.isStated);
   const label = isStated ? WITHIN_RPO_AS_STATED : objectiveLabel(name, isMet && (hasAll || null));
   const status = judged.length === 0 && hasAll ? noObjectiveLabel(name) : label;
   const [longest] = rows.toSorted((a, b) => (b.seconds ?? -1) - (a.seconds ?? -1));
@@ -110,11 +112,7 @@ function Objective({ name, rows, value, ...figure }: ObjectiveProps) {
       {rows.map((row) => (
         <li key={row.result.system} title={FIGURES.objective(name)}>
           <SystemLink result={row.result} />
-          <Meter
-            value={row.seconds}
-            target={row.target}
-            tone={row.isMet === true && row.isStated !== true ? 'green' : 'grey'}
-          />
+          <Meter value={row.seconds} target={row.target} tone={row.isMet === true ? 'green' : 'grey'} />
           <b className={row.isMet === false ? 'semi tx c-red' : 'semi'}>{format(row) ?? '–'}</b>
           <span className="t3">
             {row.result.view === undefined && row.target === null ? '' : FIGURES.limit(name, row.target)}
@@ -226,7 +224,7 @@ export function Figures({ summary, runs }: { summary: IncidentSummary; runs: rea
           seconds: result.lost_s,
           target: result.rpo_s,
           isMet: metRpo(result),
-          isStated: result.loss_stated_by !== undefined,
+          isStated: isWithinAsStated(lossOf(result)),
         }))}
       />
       <Health systems={systems} />

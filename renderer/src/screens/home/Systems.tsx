@@ -2,12 +2,12 @@
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
 import {
-  expectedSeconds,
+  describeUploadForecast,
+  formatRecoveryDuration,
   formatRecoveryTime,
   isComplete,
   isWithinRto,
 } from '../../../../electron/contract/recovery-time.ts';
-import { formatMeasured } from '../../../../electron/contract/wording.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
@@ -42,11 +42,10 @@ export function Systems({ label, systems }: { label: string; systems: readonly S
 
 function SiteRow({ site, rows }: { site: string | null; rows: readonly SystemRow[] }) {
   const now = useNow();
-  const rehearsals = rows.flatMap(({ rehearsed_at }) => rehearsed_at ?? []).sort();
   return (
     <tr>
       <th scope="rowgroup" colSpan={SYSTEMS.columns.length}>
-        <b className="semi">{SYSTEMS.site(site)}</b> {SYSTEMS.rehearsed(rehearsals, rows.length, now)}
+        <b className="semi">{SYSTEMS.site(site)}</b> {SYSTEMS.rehearsed(rows, now)}
       </th>
     </tr>
   );
@@ -109,12 +108,13 @@ function RehearsalCell({ row, plan, span }: { row: SystemRow; plan: PlanOnly; sp
 
 function RecoveryTimeCell({ row: { recovery_time: time, rto_s } }: { row: SystemRow }) {
   if (time === null) return <td className="t3">{SYSTEMS.unmeasured('RTO', rto_s)}</td>;
-  const seconds = expectedSeconds(time);
-  const text = formatMeasured(seconds, rto_s);
+  const text = formatRecoveryDuration(time);
+  const upload = describeUploadForecast(time);
   const isLowerBound = !isComplete(time) || (time.rto_s !== null && isWithinRto(time) === null);
   return (
     <td title={formatRecoveryTime(time)}>
-      <Figure text={isLowerBound ? SYSTEMS.atLeast(text) : text} seconds={seconds} target={rto_s} />
+      <Figure text={isLowerBound ? SYSTEMS.atLeast(text) : text} seconds={time.seconds} target={rto_s} />
+      {upload !== null && <div className={isWithinRto(time) === false ? 's12 tx c-red' : 's12 t3'}>{upload}</div>}
     </td>
   );
 }

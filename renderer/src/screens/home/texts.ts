@@ -113,11 +113,16 @@ export const SYSTEMS = {
   rehearse: 'Rehearse…',
   rehearseNamed: (system: string) => `Rehearse ${systemName(system)}`,
   site: (site: string | null) => (site === null ? 'Other systems' : (parseClusterAddress(site)?.context ?? site)),
-  /** @param times Oldest first. A site counts as rehearsed when its least recent system was. */
-  rehearsed: (times: readonly string[], total: number, now: number): string => {
+  /** A site counts as rehearsed when its least recent system was. */
+  rehearsed: (rows: readonly SystemRow[], now: number): string => {
+    const times = rows.flatMap(({ rehearsed_at }) => rehearsed_at ?? []).sort();
     const [oldest] = times;
     if (oldest === undefined) return '';
-    return times.length < total ? `${times.length} of ${total} rehearsed` : `rehearsed ${formatAgo(oldest, now)}`;
+    const verbs = rows.flatMap((row) => (row.rehearsed_at === null ? [] : row.was_live ? 'recovered' : 'rehearsed'));
+    const verb = [...new Set(verbs)].join(' or ');
+    return times.length < rows.length
+      ? `${times.length} of ${rows.length} ${verb}`
+      : `${verb} ${formatAgo(oldest, now)}`;
   },
   objectives: 'RTO: recovery time objective. RPO: recovery point objective.',
   unmeasured: (name: 'RTO' | 'RPO', objective: number | null) =>

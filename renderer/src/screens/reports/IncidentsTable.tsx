@@ -1,7 +1,7 @@
 /** Lists incidents, each with its attempts below the title. */
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { summariseIncident, toIncidentFacts } from '../../../../electron/contract/summarise-incident.ts';
-import { hasData, metRpo, metRto } from '../../../../electron/contract/incident-summary.ts';
+import { hasData, lossOf, metRpo, metRto } from '../../../../electron/contract/incident-summary.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
@@ -9,19 +9,18 @@ import { useNow } from '../../use-now.ts';
 import { formatDayTime } from '../../wording.ts';
 import { RUNS } from '../audit-log/texts.ts';
 import { ListCard } from './ListCard.tsx';
-import { Figure } from './RunsTable.tsx';
+import { Figure, type Measured } from './RunsTable.tsx';
 import { INCIDENT_LABELS, INCIDENTS, runLabel } from './texts.ts';
 
-type Measured = { achieved_s: number | null; target_s: number | null; met: boolean | null };
-
 /**
- * Picks the measurement to show for several systems: a missed objective first, then an unmeasured one, then the
- * highest.
+ * Picks the measurement to show for several systems: a missed objective first, then an unmeasured or stated one,
+ * then the highest.
  */
 function worstOf(figures: readonly Measured[]): Measured | undefined {
   return (
     figures.find(({ met }) => met === false) ??
     figures.find(({ achieved_s }) => achieved_s === null) ??
+    figures.find(({ stated_by }) => stated_by !== undefined) ??
     figures.toSorted((a, b) => (b.achieved_s ?? 0) - (a.achieved_s ?? 0))[0]
   );
 }
@@ -42,9 +41,7 @@ function Row({ outage, attempts, onExport }: RowProps) {
   const { systems = [] } =
     last === undefined ? {} : summariseIncident(attempts, last.closing ?? null, toIncidentFacts(outage));
   const rto = worstOf(systems.map((one) => ({ achieved_s: one.down_s, target_s: one.rto_s, met: metRto(one) })));
-  const rpo = worstOf(
-    systems.filter(hasData).map((one) => ({ achieved_s: one.lost_s, target_s: one.rpo_s, met: metRpo(one) })),
-  );
+  const rpo = worstOf(systems.filter(hasData).map((one) => ({ ...lossOf(one), met: metRpo(one) })));
   return (
     <tr>
       <td>

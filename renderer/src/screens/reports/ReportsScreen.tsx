@@ -140,8 +140,8 @@ export function ReportsScreen() {
 
 /** Shows the result of verifying a saved report. */
 function ReportVerificationResult(verification: ReportVerification) {
-  const { signatures, sha256, device } = verification;
-  const { tone, headline, problems } = summariseVerification(verification);
+  const { signatures, sha256, device, problems } = verification;
+  const { tone, headline } = summariseVerification(verification);
   return (
     <Notice tone={tone}>
       <b className="med">{headline}</b>

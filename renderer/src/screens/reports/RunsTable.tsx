@@ -1,4 +1,5 @@
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
+import type { StatedFigure } from '../../../../electron/contract/run/stated-loss.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { MODE_LABELS, formatAgainstTarget, formatDayTime } from '../../wording.ts';
@@ -13,12 +14,11 @@ import {
   describeBasis,
 } from '../../../../electron/contract/recovery-time.ts';
 
-export function Figure({
-  figure,
-}: {
-  figure: { target_s: number | null; achieved_s: number | null; met: boolean | null };
-}) {
-  const text = formatAgainstTarget(figure.achieved_s, figure.target_s);
+export type Measured = StatedFigure & { met: boolean | null };
+
+export function Figure({ figure }: { figure: Measured }) {
+  const measured = formatAgainstTarget(figure.achieved_s, figure.target_s);
+  const text = figure.stated_by === undefined ? measured : RUNS.asStated(measured);
   return figure.met === false ? (
     <span className="tx c-red">{RUNS.missed(text)}</span>
   ) : (

@@ -1,16 +1,16 @@
 /** Pure functions that compute what the RTO and RPO clocks show. */
 import type { RunView } from '../../../../electron/contract/run.ts';
-import { isServiceRecovered } from '../../../../electron/contract/run/outcome.ts';
+import { isRecovered } from '../../../../electron/contract/run/outcome.ts';
 import { findDataLoss } from '../../../../electron/contract/run/status-text.ts';
 import { formatDataLoss, capitalize, formatDuration, formatMeasured } from '../../../../electron/contract/wording.ts';
 import { formatDayTime, parseMillis } from '../../wording.ts';
 import type { RunClocks } from './run-clocks.ts';
 import { CLOCKS } from './texts.ts';
 import {
-  isWithinRto,
+  assessRto,
   recoveryTimeOf,
   describeBasis,
-  expectedSeconds,
+  secondsOverRto,
   hasUnrestored,
   NOT_RESTORED,
   nameUnrestored,
@@ -31,16 +31,13 @@ export interface ObjectiveReading {
 const NO_FIGURE = { used_s: null, met: null, alert: false } as const;
 
 export function recoveryTime(view: RunView, seconds: number): ObjectiveReading {
-  const { target_s: target, met } = view.rto;
+  const { target_s: target } = view.rto;
+  const met = assessRto(view, isRecovered(view));
   const reading = { ...NO_FIGURE, label: CLOCKS.recoveryTime, value: formatMeasured(seconds, target), used_s: seconds };
   const time = recoveryTimeOf(view);
   const covers = time === null ? CLOCKS.sinceIncident : capitalize(describeBasis(time));
-  const verdict = (isMet: boolean): string =>
-    `${CLOCKS.verdict('RTO', isMet, (time === null ? seconds : expectedSeconds(time)) - (target ?? 0))}. ${covers}`;
-  if (met === false) return { ...reading, met, note: verdict(false) };
-  if (view.mode === 'live' && !isServiceRecovered(view)) return { ...reading, note: CLOCKS.notVerified };
-  if (time === null || isWithinRto(time) === null) return { ...reading, note: covers };
-  return { ...reading, met, note: verdict(true) };
+  if (met !== null) return { ...reading, met, note: `${CLOCKS.verdict('RTO', met, secondsOverRto(view))}. ${covers}` };
+  return { ...reading, note: view.mode === 'live' && !isRecovered(view) ? CLOCKS.notVerified : covers };
 }
 
 export function readRto(view: RunView, { elapsed_s, left_s, until }: RunClocks, now: number): ObjectiveReading {
@@ -97,6 +94,7 @@ export function readRpo(view: RunView): ObjectiveReading {
     return view.rpo.has_late_copy
       ? { ...NO_FIGURE, label, value: CLOCKS.unknown, note: CLOCKS.lateBackup(view.rpo.has_future_copy) }
       : { ...NO_FIGURE, label, value: CLOCKS.notMeasured(isOver), note: '' };
-  const note = target === null || met === null ? '' : CLOCKS.verdict('RPO', met, target - lost);
+  const stated = view.rpo.stated_by === undefined ? '' : `As stated by ${view.rpo.stated_by}`;
+  const note = target === null || met === null ? stated : CLOCKS.verdict('RPO', met, target - lost);
   return { label, value: formatDataLoss(lost, target), used_s: lost, note, met, alert: false };
 }

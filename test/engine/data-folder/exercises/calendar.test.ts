@@ -90,6 +90,13 @@ describe('an exercise result', () => {
           finished_at: '2026-05-02T00:00:00.000Z',
           rto: { target_s: 14_400, achieved_s: 60, met: true },
           rpo: { target_s: 900, achieved_s: 901, met: false, newest_at: null },
+          flaws: ['missed-objective'],
+        }),
+        run({
+          id: 'unchecked',
+          finished_at: '2026-05-01T12:00:00.000Z',
+          rto: { target_s: 14_400, achieved_s: 60, met: true },
+          flaws: ['failed-check'],
         }),
         run({ id: 'nothing', finished_at: '2026-05-01T00:00:00.000Z' }),
         run({
@@ -98,6 +105,7 @@ describe('an exercise result', () => {
           finished_at: '2026-04-30T00:00:00.000Z',
           rto: { target_s: 14_400, achieved_s: 60, met: true },
           left_behind: ['dir: it was not taken down'],
+          flaws: ['incomplete'],
         }),
       ],
       NOW,
@@ -105,6 +113,7 @@ describe('an exercise result', () => {
     expect(results.map((result) => [result.run, result.status])).toEqual([
       ['both', 'met'],
       ['late-data', 'missed'],
+      ['unchecked', 'missed'],
       ['nothing', 'unmeasured'],
       ['untidy', 'missed'],
     ]);

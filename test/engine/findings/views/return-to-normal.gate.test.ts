@@ -68,3 +68,13 @@ it('keeps what was left behind in the status, and holds a job that prunes until 
   expect(await listOpen()).toEqual([]);
   expect(listHeld()).toEqual([]);
 });
+
+it('is at risk until every backup job is released', async () => {
+  const { folder, incident } = await handOver([]);
+  const findPaused = async () => (await readFindings(folder.options)).filter(({ code }) => code === 'backups-paused');
+  const release = (item: string) => confirmItem(folder, { incident, item, by: 'kim', reason: 'It runs again' });
+  release('shop/dump');
+  expect(await findPaused()).toMatchObject([{ level: 'at-risk', systems: ['shop'] }]);
+  release('shop/prune');
+  expect(await findPaused()).toEqual([]);
+});

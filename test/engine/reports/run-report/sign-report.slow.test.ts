@@ -157,9 +157,9 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
     expect(kindsOf(JSON.stringify(JSON.parse(json.toString())), known)).toEqual(['file.unsigned']);
   });
 
-  it("verifies on a laptop without the signers' keys, which reports them as unknown", () => {
+  it("is not verified on a laptop without the signers' keys", () => {
     const found = verifyReport(html, NOBODY);
-    expect(found.ok).toBe(true);
+    expect(found).toMatchObject({ ok: false, problems: [{ kind: 'signature.unknown-key' }] });
     expect(found.signatures.map(({ known: is }) => is)).toEqual([false, false, false]);
     expect(found.device?.known).toBe(false);
   });

@@ -12,7 +12,7 @@ import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../../contract/wrong-clock.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { expectedSeconds } from '../../../../contract/recovery-time.ts';
-import { recoveryEndOf } from '../../../../contract/run/recovery-end.ts';
+import { findEndStater, recoveryEndOf, type RecoveryMoments } from '../../../../contract/run/recovery-end.ts';
 import { withStatedLoss } from '../../../../contract/run/stated-loss.ts';
 import { iso } from '../../../../contract/wording.ts';
 import { restoresService } from './plan.ts';
@@ -69,16 +69,13 @@ export function measureRto(run: RunState): RunDocument['rto'] {
   const hasFailed = run.mode === 'rehearsal' && comparisonOf(run)?.has_failed === true;
   const walk = summariseWalk(run);
   const isLowerBound = walk !== undefined && (walk.has_failed || walk.unplanned_steps > 0);
-  return { target_s, achieved_s, met: hasFailed || isLowerBound || listUnrestored(run).length > 0 ? null : true };
+  const isStated = findEndStater(momentsOf(run)) !== undefined;
+  const isOpen = hasFailed || isLowerBound || isStated || listUnrestored(run).length > 0;
+  return { target_s, achieved_s, met: isOpen ? null : true };
 }
 
-/** A run in which no step actually succeeded has no recovery time, however quickly it ended. */
-function realRecovery(run: RunState): number | null {
-  if (lacksServer(run)) return null;
-  const counts = ({ state, simulated, walked }: StepState): boolean =>
-    state === 'succeeded' && (!simulated || walked !== null);
-  if (run.mode !== 'tabletop' && !run.order.some(counts)) return null;
-  const end = recoveryEndOf({
+function momentsOf(run: RunState): RecoveryMoments {
+  return {
     system: run.created.system,
     state: run.finished?.state ?? 'running',
     restored_at: iso(run.restoredAt?.wall ?? null),
@@ -88,7 +85,16 @@ function realRecovery(run: RunState): number | null {
       restores_service: restoresService(run.plan, plan),
       off_path: offPath,
     })),
-  });
+  };
+}
+
+/** A run in which no step actually succeeded has no recovery time, however quickly it ended. */
+function realRecovery(run: RunState): number | null {
+  if (lacksServer(run)) return null;
+  const counts = ({ state, simulated, walked }: StepState): boolean =>
+    state === 'succeeded' && (!simulated || walked !== null);
+  if (run.mode !== 'tabletop' && !run.order.some(counts)) return null;
+  const end = recoveryEndOf(momentsOf(run));
   if (end === null || run.created.outage_at === null) return null;
   // The clock could have been correct either before or after the change, so use the longer duration.
   const hidden = end === run.closing?.works_at ? 0 : Math.max(0, run.clockSetBack.untilRestored);
