@@ -33,6 +33,8 @@ const ExerciseEntry = z.object({
 
 export const SystemRow = z.object({
   system: z.string(),
+  /** How sentences name it. */
+  name: z.string().optional(),
   /** Title from the system file, or else the title of the system's first runbook. */
   title: z.string(),
   /** Where its snapshots come from, or null if it has none. */

@@ -125,17 +125,32 @@ export function toSentence(text: string): string {
 /** Spellings that capitalisation gets wrong, for the built-in examples and the products that have a template. */
 const SPELLINGS = ['AKKO', 'etcd', 'GitLab', 'MariaDB', 'MongoDB', 'MySQL', 'n8n', 'PostgreSQL', 'SQLite', 'WordPress'];
 
-/**
- * Converts a system id such as `ampora` to its display name, `Ampora`. The name depends only on the id, because runs and
- * incidents store nothing else.
- */
-export function systemName(id: string): string {
+/** Converts a system id such as `ampora` to `Ampora`. Compiled steps use this, because their digest must not vary. */
+export function nameFromId(id: string): string {
   if (/^host-jobs(?:-|$)/u.test(id)) return capitalize(id.replaceAll('-', ' '));
   return id
     .split('-')
     .map((word) => SPELLINGS.find((spelling) => spelling.toLowerCase() === word) ?? capitalize(word))
     .join(' ');
 }
+
+/** Events, findings and messages only carry a system's id, so each process collects the titles that it has read. */
+const titles = new Map<string, string>();
+
+/**
+ * Only takes a title that the id was made from, because any other may not fit into a sentence. Names also end up in
+ * Markdown and in scripts, so it must be free of their syntax.
+ */
+export function rememberSystemTitle(id: string, title: string): void {
+  const isName = /^[\p{L}\p{M}\p{N} .-]+$/u.test(title) && !/^[a-z\d -]+$/u.test(title);
+  const letters = title
+    .normalize('NFKD')
+    .toLowerCase()
+    .replace(/^[^a-z]+|[^a-z\d]+/gu, '');
+  if (isName && (letters === '' || letters === id.replaceAll('-', ''))) titles.set(id, title);
+}
+
+export const systemName = (id: string): string => titles.get(id) ?? nameFromId(id);
 
 /** Like `pluralize`, but with thousands separators, as in "1,204 rows". */
 export function countOf(count: number, one: string, many: string): string {

@@ -5,7 +5,7 @@ import {
   summariseVerification,
   UNKNOWN_KEY,
 } from '../../electron/contract/report-signature.ts';
-import { generateSigner } from '../../electron/engine/base/signed-note/note.ts';
+import { generateSigner } from '../../test/support/generate-signer.ts';
 import { FILE_CHANGED, withSignerProblem } from '../../electron/engine/reports/signed-pages/signed-page.ts';
 import { fingerprintOf } from '../../electron/verifier/fingerprint.ts';
 import { OTHER_KEY, type Trust } from '../../electron/verifier/verdict.ts';
@@ -36,7 +36,9 @@ it.each([OF_RUN, OF_TEST])('gives the same answer for an unknown key, whatever t
   expect(summariseVerification({ ...verification, problems }).tone).toBe('red');
 });
 
-const [DEVICE, PERSON, STRANGER] = [keyOf('device/1'), keyOf('person/kim'), keyOf('device/1')];
+const DEVICE = keyOf('device/1');
+const PERSON = keyOf('person/kim');
+const STRANGER = keyOf('device/1');
 
 it.each<[Trust, ReportVerification['problems'], string[]]>([
   [{ trusted: [DEVICE] }, [], []],

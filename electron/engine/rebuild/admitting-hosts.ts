@@ -8,10 +8,10 @@ import { readStoreAddresses } from '../backups/sources/store-addresses.ts';
 import { readJumpHosts } from '../backups/sources/store-jump-hosts.ts';
 import { isLoopback, isPrivate } from '../base/platform/socket-address.ts';
 import { runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
-import { type AddressMap, reachedAddresses } from './addresses.ts';
+import { type AddressMap, mapMovedHost, reachedAddresses } from './addresses.ts';
 import type { TaskContext } from './task.ts';
 
-interface Request extends Pick<TaskContext, 'store' | 'system'> {
+interface Request extends Pick<TaskContext, 'store' | 'system' | 'hosts'> {
   snapshot: Snapshot;
   /** The other systems of the recovery. */
   otherSystems: readonly string[];
@@ -31,8 +31,24 @@ const SSH_PORT = 22;
 const SSH_RULES = 'from= in authorized_keys';
 const OTHER_RULES = 'its access rules';
 
+/** Returns the addresses of the server that is replaced, if the system has moved there since the snapshot. */
+function listLaterAddresses({ snapshot, store, system, hosts }: Request): string[] {
+  const login = hosts?.old.host ?? '';
+  const latest = store.latest(system.system);
+  const stored = latest === null || latest.id === snapshot.id ? [] : reachedAddresses(latest);
+  const current = isIP(login) === 0 || isLoopback(login) || stored.includes(login) ? stored : [login];
+  const own = reachedAddresses(snapshot);
+  return current.some((address) => own.includes(address)) ? [] : current;
+}
+
 /** The map of a container system only has the addresses in its config. */
-function listOwnMoves({ snapshot, addresses, target }: Request): [old: string, now: string][] {
+function listOwnMoves(request: Request): [old: string, now: string][] {
+  const { snapshot, addresses, target } = request;
+  const later = listLaterAddresses(request);
+  if (later.length > 0) {
+    const moved = mapMovedHost(later, [target, ...Object.values(addresses)], target);
+    return Object.entries(moved).filter(([old, now]) => old !== now);
+  }
   const own = reachedAddresses(snapshot);
   const moves = Object.entries(addresses).filter(([old]) => own.includes(old));
   if (own.includes(target) || moves.some(([, now]) => now === target)) return moves;

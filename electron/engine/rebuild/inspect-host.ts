@@ -48,7 +48,7 @@ export async function inspectHost(
   const { map, findings } = planAddresses(snapshot, (await files) ?? [], facts, request.args.addresses);
   const offer = await offerPackages(request, facts, [...judgePrograms(inspected, system), ...report.findings]);
   const target = (await resolveHost(request.hosts?.now.host ?? null)) ?? facts.addresses[0] ?? null;
-  const moves = { snapshot, store, system, otherSystems, addresses: map, target: target ?? '' };
+  const moves = { snapshot, store, system, hosts: request.hosts, otherSystems, addresses: map, target: target ?? '' };
   return {
     ...offer,
     ...(request.isLive && { elsewhere: listAdmittingHosts(moves), correctable_dns: listCorrectable(request, map) }),

@@ -116,11 +116,11 @@ export function onHost(
   };
 }
 
-function listAdmittingHostsOfRun({ snapshot, store, system, records, values }: TaskContext): string[] {
+function listAdmittingHostsOfRun({ snapshot, store, system, hosts, records, values }: TaskContext): string[] {
   const addresses = parseAddressMap(readValue(values, 'address_map')) ?? {};
   const target = readValue(values, 'target_address');
   const otherSystems = records?.listOtherSystems() ?? [];
-  return listAdmittingHosts({ snapshot: snapshot(), store, system, otherSystems, addresses, target });
+  return listAdmittingHosts({ snapshot: snapshot(), store, system, hosts, otherSystems, addresses, target });
 }
 
 /** @param healthUrl Empty if the health check is not a URL. */

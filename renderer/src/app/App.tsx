@@ -1,5 +1,6 @@
 /** Root component. Renders the current screen, any dialogs above it, and the engine status notices. */
 import { Suspense, useEffect, useMemo, useState, type ComponentType, Component, type ReactNode } from 'react';
+import { rememberSystemTitle } from '../../../electron/contract/wording.ts';
 import type { EngineEvent, RunbookRow } from '../../../electron/contract/methods.ts';
 import { GlyphSprite } from '../components/Glyph.tsx';
 import { useEngineEvents, useEngineState, useQuery, useReloadOnHomeChange } from '../engine-context.ts';
@@ -97,6 +98,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
   const [overlay, setOverlay] = useState<Overlay | null>(null);
   const state = useEngineState();
   const home = useQuery('home.view', {}, firstHome);
+  for (const { system, name = '' } of home.result?.systems ?? []) rememberSystemTitle(system, name);
   const notices = useNotices();
   useReloadOnHomeChange(home);
   useReloadOnReturn(home); // An edited system file makes the kit and the printed plan out of date.

@@ -52,8 +52,8 @@ export function Notices({
         </Notice>
       )}
       <Suspense>
-        {sites.map((site) => (
-          <RunningSiteNotice key={site.run} site={site} />
+        {[...Map.groupBy(sites, ({ system }) => system)].map(([system, own]) => (
+          <RunningSiteNotice key={system} system={system} sites={own} />
         ))}
       </Suspense>
       {lines.map((line) => (

@@ -52,14 +52,19 @@ export function PreviewSite({ run, name }: { run: string; name?: string }) {
   );
 }
 
-export function RunningSiteNotice({ site: { run, system, is_open } }: { site: RunningSite }) {
+/** @param sites Those of one system, oldest first. An earlier one stays for as long as its window is open. */
+export function RunningSiteNotice({ system, sites }: { system: string; sites: readonly RunningSite[] }) {
   const { client } = useEngine();
-  const action = useAction(async (method: 'site.open' | 'site.remove') => void (await client.call(method, { run })));
+  const action = useAction(async (method: 'site.open' | 'site.remove') => {
+    for (const { run } of method === 'site.open' ? sites.slice(-1) : sites) await client.call(method, { run });
+  });
+  const isOpen = sites.every(({ is_open }) => is_open);
+  const text = sites.length > 1 ? REBUILT_SITE.several(system, sites.length) : REBUILT_SITE.running(system, isOpen);
   return (
     <>
       <Notice tone="grey" shape="alive">
         <div className="row">
-          <span className="grow">{REBUILT_SITE.running(system, is_open)}</span>
+          <span className="grow">{text}</span>
           <Button look="quiet" disabled={action.busy} onPress={() => action.run('site.open')}>
             {REBUILT_SITE.show}
           </Button>

@@ -195,6 +195,7 @@ export const REBUILT_SITE = {
   opening: 'Opening…',
   show: 'Show',
   remove: 'Remove',
+  several: (system: string, count: number) => `${count} rebuilt sites of ${systemName(system)} are running.`,
   running: (system: string, isOpen: boolean) =>
     isOpen
       ? `The rebuilt site of ${systemName(system)} is running until you close its window.`

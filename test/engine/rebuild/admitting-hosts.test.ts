@@ -19,11 +19,13 @@ it('names the survivors that a moved server connects to, or is the jump host for
   const needs = [needOf('database', 'db.test', '10.0.1.7'), needOf('database', 'rebuilt.test', '10.0.1.8')];
   const links = { ...NO_LINKS, needs, addresses: [needOf('service', 'api.example.com', '203.0.113.9')] };
   rememberJumpHosts(dataDir, 'nas.test', ['ops.test']);
-  const list = (target: string): string[] =>
+  const addressOf = (name: string) => ({ destination: `root@${name}`, host: name, port: '' });
+  const list = (target: string, replaced = 'ops.test'): string[] =>
     listAdmittingHosts({
       snapshot: { ...stored, host, links },
       store: new SnapshotStore(dataDir),
       system: { system: 'shop', places: {} },
+      hosts: { old: addressOf(replaced), now: addressOf(target) },
       otherSystems: [],
       addresses: { '10.0.1.8': '10.0.1.18' },
       target,
@@ -33,4 +35,7 @@ it('names the survivors that a moved server connects to, or is the jump host for
     'If db.test (database) admits clients by address, allow 10.0.1.15 in place of 10.0.1.5. Check its firewall and its access rules',
   ]);
   expect(list('10.0.1.5')).toEqual([]);
+  // An earlier recovery has moved the system since this snapshot.
+  expect(list('10.0.1.25', '10.0.1.15').at(-1)).toContain('allow 10.0.1.25 in place of 10.0.1.15.');
+  expect(list('10.0.1.15', '10.0.1.15')).toEqual([]);
 });

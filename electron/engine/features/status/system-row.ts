@@ -58,6 +58,7 @@ import { findNeverMeasured } from '../../findings/never-measured.ts';
 import { lostServerOf } from '../../../contract/lost-server.ts';
 import { isImported } from '../../runbooks/format/drafts/imported-steps.ts';
 import { isOnlyPlan } from '../../../contract/plan-only.ts';
+import { systemName } from '../../../contract/wording.ts';
 import { viewPlan } from './judge-plan.ts';
 
 export interface SystemFacts extends LaptopFacts {
@@ -224,16 +225,15 @@ function buildRow(
     rpoSeconds: objectives.rpo_s,
   };
   const judged = judgeSystem(limitToShare(share, verdictFacts));
-  const passed = attempts.find(({ result }) => result === 'passed');
   const row: JudgedSystem = {
     system,
+    name: systemName(system),
     ...namesOf(system, inherited, runbooks, links),
     checked: checks.some(({ checked_at }) => checked_at !== null),
     backup: latestBackup(reports),
     key: keyLevel(reports),
     site: siteOfSystem(runbooks),
-    rehearsed_at: passed?.at ?? null,
-    was_live: passed?.coverage.scope === 'live',
+    ...findLastPass(attempts),
     last_drill: drill,
     next_due: nextDue(schedule),
     plan_only: plan,
@@ -273,6 +273,11 @@ export const chainOf = (facts: SystemFacts): Chain =>
   (facts.linked && facts.chainOf?.(facts.linked)) ?? { items: [], links: [] };
 
 const allRunbooksOf = ({ linked, runbooks }: SystemFacts) => linked?.runbooks ?? runbooks;
+
+function findLastPass(attempts: readonly Attempt[]): Pick<SystemRow, 'rehearsed_at' | 'was_live'> {
+  const passed = attempts.find(({ result }) => result === 'passed');
+  return { rehearsed_at: passed?.at ?? null, was_live: passed?.coverage.scope === 'live' };
+}
 
 const findKitTime = (system: string, { kitTimes = [] }: SystemFacts) =>
   kitTimes.find((one) => one.system === system)?.time ?? null;

@@ -4,6 +4,7 @@ import { readdirSync, type Dirent } from 'node:fs';
 import { basename, dirname, isAbsolute, join, posix, resolve, sep } from 'node:path';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
 import type { UnloadedRunbooks } from '../../../contract/home.ts';
+import { rememberSystemTitle } from '../../../contract/wording.ts';
 import type { LintFinding, Runbook, SignatureState } from '../../../contract/runbook.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import type { Verifier } from '../../base/signed-note/note.ts';
@@ -101,6 +102,8 @@ export function listRunbooks(folders: readonly string[], options: LibraryOptions
     .flatMap((folder) => readFolder(folder, options))
     .filter(({ id, path }) => !later.includes(id) || !isOfKit(path, options));
   entries.push(...added);
+  for (const { runbook } of entries)
+    if (runbook?.system) rememberSystemTitle(runbook.front.system, runbook.system.title);
   const owners = new Map<string, string>();
   return entries.flatMap((entry) => {
     const owner = entry.id === null || entry.runbook === null ? undefined : owners.get(entry.id);

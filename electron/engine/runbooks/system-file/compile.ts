@@ -20,7 +20,7 @@ import { HEALTH_CHECK } from '../../../contract/application.ts';
 import { asWaitStep, checkActions, isHealthCheckStep, runsOnce, selectAskedChecks } from './health-check.ts';
 import { scriptModes } from './rebuild/script-steps.ts';
 import { ownerOfTarget } from './cluster/database-owners.ts';
-import { systemName } from '../../../contract/wording.ts';
+import { nameFromId } from '../../../contract/wording.ts';
 import type { PlatformSteps } from './platforms/platform-steps.ts';
 
 type Fields = Record<string, unknown>;
@@ -173,7 +173,7 @@ function compileWork(step: WrittenStep, placer: StepPlacer, platforms: PlatformS
 
 /** The block has no restore in it, so a live run neither lists nor reads the backup. */
 function leaveToOwner({ modes }: WrittenStep, owner: string): Fields {
-  const confirm = `${systemName(owner)} has restored this database.`;
+  const confirm = `${nameFromId(owner)} has restored this database.`;
   return { kind: 'manual', confirm, verify: undefined, undo: undefined, modes: { ...modes, live: 'skip' } };
 }
 

@@ -4,6 +4,7 @@
 import { stageRequestOf } from '../../../../contract/step.ts';
 import { withoutUnsetSshOptions } from '../../../../contract/ssh-target.ts';
 import type { RunView } from '../../../../contract/run.ts';
+import { rememberSystemTitle } from '../../../../contract/wording.ts';
 import type { Audience } from '../../../../contract/runbook.ts';
 import { runbookOf } from '../state/plan.ts';
 import { valuesInScope as namesOfScope, type RunState, type StepState } from '../state/state.ts';
@@ -74,6 +75,8 @@ function isWanted(runState: RunState, { when = 'true' }: Audience): boolean | nu
 }
 
 export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
+  const { front, system } = run.runState.plan.snapshot.root.runbook;
+  if (system !== undefined) rememberSystemTitle(front.system, system.title);
   const sources = createViewSources(run, isOwned);
   const view = viewRun(run.runState, {
     ...sources,
