@@ -38,7 +38,10 @@ it('keeps the recovery time of a run without a decisive step when its incident i
   const ended = await recover('kind: run\nrun: [echo, loaded]');
   expect(ended.status, ended.stderr).toBe(0);
   const { rto } = await lastRun();
-  const closed = await here.run('incident', 'close', ...BY, '--recovered', 'yes', '--json');
+  const close = ['incident', 'close', ...BY, '--recovered', 'yes', '--json'];
+  for (const time of ['2026-03-04 05:01 UTC', '2999-01-01 00:00 UTC'])
+    expect(errorOf(await here.run(...close, '--recovered-at', time)).code).toBe('usage');
+  const closed = await here.run(...close);
   expect(closed.json()).toMatchObject({
     incident: { members: [{ achieved_s: Math.round(rto.achieved_s ?? 0) }] },
     outcome: { ok: true },

@@ -5,7 +5,7 @@ import {
   summariseVerification,
   UNKNOWN_KEY,
 } from '../../electron/contract/report-signature.ts';
-import { generateSigner } from '../../test/support/generate-signer.ts';
+import { generateSigner } from '../support/generate-signer.ts';
 import { FILE_CHANGED, withSignerProblem } from '../../electron/engine/reports/signed-pages/signed-page.ts';
 import { fingerprintOf } from '../../electron/verifier/fingerprint.ts';
 import { OTHER_KEY, type Trust } from '../../electron/verifier/verdict.ts';

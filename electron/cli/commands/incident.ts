@@ -126,6 +126,15 @@ function listCommand(): CliCommand {
     });
 }
 
+interface CloseOptions {
+  by: string;
+  reason?: string;
+  recovered?: HealthCheckAnswer;
+  recoveredAt?: string;
+  open: string[];
+  dataAsOf?: string;
+}
+
 function closeCommand(): CliCommand {
   return new CliCommand('close')
     .description('close an incident; requires a reason if runs are still open or systems are not recovered')
@@ -137,30 +146,22 @@ function closeCommand(): CliCommand {
       'whether the systems are working again; prompted for in a terminal',
       HealthCheckAnswer.options,
     )
+    .timeOption('--recovered-at <time>', 'when the systems were working again, if the recovery has recorded another time')
     .timeOption('--data-as-of <time>', 'time of the restored data, if the recovery did not measure it')
     .repeatableOption('--open <text>', 'remaining work, saved as an action item')
     .example('blackstart incident close last --by "Priya Raman" --recovered yes')
     .handle(
-      async (
-        session,
-        id: string,
-        {
-          by,
-          reason,
-          recovered: works,
-          open,
-          dataAsOf,
-        }: { by: string; reason?: string; recovered?: HealthCheckAnswer; open: string[]; dataAsOf?: string },
-      ) => {
+      async (session, id: string, { by, reason, recovered: works, recoveredAt, open, dataAsOf }: CloseOptions) => {
         const folder = await session.signing();
         const { mode, members, state } = folder.incidents.show(id);
-        const isSaid = works !== undefined || open.length > 0 || dataAsOf !== undefined;
+        const isSaid = works !== undefined || open.length > 0 || (dataAsOf ?? recoveredAt) !== undefined;
         if (isInteractiveSession(session) && mode === 'live' && state === 'open' && !isSaid && reason === undefined)
           return (await askToClose(session, folder, id, by)) ? EXIT.good : EXIT.waiting;
         const said = works === undefined ? {} : Object.fromEntries(members.map(({ system }) => [system, works]));
         const answers = {
           ...NOTHING_SAID,
           works: said,
+          works_at: recoveredAt ?? null,
           open: open.map((title) => OpenWork.parse({ title: title.slice(0, 300), owner: '', due: null })),
         };
         printIncident(

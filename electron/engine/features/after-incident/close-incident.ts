@@ -2,6 +2,7 @@
 import type { NewActionItem } from '../../../contract/after-action.ts';
 import type { ClosingAnswers } from '../../../contract/closing.ts';
 import { EngineError } from '../../../contract/errors.ts';
+import { findImpossibleRecoveryTime } from '../../../contract/impossible-times.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import { describeKept, describeUnkept, type KeepOffer, listKeepOffers } from '../../../contract/keep-offers.ts';
 import { orderAttempts } from '../../../contract/incident-summary.ts';
@@ -53,11 +54,9 @@ export async function concludeIncident(
   const person = people.findNamed(by);
   const name = person?.name ?? by;
   if (passphrase !== undefined) await people.unlock(person?.id ?? by, passphrase);
-  const works_at = parseIncidentTime('Service restored at', answers.works_at ?? undefined, options.clock.now());
-  if (works_at !== null && Date.parse(works_at) < Date.parse(outage_at))
-    throw new EngineError('usage', 'The service restoration time is earlier than the incident start.', {
-      hint: 'Enter a later time.',
-    });
+  const works_at = parseIncidentTime('Recovered at', answers.works_at ?? undefined, options.clock.now());
+  const impossible = findImpossibleRecoveryTime({ ...answers, works_at }, outage_at, runs);
+  if (impossible !== null) throw new EngineError('usage', impossible, { hint: 'Correct the time, or leave it out.' });
   const recordDataTime = asOf === undefined ? null : prepareDataTime(folder, runs, { asOf, by, reason: answers.note });
   const offers = listKeepOffers(runs).filter((offer) => keep.includes(offer.id));
   const unsigned: string[] = [];

@@ -2,7 +2,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { acceptsDataTime } from '../../../contract/run/stated-loss.ts';
-import { formatUtcDateTime } from '../../../contract/wording.ts';
+import { findImpossibleDataTime } from '../../../contract/impossible-times.ts';
 import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import { revokedRefusal } from '../../audit-log/people/people.ts';
 import { toNoteLine } from '../../base/signed-note/note.ts';
@@ -35,14 +35,9 @@ export function prepareDataTime(
     throw new EngineError('refused', 'The time of the restored data can only be stated if it was not measured.', {
       hint: 'Leave it out. It applies to a finished run that has restored all of its data.',
     });
-  if (Date.parse(time) > Date.parse(start))
-    throw new EngineError(
-      'refused',
-      `The data cannot be later than the incident start at ${formatUtcDateTime(start)}.`,
-      {
-        hint: 'If no data was lost, enter the incident start.',
-      },
-    );
+  const impossible = findImpossibleDataTime(time, start);
+  if (impossible !== null)
+    throw new EngineError('refused', impossible, { hint: 'If no data was lost, enter the incident start.' });
   const data = { as_of: time, by: person?.name ?? toNoteLine(by), reason: toNoteLine(reason) };
   const actor = `person/${people.idOf(by)}`;
   const events = unmeasured.map(({ id }): NewEvent => ({ type: 'run.data-dated', run: id, actor, data }));
