@@ -100,7 +100,7 @@ describe('blackstart incident', () => {
     const wiki = await run('rehearse', 'wiki-restore', '--json');
     expect(wiki.stderr).toContain(`--incident ${id}`); // The run is not part of the incident, so a hint is shown.
     expect(runOf(wiki).incident).toBeUndefined();
-    expect((await run('rehearse', 'wiki-restore', '--incident', id, '--json')).status).toBe(0);
+    expect((await run('rehearse', 'wiki-restore', '--incident', id, '--json')).status).toBe(1); // It misses its RTO.
     expect((await run('resume', runOf(early).id, '--answers', 'answers.yaml', '--json')).status).toBe(0);
 
     const shown = await run('incident', 'show');
