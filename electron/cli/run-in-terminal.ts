@@ -17,7 +17,7 @@ import { printCommand, printHowToResume, resumeArgs } from './how-to-resume.ts';
 import { toJsonLine } from './printable.ts';
 import { type AttendOptions, attendRuns } from './run-in-terminal/attend-runs.ts';
 import { offerToClose } from './run-in-terminal/closing.ts';
-import { formatRunHeading, printResult, printStages, printVerdict } from './run-text.ts';
+import { formatRunHeading, printFigures, printResult, printStages, printVerdict } from './run-text.ts';
 import type { Session } from './session.ts';
 import { isInteractiveSession } from './terminal.ts';
 import { printRemainingWork } from './normal-text.ts';
@@ -137,7 +137,7 @@ function printOutcome(
   const run: RunDocument = toRunDocument(view);
   const isBrief = verbose !== true && jsonLines !== true && !terminal.json;
   if (isBrief && view.mode === 'live' && view.state === 'succeeded' && view.incident !== undefined) {
-    const systems = [formatRunHeading(view), ...captureLines(terminal, (lines) => printResult(lines, view))];
+    const systems = [formatRunHeading(view), ...captureLines(terminal, (lines) => printFigures(lines, view))];
     const result = captureLines(terminal, (lines) => printVerdict(lines, view));
     printBriefResult({ terminal, command }, folder, { incident: view.incident.id, runs: [view] }, { systems, result });
     return;
@@ -156,7 +156,6 @@ function printOutcome(
       terminal.line(formatRunHeading(view));
       printResult(terminal, view);
     }
-    printVerdict(terminal, view);
   }
   if (jsonLines === true || terminal.json) return;
   const handover = formatHandover(folder, view);

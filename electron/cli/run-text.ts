@@ -91,9 +91,9 @@ function describeDeadline({ due, state }: RunStepDocument): string {
   return state === 'running' || state === 'waiting' ? `due by ${by}` : '';
 }
 
-/** A tabletop exercise that reaches its end can still fail. */
+/** A run that reaches its end can still fail. */
 export function formatRunHeading({ id, mode, state, runbook }: RunView): string {
-  const status = mode === 'tabletop' && state === 'succeeded' ? 'finished' : state;
+  const status = state === 'succeeded' ? 'finished' : state;
   return `Run ${id}, ${mode}, ${status}: ${runbook.id}`;
 }
 
@@ -165,6 +165,11 @@ function printIsolation(terminal: Terminal, { server_isolated }: Pick<RunDocumen
 }
 
 export function printResult(terminal: Terminal, run: RunView): void {
+  printFigures(terminal, run);
+  printVerdict(terminal, run);
+}
+
+export function printFigures(terminal: Terminal, run: RunView): void {
   if (run.tabletop !== undefined) return terminal.line(formatExerciseResult(terminal, run.tabletop));
   const { rto, rpo, clocks } = run;
   const span = (seconds: number | null): string => (seconds === null ? 'not measured' : formatDuration(seconds));

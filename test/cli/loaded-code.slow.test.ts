@@ -52,7 +52,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 // The whole engine has about 6,000 kB. If a limit is exceeded, see docs/dev/startup.md.
 it.each([
   { command: '--version', prints: VERSION, limit: 30 },
-  { command: 'status last', prints: 'succeeded: steps-1', limit: 1450 },
+  { command: 'status last', prints: 'finished: steps-1', limit: 1450 },
   { command: 'status', prints: 'Bench', limit: 2850 },
   { command: 'status bench', prints: 'The same, often', limit: 2850 },
   { command: 'window --help', prints: 'Chromium', limit: 1000 },
@@ -86,7 +86,7 @@ describe('the compile cache of an installation', () => {
   it('is optional', () => {
     const home = join(folder, 'not-a-folder');
     writeFileSync(home, '');
-    expect(blackstart(['status', 'last'], home).stdout).toContain('succeeded: steps-1');
+    expect(blackstart(['status', 'last'], home).stdout).toContain('finished: steps-1');
   });
 
   it.runIf(process.getuid?.() === 0)("is not used in another account's home folder, as under sudo", () => {

@@ -1,5 +1,9 @@
 /** The dialog that closes an incident: service status, follow-up work, runbook updates and signature. */
 import { proposeStatuses } from '../../../../../electron/contract/incident-outcome.ts';
+import {
+  findImpossibleDataTime,
+  findImpossibleRecoveryTime,
+} from '../../../../../electron/contract/impossible-times.ts';
 import type { IncidentView } from '../../../../../electron/contract/incident-view.ts';
 import {
   describeKept,
@@ -117,7 +121,11 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
   const since = readTimeField(form.since, now);
   const answers = toClosingAnswers(form, since.at);
   const dataAsOf = readTimeField(form.dataAsOf, now);
-  const stated = dataAsOf.at === null ? null : { as_of: dataAsOf.at, by: form.by };
+  const problems = {
+    since: since.notes.problem ?? findImpossibleRecoveryTime(answers, summary.since, runs),
+    dataAsOf: dataAsOf.notes.problem ?? findImpossibleDataTime(dataAsOf.at, summary.since),
+  };
+  const stated = dataAsOf.at === null || problems.dataAsOf !== null ? null : { as_of: dataAsOf.at, by: form.by };
   const isUnfinished = runs.some(({ finished_at }) => finished_at === null);
   const close = useAction(async () => {
     const typed = passphrase.take();
@@ -134,7 +142,7 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
   });
   const missing = firstMissing(
     ...systems.map((system) => [system in form.works, CLOSING.needAnswer(system)] as const),
-    [(since.notes.problem ?? dataAsOf.notes.problem) === null, CLOSING.needTime],
+    [(problems.since ?? problems.dataAsOf) === null, CLOSING.needTime],
     [!isUnfinished || form.reason, FORM.needReason],
     [form.by, FORM.needName],
   );
@@ -143,6 +151,7 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
   const kept = describeKept(offers.filter((offer) => form.keep.includes(offer.id)));
   const closing = {
     ...answers,
+    ...(problems.since !== null && { works_at: null }),
     kept,
     ...describeUnkept(offers, form.keep),
     by: form.by,
@@ -174,9 +183,11 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
           <StatusFields members={incident.members} proposed={proposeStatuses(summary)} {...field('works')} />
           <div className="seen">
             <TextField label={CLOSING.note} {...field('note')} />
-            <TextField {...CLOSING.since} {...field('since')} {...since.notes} />
+            <TextField {...CLOSING.since} {...field('since')} {...since.notes} problem={problems.since} />
           </div>
-          {runs.some(acceptsDataTime) && <TextField {...CLOSING.dataAsOf} {...field('dataAsOf')} {...dataAsOf.notes} />}
+          {runs.some(acceptsDataTime) && (
+            <TextField {...CLOSING.dataAsOf} {...field('dataAsOf')} {...dataAsOf.notes} problem={problems.dataAsOf} />
+          )}
           {summary.what === '' && <TextField label={CLOSING.what} {...field('what')} />}
           <OpenWorkFields owner={form.by} {...field('open')} />
           {offers.length > 0 && (
