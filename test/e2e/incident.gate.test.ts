@@ -274,6 +274,11 @@ describe('an incident of 30 systems from the command “incident open”', () =>
     await fromMenu(INCIDENT.close);
     const hourAgo = new Date(Date.now() - 3_600_000).toISOString().slice(11, 16);
     await write(page, page.getByLabel(CLOSING.dataAsOf.label), hourAgo);
+    const since = page.getByLabel(CLOSING.since.label);
+    await write(page, since, new Date(Date.now() + 600_000).toISOString().slice(0, 16));
+    await expect.poll(() => since.getAttribute('aria-invalid')).toBe('true');
+    await takePictures(opened, pictures, 'time-ahead');
+    await since.clear();
     await write(page, page.getByLabel('Your name'), NINA.name);
     await look('thirty-closing');
     await enterToShow(page, page.locator('.outcome'));

@@ -80,6 +80,9 @@ describe('starting a recovery', { timeout: 120_000 }, () => {
     await look('when');
     await typeHere(page, '2026-01-02 03:12');
     expect(await utc.inputValue()).toBe('2026-01-01 18:12');
+    await write(page, page.getByLabel(OUTAGE.label(ZONE)), '2999-04-25 23:30');
+    await expect.poll(() => utc.inputValue()).toBe('');
+    await look('time-ahead');
     await button(OUTAGE.ago(1800));
     await page.getByText(OUTAGE.understood(1800)).waitFor();
   });

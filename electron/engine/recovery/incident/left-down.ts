@@ -19,19 +19,20 @@ export function listLeftDown(
   return [...new Set(down.map(({ system }) => system))];
 }
 
-/** Returns the system's latest live incident if it left the system down. */
+/**
+ * Returns the system's latest live incident if it left the system down.
+ * @param incidents In the order of `listIncidents`, which no wrong clock affects.
+ */
 export function findLeftDown(incidents: readonly IncidentView[], system: string): IncidentView | undefined {
-  const latest = incidents
-    .filter(({ mode, members }) => mode === 'live' && members.some((member) => member.system === system))
-    .toSorted((a, b) => Date.parse(b.opened.at) - Date.parse(a.opened.at))[0];
-  return latest?.left_down?.includes(system) === true ? latest : undefined;
+  const own = incidents.filter(({ mode, members }) => mode === 'live' && members.some((one) => one.system === system));
+  const latest = own.find(({ closed }) => closed !== null);
+  if (latest?.left_down?.includes(system) !== true) return undefined;
+  return own.some(({ closed, opened }) => closed === null && opened.at > latest.opened.at) ? undefined : latest;
 }
 
 /** Selects the open incidents and, if one of them may have left a system down, the latest live one of each system. */
 export function selectCurrent(incidents: readonly IncidentRecord[]): IncidentRecord[] {
-  const live = incidents
-    .filter(({ mode }) => mode === 'live')
-    .toSorted((a, b) => Date.parse(a.opened.at) - Date.parse(b.opened.at));
+  const live = incidents.filter(({ mode }) => mode === 'live');
   const latest = new Map(live.flatMap((one) => one.members.map(({ system }) => [system, one] as const)));
   const mayBeDown = [...latest].some(([system, { works }]) => works?.[system] !== 'yes');
   const deciding = new Set(mayBeDown ? latest.values() : []);

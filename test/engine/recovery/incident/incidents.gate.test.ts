@@ -8,6 +8,10 @@ import { openDataFolder, type DataFolder } from '../../../../electron/engine/dat
 import { readDataFolder } from '../../../../electron/engine/data-folder/open/read-data-folder.ts';
 import { incidentReportText } from '../../../../electron/engine/features/after-incident/export-report.ts';
 import type { StartRequest } from '../../../../electron/engine/recovery/run/manager/start.ts';
+import { findLeftDown } from '../../../../electron/engine/recovery/incident/left-down.ts';
+import { concludeIncident } from '../../../../electron/engine/features/after-incident/close-incident.ts';
+import { NOTHING_SAID } from '../../../../electron/contract/closing.ts';
+import { steppedClock } from '../../../support/stepped-clock.ts';
 import { step } from '../../../support/run-lab.ts';
 import { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { TEXTS } from '../../../support/texts.ts';
@@ -309,4 +313,16 @@ describe('an incident rejects', () => {
       data.incidents.add(id, { runbooks: ['mail'], after: [], place: 1, by: BY }).members.map(({ runbook }) => runbook),
     ).toEqual(['mail', 'dns', 'shop']);
   });
+});
+
+it('lets the last incident decide whether a system is down, also if the clock was ahead in an earlier one', async () => {
+  const clock = steppedClock();
+  await data.close();
+  data = openDataFolder({ ...options, clock });
+  for (const works of ['yes', 'no'] as const) {
+    const { id } = data.incidents.open({ title: 'Lost', mode: 'live', outage_at: 'now', by: BY, runbooks: ['dns'] });
+    await concludeIncident(data, { id, by: BY, answers: { ...NOTHING_SAID, works: { 'sys-dns': works } } });
+    clock.jump(-3_600_000);
+  }
+  expect(findLeftDown(data.incidents.listCurrent(), 'sys-dns')).toBeDefined();
 });
