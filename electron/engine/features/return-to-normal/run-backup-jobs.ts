@@ -3,6 +3,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { listBackupJobs, type NormalItem } from '../../../contract/return-to-normal.ts';
 import { DAY_MS, joinWithAnd, toSentence } from '../../../contract/wording.ts';
 import { findErrorLine } from '../../backups/core/run-program.ts';
+import { maskFoundSecrets } from '../../base/secrets/typed-secrets.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readNewSites, recordSiteEvent, type SiteJournal } from '../../recovery/incident/new-sites.ts';
 import { recordEvidence } from '../nightly/record-protection.ts';
@@ -58,7 +59,7 @@ export async function runBackupJobs(folder: DataFolder, { incident, by, signal, 
     recordEvidence(folder, site, { item: 'backup', state: 'failed', text });
     // The job's output can quote the site's secrets, so it is shown but not recorded.
     const error = findErrorLine(stderr.text) ?? findErrorLine(stdout.text);
-    const cause = error === null ? '' : `Its error: ${toSentence(error)} `;
+    const cause = error === null ? '' : `Its error: ${toSentence(maskFoundSecrets(error, 'log'))} `;
     const hint =
       readOwnMessages(stderr.text).trim() || `${cause}To see all output, run “${command}” on ${job.site} as root.`;
     failures.push({ rebuild, text, hint });

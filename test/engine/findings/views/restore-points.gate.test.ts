@@ -13,6 +13,7 @@ import {
   selectRestorePoint,
 } from '../../../../electron/contract/restore-timeline.ts';
 import { readRestoreTimeline } from '../../../../electron/engine/features/start-incident/restore-timeline.ts';
+import { findFirstNewBackup } from '../../../../electron/engine/features/status/first-new-backup.ts';
 import { recordDecision } from '../../../../electron/engine/findings/acceptances.ts';
 import { recordNewSite } from '../../../../electron/engine/recovery/incident/new-sites.ts';
 import type { CheckedSystem } from '../../../support/checked-system.ts';
@@ -47,9 +48,12 @@ it('marks a backup that lacks a file, also after a rebuild from it, and offers t
   await shop.deploy();
   const first = await night('tar -cf "$BACKUPS/site-1.tar" .');
   expect(describeProposed(first)).not.toContain('Warning');
+  const asNewBackup = () => findFirstNewBackup(system.folder, [system.runbook], 0);
+  expect(asNewBackup().state).toBe('verified');
   const second = await night('sleep 1; tar -cf "$BACKUPS/site-2.tar" --exclude north.txt .');
   const rows = ['Verified', expect.stringMatching(/^Failed: Shop \(incomplete: \w+ \/site\/deeds/u)];
   expect(listRows(second)).toEqual(rows);
+  expect(asNewBackup()).toEqual({ state: 'failed', text: expect.stringContaining('deeds') });
   expect(describeProposed(second)).toMatch(/is incomplete\..*deeds/u);
   expect(describeProposed(second)).toContain(`--restore-point ${listRestorePoints(first)[0]?.at}`);
 
