@@ -27,7 +27,6 @@ import { printHealthTable } from './health-text.ts';
 import { toOneLine } from './printable.ts';
 import { printRunComparison } from './comparison-text.ts';
 import { toJsonLine } from './printable.ts';
-import { unlockCredentialFile } from './recover/conduct-in-terminal.ts';
 import { groupParams, listNames, type RecoverOptions } from './recover/read-request.ts';
 import { readIncidentAnswers, type AnswersOf } from './recover/system-answers.ts';
 import { reportRun } from './run-in-terminal.ts';
@@ -126,7 +125,7 @@ async function attend(session: Session, folder: DataFolder, request: Request, op
   const dependencies = selected.filter(({ isDependency }) => isDependency).map(({ system }) => system);
   if (dependencies.length > 0)
     session.terminal.progress(`Also starting: ${joinWithAnd(dependencies.map(systemName))}.`);
-  if (isInteractiveSession(session)) await unlockCredentialFile(folder);
+  if (isInteractiveSession(session)) await folder.credentials.vault.askToUnlock();
   const rehearsed = await attendRuns(session, folder, { ...options, namesSystems: true }, ({ drive, signal }) =>
     conductRehearsal(folder, request, {
       signal,

@@ -13,9 +13,10 @@ import type { DataFolder } from '../engine/data-folder/open/open-data-folder.ts'
 import type { DataFolderReader } from '../engine/data-folder/open/read-data-folder.ts';
 import { readTextFile, readNamedFile } from '../engine/base/files/read-text-file.ts';
 import { findInstallation, type Installation } from '../engine/base/tool/installation.ts';
-import { credentialFilePath, storedPassphrasePath } from '../engine/audit-log/credentials/credential-file-format.ts';
+import { storedPassphrasePath } from '../engine/audit-log/credentials/credential-file-format.ts';
 import { findNamedDataFolder, formatOwnCommand } from './own-command.ts';
-import { askNewSecret, askSecret, readNamedSecret, type SecretInputOptions } from './secret-input.ts';
+import { createCredentialPrompt } from './credential-prompt.ts';
+import { askSecret, readNamedSecret, type SecretInputOptions } from './secret-input.ts';
 import { createTerminal, type ProcessContext, type Terminal } from './terminal.ts';
 import { parseTypedPath } from '../engine/base/files/typed-path.ts';
 import { attempt } from '../engine/base/platform/attempt.ts';
@@ -132,14 +133,7 @@ export function openSession(io: ProcessContext, given: unknown): BasicSession {
     launcher: installation.launcher,
     env: io.env,
     base: io.cwd,
-    askVaultPassphrase: async (wanted) =>
-      (await readNamedSecret(vault, 'The credential file passphrase', caller)) ??
-      (existsSync(credentialFilePath(dataDir))
-        ? askSecret(
-            io,
-            `Credential file passphrase${wanted === undefined ? '' : `, to unlock ${wanted}`} (Enter to skip): `,
-          )
-        : askNewSecret(io, 'the new credential file')),
+    askVaultPassphrase: createCredentialPrompt(vault, dataDir, { io, path, terminal }),
   };
   const devicePassphrase = async (): Promise<Uint8Array | null> =>
     (await readNamedSecret(device, 'The device key passphrase', caller)) ??

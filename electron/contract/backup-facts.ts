@@ -191,6 +191,8 @@ const CONTENT = {
 const MISSING = {
   key_missing: Text,
   missing_secret: Text,
+  /** The sentence about the locked credential store that stopped the check. */
+  store_lock: Text,
   /** The SSH host key that must be accepted first. */
   host_key: HostKey,
   secret: Text,

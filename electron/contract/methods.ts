@@ -140,8 +140,10 @@ export const METHODS = {
     result: DeviceKeyView,
   },
   'credentials.view': { params: none, result: CredentialsView },
-  /** Unlocks the credential file. If the file does not exist yet, it will be created with this passphrase. */
-  'credentials.unlock': { params: z.strictObject({ passphrase: Typed }), result: CredentialsView },
+  /** Unlocks the credential file, or sets the passphrase of a new one. Without a passphrase, it opens the prompt. */
+  'credentials.unlock': { params: z.strictObject({ passphrase: Typed.optional() }), result: CredentialsView },
+  /** Says whether the window answers `credentials.wanted`. False also cancels an open prompt. */
+  'credentials.prompt': { params: z.strictObject({ is_offered: z.boolean() }), result: none },
   'credentials.set': {
     params: z.strictObject({
       name: CredentialName,
@@ -231,6 +233,8 @@ export const EngineEvent = z.discriminatedUnion('event', [
     bytes: z.instanceof(Uint8Array),
   }),
   z.object({ event: z.literal('readiness.changed'), report: ReadinessReport }),
+  /** Work is waiting for the passphrase of the credential file. */
+  z.object({ event: z.literal('credentials.wanted') }),
   z.object({ event: z.literal('prove.changed') }),
   z.object({ event: z.literal('add.changed') }),
   z.object({ event: z.literal('sites.changed') }),

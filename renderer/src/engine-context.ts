@@ -135,6 +135,14 @@ export interface Action<A extends unknown[]> {
   clear(): void;
 }
 
+const actionListeners = new Set<() => void>();
+
+/** Calls the listener before each action starts. Returns an unsubscribe function. */
+export function onAction(listener: () => void): () => void {
+  actionListeners.add(listener);
+  return () => actionListeners.delete(listener);
+}
+
 /**
  * Wraps a user-triggered action. Only one call runs at a time, and its error is kept until the next attempt. `run`
  * resolves to true on success.
@@ -146,6 +154,7 @@ export function useAction<A extends unknown[]>(work: (...args: A) => Promise<voi
     if (busy) return false;
     setBusy(true);
     setError(null);
+    for (const listener of actionListeners) listener();
     try {
       await work(...args);
       return true;

@@ -4,11 +4,11 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
-import { CREDENTIALS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { SERVER } from '../../renderer/src/screens/start/target/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { tabTo } from '../support/drive-console.ts';
+import { keepAnsweringCredentialPrompt } from '../support/credential-prompt.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { choose, press, write } from '../support/fill-in.ts';
 import { FIRST_START_MS, startHostLab } from '../support/hosts/host-lab.ts';
@@ -54,11 +54,7 @@ it('corrects the records after a failed health check', { timeout: FIRST_START_MS
       if (task.result?.state === 'fail') await launched.page.screenshot({ path: join(PICTURES, 'failure.png') });
       await launched.close();
     });
-    const unlock = launched.page.getByLabel(CREDENTIALS.passphrase);
-    await launched.page.addLocatorHandler(unlock, async () => {
-      await unlock.fill(PASSPHRASE);
-      await enterToHide(launched.page, unlock);
-    });
+    await keepAnsweringCredentialPrompt(launched.page, PASSPHRASE);
     return launched;
   }
 

@@ -6,15 +6,14 @@ import type { Locator, Page } from 'playwright';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { HEALTH_TEXTS } from '../../electron/contract/health-table.ts';
-import { STORE } from '../../renderer/src/components/texts.ts';
 import { HEALTH } from '../../renderer/src/screens/health/texts.ts';
 import { INTERRUPTED } from '../../renderer/src/screens/incident/texts.ts';
-import { CREDENTIALS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { CHECKS, EDIT, NEW_CHECK, ROWS } from '../../renderer/src/screens/system/settings/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { tabTo } from '../support/drive-console.ts';
+import { keepAnsweringCredentialPrompt } from '../support/credential-prompt.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { pick, press, sendWords, write } from '../support/fill-in.ts';
 import { goToTab } from '../support/go-to.ts';
@@ -68,11 +67,7 @@ describe('health checks in the window', { timeout: FIRST_START_MS }, () => {
   async function launch(): Promise<void> {
     opened = await launchConsole({ dataDir: laptop.data, env: { ...lab.env, ...OPERATOR_ENV } });
     ({ page } = opened);
-    const unlock = page.getByLabel(CREDENTIALS.passphrase).or(page.getByLabel(STORE.passphrase, { exact: true }));
-    await page.addLocatorHandler(unlock, async () => {
-      await unlock.fill(PASSPHRASE);
-      await enterToHide(page, unlock);
-    });
+    await keepAnsweringCredentialPrompt(page, PASSPHRASE);
   }
 
   async function look(name: string): Promise<void> {

@@ -15,6 +15,7 @@ import { PREREQUISITES, SNAPSHOT } from '../../renderer/src/screens/system/texts
 import { ROOT } from '../../scripts/places.mjs';
 import { BLACKSTART } from '../integration/command-line.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { keepAnsweringCredentialPrompt } from '../support/credential-prompt.ts';
 import { launchConsole } from '../support/electron.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
@@ -103,6 +104,7 @@ it('the window shows drift, refreshes the snapshot, and records what is not need
   const opened = await launchConsole({ dataDir: cli.data, env });
   onTestFinished(() => opened.close());
   const { page } = opened;
+  await keepAnsweringCredentialPrompt(page, 'a long passphrase');
   const look = async (name: string): Promise<void> => {
     await takePictures(opened, join(ROOT, 'screenshots', 'prerequisites'), name);
     await expectAccessible(page, name);

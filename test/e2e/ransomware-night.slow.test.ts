@@ -9,12 +9,12 @@ import { CLOSING } from '../../renderer/src/screens/completion/close/texts.ts';
 import { HOME } from '../../renderer/src/screens/home/texts.ts';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { INTERRUPTED } from '../../renderer/src/screens/incident/texts.ts';
-import { CREDENTIALS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/target/texts.ts';
 import { CONFIRM, HEADLINE, MODES, OUTAGE } from '../../renderer/src/screens/start/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { readPrompt, typeHere } from '../support/drive-console.ts';
+import { answerCredentialPrompt, credentialPrompt } from '../support/credential-prompt.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
@@ -167,7 +167,6 @@ it('in the window, with five clicks and four fields, although it is killed', LON
 
 /** Unlocks the credential file and confirms each cutover. Fails if a step fails. */
 async function answerUntil(page: Page, isThere: () => Promise<boolean>): Promise<void> {
-  const unlock = page.getByLabel(CREDENTIALS.passphrase);
   const describePrompt = async (): Promise<string> =>
     JSON.stringify([await page.locator('.member-heading b').allTextContents(), await readPrompt(page)]);
   const answer = async (): Promise<boolean> => {
@@ -175,9 +174,8 @@ async function answerUntil(page: Page, isThere: () => Promise<boolean>): Promise
     expect(await page.locator('.system-rows').allInnerTexts()).not.toContainEqual(expect.stringMatching(/failed/u));
     const prompt = await describePrompt();
     const { label } = await readPrompt(page);
-    const isLocked = await unlock.isVisible();
-    if (isLocked) await unlock.fill(PASSPHRASE, { timeout: 2_000 }).catch(() => {}); // Another run may have unlocked it.
-    if (isLocked || label.startsWith('Go to ') || label === HANDOVER.confirm)
+    if (await credentialPrompt(page).isVisible()) await answerCredentialPrompt(page, PASSPHRASE);
+    else if (label.startsWith('Go to ') || label === HANDOVER.confirm)
       await answerPrompt(page, async () => (await describePrompt()) !== prompt);
     return false;
   };

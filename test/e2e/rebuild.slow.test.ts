@@ -22,15 +22,15 @@ import { FROM_KIT } from '../../renderer/src/screens/recover-from-kit/texts.ts';
 import { PLAN, PLAN_LABELS } from '../../renderer/src/screens/recovery-plan/texts.ts';
 import { CONTACT, EDIT } from '../../renderer/src/screens/system/settings/texts.ts';
 import { SNAPSHOT } from '../../renderer/src/screens/system/texts.ts';
-import { CREDENTIALS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { HOST_KEY } from '../../renderer/src/screens/run/questions/texts.ts';
 import { HANDOVER, REHEARSAL } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/target/texts.ts';
 import { CONFIRM, ESTIMATE, LOCATE, MODES, OUTAGE, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { countClicks } from '../support/count-clicks.ts';
-import { readPrompt, tabTo, typeHere } from '../support/drive-console.ts';
+import { readPrompt, tabTo } from '../support/drive-console.ts';
 import { assignCustodians, saveSheets, scanOfPdf, selectSheets } from '../support/drive-sheets.ts';
+import { answerCredentialPrompt, credentialPrompt } from '../support/credential-prompt.ts';
 import { answerOpenDialogs, answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { choose, press, write } from '../support/fill-in.ts';
@@ -113,24 +113,28 @@ async function choosePassphrase(passphrase: string): Promise<void> {
 
 /** Answers each prompt with Enter, and returns the prompts. */
 async function drive(passphrase: string, isThere: () => Promise<boolean>): Promise<string[]> {
-  const asked = async (): Promise<string> => (await readPrompt(page)).question;
+  const asked = async (): Promise<string> =>
+    (await credentialPrompt(page).isVisible()) ? 'unlock' : (await readPrompt(page)).question;
   const stops: string[] = [];
   for (;;) {
     const question = await vi.waitUntil(async () => (await isThere()) || (await asked()), SLOW);
     // The goal can be a prompt that appeared between the two looks.
     if (question === true || (await isThere())) return stops;
+    if (question === 'unlock') {
+      stops.push(question);
+      await answerCredentialPrompt(page, passphrase);
+      continue;
+    }
     const [step = '', , what = ''] = question.split(' ');
     const hasMoved = async (): Promise<boolean> => (await asked()) !== question;
-    // A process that outlived the window ends by itself, and one unlock answers all steps that wait for the secret.
-    if (what === 'outcome' || (what === 'secret' && stops.some((stop) => stop.endsWith(' secret')))) {
+    // A process that outlived the window ends by itself.
+    if (what === 'outcome') {
       await vi.waitUntil(hasMoved, SLOW);
       continue;
     }
     expect(what, await page.locator('.now-step').innerText()).not.toBe('answer');
     stops.push(`${step} ${what}`);
-    if (what === 'secret') await page.getByLabel(CREDENTIALS.passphrase).waitFor();
     if (step === 'check-target' || step === 'review') await look(`${step}-${what}`);
-    if (what === 'secret') await typeHere(page, passphrase);
     await answerPrompt(page, hasMoved, SLOW);
   }
 }
@@ -346,7 +350,7 @@ describe('later, on the same laptop', () => {
     expect.soft(await page.locator('.line-list').innerText()).not.toMatch(/fence|overwrite/u);
     const stops = await drive(PASSPHRASES.kim, () => page.locator('.outcome').isVisible());
     await look('rehearsal-end');
-    expect.soft(stops).toEqual(['check-target secret']);
+    expect.soft(stops).toEqual(['unlock']);
     expect.soft(await page.locator('.outcome h1').innerText()).toBe('Rehearsal passed');
     expect
       .soft(await page.getByRole('region', { name: REHEARSAL.verified }).innerText())
@@ -375,7 +379,7 @@ describe('later, on the same laptop', () => {
     await launch();
     await openComparison();
     await press(page, page.getByRole('button', { name: REBUILT_SITE.open }));
-    expect(await drive(PASSPHRASES.kim, () => page.locator('.outcome').isVisible())).toEqual(['check-target secret']);
+    expect(await drive(PASSPHRASES.kim, () => page.locator('.outcome').isVisible())).toEqual(['unlock']);
     await page.getByText(REBUILT_SITE.running('shop', true)).waitFor();
     await (await attachToViewer(cli.data)).site.getByText(SHOP.order).waitFor();
     await opened?.close();

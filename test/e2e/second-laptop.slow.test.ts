@@ -1,7 +1,7 @@
 // @needs ssss
 /** What can go wrong with a kit: it is incomplete, corrupt or outdated, its signer is unknown, or the backups moved. */
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, renameSync, truncateSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, renameSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
@@ -9,6 +9,7 @@ import { SIGNER_MISMATCH } from '../../electron/contract/kit-import.ts';
 import { FIELDS } from '../../renderer/src/components/texts.ts';
 import { SHEET } from '../../renderer/src/screens/keys/sheet/texts.ts';
 import { CONTENTS, DRIVE, HEADLINE, KIT, PACK, STATES } from '../../renderer/src/screens/kit/texts.ts';
+import { PREREQUISITES } from '../../renderer/src/screens/system/texts.ts';
 import { FROM_KIT, NEEDS, SIGNER } from '../../renderer/src/screens/recover-from-kit/texts.ts';
 import { LOCATE } from '../../renderer/src/screens/start/texts.ts';
 import { NOTES } from '../../renderer/src/screens/start/timeline/texts.ts';
@@ -16,6 +17,7 @@ import { ROOT } from '../../scripts/places.mjs';
 import { sampleShop, sampleShopFiles } from '../engine/rebuild/sample-shop.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { selectSheets, typeSheetLines } from '../support/drive-sheets.ts';
+import { answerCredentialPrompt, credentialPrompt } from '../support/credential-prompt.ts';
 import { answerOpenDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { press, write } from '../support/fill-in.ts';
 import { goTo } from '../support/go-to.ts';
@@ -23,7 +25,7 @@ import { expectAccessible, takePictures } from '../support/look.ts';
 import { printSnapshotKey, writeSheets } from '../support/second-laptop.ts';
 import { filesWith, wholePage } from '../support/secret-traces.ts';
 import { SAMPLE_KEY, storeSnapshot } from '../support/snapshots.ts';
-import { enterToShow } from '../support/press-once.ts';
+import { pressEnter } from '../support/press-once.ts';
 
 const SLOW = { timeout: 300_000 };
 const PICTURES = join(ROOT, 'screenshots', 'second-laptop');
@@ -87,13 +89,11 @@ it('says when a kit lacks a backup, is corrupt or is out of date', SLOW, async (
   await dialog().getByLabel(FIELDS.yourName).fill('Nina');
   await dialog().getByRole('checkbox', { checked: true }).click();
   await write(page, dialog().getByLabel(PACK.folder.label, { exact: true }), first.data);
-  const passphrase = dialog().locator('input[type=password]');
-  await enterToShow(page, passphrase);
-  await passphrase.fill(VAULT);
-  await dialog().locator('[data-primary]').click();
+  await pressEnter(page);
   await dialog().getByText('overlaps with the data folder').waitFor();
   await dialog().getByLabel(PACK.folder.label, { exact: true }).fill(join(drive, 'kit'));
   await button(PACK.submit(false)).click();
+  await answerCredentialPrompt(page, VAULT);
   await button(KIT.done).click();
   await page.getByText(HEADLINE.onceCopied(0, 1)).waitFor();
   await page.getByText(DRIVE.lacks(1)).waitFor();
@@ -169,4 +169,28 @@ it('returns to the copy in the kit when the located backup fails its test', SLOW
   await page.getByRole('region', { name: LOCATE.title }).getByText(`found at ${drive}`).waitFor();
   await page.getByText(NOTES.failed).scrollIntoViewIfNeeded();
   await look('2-failed-copy');
+});
+
+it('asks for the passphrase after a restart, and then tests the copy in the kit', SLOW, async () => {
+  await opened.close();
+  rmSync(join(second.folder, 'moved'), { recursive: true });
+  await launch(second.data);
+  await button('Shop').click();
+  const row = page.locator('.prerequisites > li').filter({ has: page.getByRole('heading', { name: 'Backups' }) });
+  await look('3-restarted');
+  await row.getByRole('button', { name: PREREQUISITES.check.backups }).click();
+  await credentialPrompt(page).waitFor();
+  await look('4-prompt');
+  await page.keyboard.press('Escape');
+  await page.getByText('The checks that need it did not run.').waitFor();
+  await look('5-cancelled');
+  await row.getByRole('button', { name: PREREQUISITES.check.backups }).click();
+  await answerCredentialPrompt(page, VAULT);
+  await row
+    .getByText(/recovery kit/u)
+    .first()
+    .waitFor();
+  await look('6-tested');
+  expect(await page.locator('main').innerText()).not.toMatch(/is missing|is locked/u);
+  expect(opened.complaints).toEqual([]);
 });

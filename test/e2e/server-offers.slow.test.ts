@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import type { Locator } from 'playwright';
 import { expect, it, onTestFinished } from 'vitest';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
-import { CREDENTIALS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { tabTo } from '../support/drive-console.ts';
+import { keepAnsweringCredentialPrompt } from '../support/credential-prompt.ts';
 import { launchConsole } from '../support/electron.ts';
 import { FIRST_START_MS, startHostLab } from '../support/hosts/host-lab.ts';
 import { laptopFor } from '../support/hosts/laptop.ts';
@@ -57,11 +57,7 @@ it(
       if (task.result?.state === 'fail') await page.screenshot({ path: join(PICTURES, 'failure.png') });
       await opened.close();
     });
-    const unlock = page.getByLabel(CREDENTIALS.passphrase);
-    await page.addLocatorHandler(unlock, async () => {
-      await unlock.fill(PASSPHRASE);
-      await enterToHide(page, unlock);
-    });
+    await keepAnsweringCredentialPrompt(page, PASSPHRASE);
     const press = async (name: RegExp): Promise<Locator> => {
       const offer = page.getByRole('checkbox', { name });
       await offer.waitFor(SLOW);

@@ -3,13 +3,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { STORE } from '../../renderer/src/components/texts.ts';
-import { CREDENTIALS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { SERVER } from '../../renderer/src/screens/start/target/texts.ts';
 import { CONFIRM, PROVISION } from '../../renderer/src/screens/start/texts.ts';
 import { CHECKS, EDIT, NEW_CHECK, ROWS, SCRIPTS } from '../../renderer/src/screens/system/settings/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
+import { keepAnsweringCredentialPrompt } from '../support/credential-prompt.ts';
 import { launchConsole } from '../support/electron.ts';
 import { press, write } from '../support/fill-in.ts';
 import { goToTab } from '../support/go-to.ts';
@@ -18,7 +17,6 @@ import { laptopFor } from '../support/hosts/laptop.ts';
 import { ENROLL, OPERATOR_ENV, PASSPHRASE } from '../support/hosts/operator.ts';
 import { addPierServer, PIER_IMAGE } from '../support/hosts/projects/pier.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { enterToHide } from '../support/press-once.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 
@@ -40,11 +38,7 @@ it('sets the scripts, provisions the new server, and switches DNS', { timeout: F
     if (task.result?.state === 'fail') await page.screenshot({ path: join(PICTURES, 'failure.png') });
     await opened.close();
   });
-  const unlock = page.getByLabel(CREDENTIALS.passphrase).or(page.getByLabel(STORE.passphrase, { exact: true }));
-  await page.addLocatorHandler(unlock, async () => {
-    await unlock.fill(PASSPHRASE);
-    await enterToHide(page, unlock);
-  });
+  await keepAnsweringCredentialPrompt(page, PASSPHRASE);
   const dialog = page.getByRole('dialog');
   const button = (name: string) => page.getByRole('button', { name, exact: true });
   const look = async (name: string): Promise<void> => {

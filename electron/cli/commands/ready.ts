@@ -8,6 +8,7 @@ import type { Runbook } from '../../contract/runbook.ts';
 import { isReadyToRun, type ReadinessState } from '../../contract/vocabulary.ts';
 import { findWindowContext, findWindowProblem } from '../../engine/data-folder/installation/find-window.ts';
 import { findMissingPrograms } from '../../engine/checks/readiness/missing-programs.ts';
+import { withLockedChecks } from '../../engine/checks/readiness/locked-checks.ts';
 import { parseAnswers, type Answers } from '../../engine/recovery/run/manager/answers.ts';
 import type { RecoveryKeyAccess } from '../../engine/audit-log/credentials/recovery-key-access.ts';
 import { storeSecret } from '../../engine/audit-log/credentials/obtain-secret.ts';
@@ -132,18 +133,21 @@ async function runChecks(
     const others = isWholeSystem ? await checkOtherBackups(folder, runbook, { secrets, signal }) : [];
     const runOnly = async (ids: string[]) =>
       (await runReadinessChecks(folder, runbook, { ...request, only: ids })).checks;
-    const checks = await acceptNamedKeys(folder.journal, hostKeys, await runOnly(chosen), runOnly);
+    let checks = await acceptNamedKeys(folder.journal, hostKeys, await runOnly(chosen), runOnly);
     if (file === undefined && !session.terminal.json) {
       const ran = checks.filter(({ id }) => chosen.includes(id));
       const again = await askMissingSecrets(session, withCalledSecrets(plan), ran, secrets);
-      if (again.length > 0) await runOnly(again);
+      if (again.length > 0) {
+        await runOnly(again);
+        checks = checks.filter(({ id }) => !again.includes(id));
+      }
     }
     // Apply overrides after the checks have run, so a check that now passes is not overridden.
     for (const [check, said] of Object.entries(withCurrentCheckIds(runbook, answers.overrides)))
       folder.readiness.override(runbook, check, said, params);
     const find = (id: string): Runbook => folder.library.find(id).runbook;
     const missing_programs = findMissingPrograms(runbook, { ...session.folderOptions, find });
-    const report = withOtherBackups(folder.readiness.view(runbook, params), others);
+    const report = withOtherBackups(withLockedChecks(folder.readiness.view(runbook, params), checks), others);
     const warnings = report.warnings.concat(findWindowProblem(findWindowContext(session.io.env)) ?? []);
     const unset = valuesFor(folder, runbook, params).questions.filter(
       ({ required, value }) => required && value === null,

@@ -20,7 +20,8 @@ export async function conductInTerminal(
   begin: (conductor: IncidentConductor) => Promise<IncidentView>,
 ): Promise<ExitStatus> {
   const { answersOf, namesSystems = false } = options;
-  if (namesSystems && isInteractiveSession(session)) await unlockCredentialFile(folder);
+  // If a run asked for the passphrase later, the open prompt of another run would echo it and take it as its answer.
+  if (namesSystems && isInteractiveSession(session)) await folder.credentials.vault.askToUnlock();
   return attendRuns(session, folder, options, async ({ drive, say, signal }) => {
     const driveRun = async (live: LiveRun): Promise<DrivenRun> => {
       const answers = answersOf(live.runState.created.system);
@@ -39,9 +40,4 @@ export async function conductInTerminal(
     const status = await reportIncident(session, folder, options, folder.incidents.show(begun?.id ?? ''), driven);
     return errors.length > 0 ? EXIT.bad : status;
   });
-}
-
-/** If a run asked for the passphrase later, the open prompt of another run would echo it and take it as its answer. */
-export async function unlockCredentialFile({ credentials: { vault } }: DataFolder): Promise<void> {
-  if (vault.state().kind === 'locked') await vault.askToUnlock();
 }

@@ -29,7 +29,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['sheets.programs', 'sheets.sample', 'sheets.split', 'sheets.forget'] as const),
   ...(['kit.view', 'kit.look', 'kit.signer', 'outage.view', 'finding.plan'] as const),
   ...(['kit.fetch', 'kit.review'] as const), // A fetch locks to save.
-  ...(['device.view', 'device.unlock', 'credentials.view', 'credentials.unlock'] as const),
+  ...(['device.view', 'device.unlock', 'credentials.view', 'credentials.unlock', 'credentials.prompt'] as const),
   ...(['comms.contacts', 'comms.write', 'contacts.view', 'contacts.tree', 'people.list', 'people.roles'] as const),
   ...(['record.verify', 'record.checkpoint', 'record.export', 'record.match', 'record.imported'] as const),
   ...(['record.replications', 'record.replicate'] as const),

@@ -38,6 +38,7 @@ import { auditHandlers } from './audit-handlers.ts';
 import { commsHandlers } from './comms-handlers.ts';
 import { actionItemHandlers, createCombinedPlan } from './action-item-handlers.ts';
 import { credentialHandlers } from './credential-handlers.ts';
+import { CredentialPrompt } from './credential-prompt.ts';
 import { demoHandlers } from './demo-handlers.ts';
 import { incidentHandlers } from './incident-handlers.ts';
 import { kitHandlers } from './kit-handlers.ts';
@@ -98,6 +99,7 @@ export class ConsoleEngine implements PageEngine {
       this.#publisher.emit({ event: 'home.changed' });
     },
   };
+  readonly #credentialPrompt = new CredentialPrompt(this.#publisher);
   readonly #runPublisher: RunPublisher;
   readonly #stopSurvivorWatch: () => void;
   readonly #stopOthersWatch: () => void;
@@ -118,6 +120,7 @@ export class ConsoleEngine implements PageEngine {
     this.#options = {
       ...options,
       isShared: true,
+      askVaultPassphrase: this.#credentialPrompt.ask,
       onReadiness: (report) => this.#publisher.emitWithHomeChange({ event: 'readiness.changed', report }),
     };
     this.#tasks = new LongTasks(options.clock, this.#publisher);
@@ -163,7 +166,7 @@ export class ConsoleEngine implements PageEngine {
     attempt(() => this.#folders.catchUp());
     if (method.startsWith('report.')) await this.#sites.whenScreenshotsTaken();
     const folder = await findFolderToLock(this.#folders, method, params);
-    return folder === null ? answer() : folder.exclusively(answer);
+    return this.#credentialPrompt.around(method, () => (folder === null ? answer() : folder.exclusively(answer)));
   };
 
   async greeting(): Promise<Greeting> {
@@ -175,6 +178,7 @@ export class ConsoleEngine implements PageEngine {
     return () => {
       this.#listeners.delete(listener);
       if (this.#listeners.size > 0) return;
+      this.#credentialPrompt.setOffered(false);
       // The last window has disconnected, so wipe the secrets that the user entered.
       this.#secrets.forgetAll();
       this.#sheets.forget();
@@ -192,6 +196,7 @@ export class ConsoleEngine implements PageEngine {
   }
 
   async close(): Promise<void> {
+    this.#credentialPrompt.setOffered(false);
     const tasksEnded = this.#tasks.cancel();
     this.#closing.abort();
     this.#runPublisher.close();
@@ -253,7 +258,7 @@ export class ConsoleEngine implements PageEngine {
         library: real.library.inUse,
         runsOf: (run) => folders.ofRun(run).runs,
       }),
-      ...credentialHandlers(real, changedHome),
+      ...credentialHandlers(real, this.#credentialPrompt, changedHome),
       ...incidentHandlers(real, this.#conductor, this.#tasks, () =>
         this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' }),
       ),

@@ -9,6 +9,7 @@ import type { SecretCache } from '../checks/readiness/secret-cache.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import { type CheckPlan, chooseChecks, withCalledSecrets } from '../checks/readiness/plan-checks.ts';
+import { lockOf } from '../checks/readiness/locked-checks.ts';
 import { compareClockIfDue } from '../features/refresh/compare-clock.ts';
 
 export interface ReadinessHandlerDeps {
@@ -79,8 +80,11 @@ async function check(
   const held = secrets.storeForCheck(runbook.front.id);
   try {
     await compareClockIfDue(folder, runbook, wanted.only);
-    const report = await runReadinessChecks(folder, runbook, { ...wanted, secrets: held });
-    publisher.emitWithHomeChange({ event: 'readiness.changed', report });
+    const { checks } = await runReadinessChecks(folder, runbook, { ...wanted, secrets: held });
+    publisher.emitWithHomeChange({ event: 'readiness.changed', report: folder.readiness.view(runbook, wanted.params) });
+    const [lock] = checks.flatMap((one) => lockOf(one) ?? []);
+    if (lock !== undefined)
+      publisher.emit({ event: 'notice', level: 'attention', text: `${lock} The checks that need it did not run.` });
   } catch (thrown) {
     publisher.emit({ event: 'notice', level: 'attention', text: describeError(thrown) });
   } finally {

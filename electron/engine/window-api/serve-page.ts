@@ -137,6 +137,7 @@ function keyOf(event: EngineEvent, place: number): string {
       return `output ${event.run} ${event.step}`;
     case 'readiness.changed':
       return `readiness ${event.report.runbook.id}`;
+    case 'credentials.wanted':
     case 'prove.changed':
     case 'add.changed':
     case 'sites.changed':

@@ -22,6 +22,7 @@ import { openingRoute } from './route-to-work.ts';
 import { entryOf, SCREENS } from './screens.tsx';
 import { SHORTCUTS, FAILED_SCREEN } from './texts.ts';
 import { ImageServerContext } from './ImageServerButton.tsx';
+import { CredentialPrompt } from './CredentialPrompt.tsx';
 import { HomeContext } from './home-context.ts';
 import { Page, PageHead } from './Page.tsx';
 
@@ -179,6 +180,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
             />
           </>
         )}
+        <CredentialPrompt screen={routeKey(at)} />
         <Boundary key={routeKey(at)}>
           <Suspense>
             <TabsContext

@@ -17,6 +17,11 @@ export function usePeopleNames(run?: string): string[] {
   return useActivePeople(run).map(({ name }) => name);
 }
 
+let shownName = '';
+
+/** A typed name is only stored when its form closes, but a dialog above that form can already suggest it. */
+export const lastShownName = (): string => shownName;
+
 /**
  * Returns state for a `NameField`, prefilled with the name last entered in any form. The name persists across restarts.
  * @param fallback Used if no name has been entered yet.
@@ -31,7 +36,11 @@ export function useYourName(fallback = ''): [string, (name: string) => void] {
     void window.blackstart?.keptName().then(setKept);
     return () => keep();
   }, []);
-  return [typed ?? (kept || fallback), setTyped];
+  const name = typed ?? (kept || fallback);
+  useEffect(() => {
+    shownName = name || shownName;
+  }, [name]);
+  return [name, setTyped];
 }
 
 type NameFieldProps = Omit<TextFieldProps, 'label'> & { label?: string; run?: string };

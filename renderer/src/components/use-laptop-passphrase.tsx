@@ -5,7 +5,7 @@ import type { Person } from '../../../electron/contract/audit-log.ts';
 import { useEngine } from '../engine-context.ts';
 import { CheckField, PassphraseField, usePassphrase } from './Fields.tsx';
 import { firstMissing } from './FormDialog.tsx';
-import { NameField, useYourName } from './NameField.tsx';
+import { lastShownName, NameField, useYourName } from './NameField.tsx';
 import { NewPassphraseFields, useNewPassphrase } from './NewPassphrase.tsx';
 import { STORE } from './texts.ts';
 
@@ -25,11 +25,11 @@ export function findOwner({ store: { owner, vault }, people }: Laptop): Person |
  * `take` enrolls the user of a new laptop, and returns the passphrase, which the caller must zero. It returns null if a
  * new one must be retyped.
  */
-export function useLaptopPassphrase(laptop: Laptop, suggestedName = '') {
+export function useLaptopPassphrase(laptop: Laptop) {
   const { client } = useEngine();
   const known = usePassphrase();
   const fresh = useNewPassphrase();
-  const [name, setName] = useYourName(suggestedName);
+  const [name, setName] = useYourName(lastShownName());
   const [isShared, setShared] = useState(false);
   const { store, people } = laptop;
   const owner = isShared ? undefined : findOwner(laptop);

@@ -23,11 +23,14 @@ export type CredentialFileState =
 
 const SHORTEST_PASSPHRASE = 8;
 
-/** @param wanted Names the credential that is being read, for the prompt. */
+/**
+ * Resolves to null if nobody gave a passphrase, or if the prompt has unlocked the file itself.
+ * @param wanted Names the credential that is being read, for the prompt.
+ */
 export type AskPassphrase = (wanted?: string) => Promise<Uint8Array | null>;
 
 /**
- * @param askPassphrase called once when the file is needed and locked; resolves to null in a non-interactive session
+ * @param askPassphrase called whenever the file is needed and locked
  * @param workFactor log2 of scrypt's N; defaults to 18. Lower values make brute-forcing cheaper.
  */
 export function openCredentialFile(
@@ -42,6 +45,7 @@ export class CredentialFile implements WritableKeychain {
   readonly path: string;
   readonly #ask: AskPassphrase;
   readonly #workFactor: number | undefined;
+  /** The open prompt, or the one whose passphrase was wrong. */
   #asked: Promise<void> | null = null;
   #passphrase: Buffer | null = null;
   #entries: CredentialEntries = new Map();
@@ -125,7 +129,7 @@ export class CredentialFile implements WritableKeychain {
 
   /** Prompts now instead of at the first use. A failure is reported when a credential is read. */
   async askToUnlock(): Promise<void> {
-    await this.#stopped();
+    if (this.state().kind === 'locked') await this.#stopped();
   }
 
   async read(service: string, account: string): Promise<KeychainResult> {
@@ -202,11 +206,12 @@ export class CredentialFile implements WritableKeychain {
     }
   }
 
-  /** Prompts for the passphrase at most once, and reloads the file if another process has changed it. */
+  /** Prompts for the passphrase, and reloads the file if another process has changed it. */
   async #isOpen(wanted?: string): Promise<boolean> {
     if (this.#passphrase === null) {
       this.#asked ??= this.#ask(wanted).then(async (given) => (given === null ? undefined : this.unlock(given)));
       await this.#asked;
+      this.#asked = null;
     }
     if (this.#passphrase === null) return false;
     const version = credentialFileVersion(this.path);

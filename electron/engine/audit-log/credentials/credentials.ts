@@ -47,7 +47,6 @@ export interface CredentialsOptions {
   /** Must be writable to set or remove credentials. */
   journal: Pick<JournalReader, 'events'> & Partial<Pick<Journal, 'append'>>;
   env: Readonly<Record<string, string | undefined>>;
-  /** Called once when the credential file is needed and locked. Resolves to null in a non-interactive session. */
   askVaultPassphrase?: AskPassphrase | undefined;
   /** Defaults to the system keyring, through both libraries. */
   libraries?: Readonly<Record<KeychainLibrary, WritableKeychain>> | undefined;
@@ -72,6 +71,7 @@ export class Credentials implements Keychain {
   readonly #keytar: Keyring;
   readonly #journal: CredentialsOptions['journal'];
   readonly #env: CredentialsOptions['env'];
+  readonly #lastAnswers: Partial<Record<CredentialStore, KeychainResult['kind']>> = {};
 
   constructor({ dataDir, journal, env, askVaultPassphrase, libraries, openKit }: CredentialsOptions) {
     const both = libraries ?? { keyring: createSystemKeychain(), keytar: createKeytarKeychain() };
@@ -91,6 +91,7 @@ export class Credentials implements Keychain {
     const answers: KeychainResult[] = [];
     for (const place of this.#order()) {
       const answer = await this.#at(place).read(service, account);
+      this.#lastAnswers[place] = answer.kind;
       if (answer.kind === 'found') return answer;
       answers.push(answer);
     }
@@ -100,6 +101,13 @@ export class Credentials implements Keychain {
       answers.find(({ kind }) => kind === 'absent-or-locked') ??
       this.#without(answers)
     );
+  }
+
+  describeLock(): string | null {
+    const { vault, keyring, keytar } = this.#lastAnswers;
+    // After a wrong passphrase, the file answers `unavailable`.
+    if (vault !== undefined && this.vault.state().kind === 'locked') return 'The credential file is locked.';
+    return keyring === 'locked' || keytar === 'locked' ? 'The keyring is locked.' : null;
   }
 
   async view(): Promise<CredentialsView> {
@@ -305,7 +313,7 @@ function refusal(place: CredentialStore, kind: KeychainChangeResult['kind'], why
     return new EngineError('waiting', said, {
       hint:
         place === 'vault'
-          ? 'Provide its passphrase with --vault-passphrase-env or --vault-passphrase-file. For a new file, choose a passphrase. In the window, enter it under Settings.'
+          ? 'Provide its passphrase with --vault-passphrase-env or --vault-passphrase-file. For a new file, choose a passphrase. In the window, try again and enter it.'
           : 'Unlock the keyring, or use --in vault to store the credential in the credential file.',
     });
   return new EngineError('not-found', said, {

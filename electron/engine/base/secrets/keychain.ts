@@ -28,6 +28,8 @@ export type KeychainChangeResult =
 export interface Keychain {
   /** Never rejects: an unavailable keychain is returned as a result. The caller owns `bytes` and must zero them. */
   read(service: string, account: string): Promise<KeychainResult>;
+  /** Returns a sentence that names the store, if a read has met a lock that is still in place. */
+  describeLock?(): string | null;
   readonly kit?: KitSecrets | undefined;
   readonly repositories?: RepositoryLogins | undefined;
 }

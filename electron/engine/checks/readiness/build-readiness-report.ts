@@ -176,7 +176,10 @@ function remedyOf(
 }
 
 /** A system without a certificate or a known cipher can still be rebuilt. */
-function severityOf({ kind, severity }: CheckBlock, outcome?: CheckResult['outcome']): CheckResult['severity'] {
+export function severityOf(
+  { kind, severity }: Pick<CheckBlock, 'kind' | 'severity'>,
+  outcome?: CheckResult['outcome'],
+): CheckResult['severity'] {
   return kind === 'snapshot' && outcome === 'unknown' ? 'warning' : severity;
 }
 

@@ -8,7 +8,13 @@ import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import type { CheckBlock, Probe } from '../../../contract/check.ts';
 import type { RecoveryKeyView } from '../../../contract/key-register.ts';
 import { EngineError, describeError } from '../../../contract/errors.ts';
-import type { CheckProgress, Evidence, ProbeResult, ReadinessReport } from '../../../contract/readiness.ts';
+import type {
+  CheckProgress,
+  CheckResult,
+  Evidence,
+  ProbeResult,
+  ReadinessReport,
+} from '../../../contract/readiness.ts';
 import type { RestoreTest } from '../../../contract/restore-test.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { EventData, EventValue, Journal, JournalEvent, NewEvent } from '../../audit-log/journal/journal.ts';
@@ -48,6 +54,8 @@ import { engineVariablesOf } from '../../backups/servers/container-engine.ts';
 import { readAcceptances } from '../../findings/acceptances.ts';
 import { findCoverageProbe, listOtherBackups } from './related-checks.ts';
 import { isBackendVariable } from '../../backups/sources/repository/login-text.ts';
+import { findStoreLock } from '../../backups/core/store-lock.ts';
+import { type CheckAttempt, withLockedChecks } from './locked-checks.ts';
 import { keepShortFields } from './full-evidence.ts';
 
 /** Events are limited to 16 KiB, so larger evidence is stored as a blob. */
@@ -201,6 +209,7 @@ export class ReadinessChecks {
     const chosen = chooseChecks(plan, run.only)
       .filter((check) => !this.#isStillAttested(plan, check))
       .toSorted((a, b) => Number(a.block.kind === 'snapshot') - Number(b.block.kind === 'snapshot'));
+    const attempts: CheckAttempt[] = [];
     const stop = new AbortController();
     this.#running.add(id);
     removeLeftoverTemporaryFolders(join(this.#deps.dataDir, 'scratch'));
@@ -212,12 +221,12 @@ export class ReadinessChecks {
         chosen,
         Math.max(2, availableParallelism()),
         () => stop.abort(),
-        (check) => this.#checkOne(check, { ...run, plan, signal, lastClock }),
+        async (check) => void attempts.push(await this.#checkOne(check, { ...run, plan, signal, lastClock })),
       );
     } finally {
       this.#running.delete(id);
     }
-    return this.#report(plan);
+    return withLockedChecks(this.#report(plan), attempts);
   }
 
   /**
@@ -285,26 +294,35 @@ export class ReadinessChecks {
   /** An attestation is valid until it expires, so running the checks must not clear it. */
   #isStillAttested(plan: GivenPlan, { id, block }: PlannedCheck): boolean {
     if (block.kind !== 'attest') return false;
-    const result = this.#report(plan).checks.find((check) => check.id === id);
+    const result = this.#resultOf(plan, id);
     return result?.outcome === 'pass' && !result.expired;
   }
 
-  async #checkOne(check: PlannedCheck, run: CheckRun): Promise<void> {
+  #resultOf(plan: GivenPlan, id: string): CheckResult | undefined {
+    return this.#report(plan).checks.find((check) => check.id === id);
+  }
+
+  async #checkOne(check: PlannedCheck, run: CheckRun): Promise<CheckAttempt> {
     this.#append(check, 'check.started', 'engine', { kind: check.block.kind });
     run.onStarted?.(check.id);
     const start = this.#deps.clock.uptime();
     const finding = await this.#probe(check, run);
     const duration = Math.max(0, Math.round(this.#deps.clock.uptime() - start));
-    const summary = finding.summary.slice(0, SUMMARY_CHARACTERS);
-    this.#append(check, 'check.result', 'engine', {
-      outcome: finding.outcome,
-      summary,
-      evidence: this.#storable(finding.evidence),
-      duration_ms: duration,
-    });
+    const lock = findStoreLock(finding, this.#deps.keychain);
+    const summary = (lock === null ? finding.summary : `${lock} ${finding.summary}`).slice(0, SUMMARY_CHARACTERS);
+    // A lock is only recorded where it replaces no result, so that the check says why it has none.
+    if (lock === null || this.#resultOf(run.plan, check.id)?.outcome === 'unknown')
+      this.#append(check, 'check.result', 'engine', {
+        outcome: finding.outcome,
+        summary,
+        evidence: this.#storable(finding.evidence),
+        duration_ms: duration,
+      });
     // Without a listener, no report is built.
     this.#deps.onChanged?.(this.#report(run.plan));
     run.onChecked?.(check.id);
+    const evidence = lock === null ? finding.evidence : { ...finding.evidence, store_lock: lock };
+    return { id: check.id, outcome: finding.outcome, summary, evidence };
   }
 
   async #probe(check: PlannedCheck, run: CheckRun): Promise<ProbeResult> {

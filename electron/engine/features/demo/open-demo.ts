@@ -23,7 +23,9 @@ export function demoFolderOptions(real: DataFolderOptions): DataFolderOptions {
   const withNode = { ...env, PATH: [dirname(real.nodePath), env['PATH'] ?? []].flat().join(delimiter) };
   // A server that was added with `kit add` is stored in the real data folder.
   const { PATH } = withToolbox(withNode, real.dataDir);
-  const options = { ...real, dataDir: demoDataDir(real.dataDir), env: { ...real.env, PATH } };
+  // The prompt is for the credential file of the real data folder.
+  const own = { dataDir: demoDataDir(real.dataDir), askVaultPassphrase: undefined };
+  const options = { ...real, ...own, env: { ...real.env, PATH } };
   return { ...options, findGenerated: (id) => findShopRunbook(options.dataDir, id) ?? findDemoRunbook(options, id) };
 }
 

@@ -23,6 +23,7 @@ import type { KitStatus } from '../../../contract/kit.ts';
 import { readBackupsInKit, readImportedKit, readSecretsInKits } from '../../data-folder/open/kit-status.ts';
 import { kitRoot } from '../../base/files/kit-folder.ts';
 import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
+import { readLocatedCopies } from '../../detection/recognise/backup-locations.ts';
 import { judgeMissingBackups, type MissingBackup } from './missing-backups.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
 import {
@@ -172,7 +173,7 @@ export function readLaptopFacts(
       judgeMissingBackups(
         backups,
         runbooks.map((runbook) => fillLastingValues(runbook, dataDir)),
-        known.mounts,
+        { mounts: known.mounts, copies: readLocatedCopies(dataDir) },
       ),
     storedFindings: (system, runbooks) => listStoredFindings({ system, runbooks, journal, store: catalog }, known),
     serverFindings: (server) => findingsOfServer(journal, server),

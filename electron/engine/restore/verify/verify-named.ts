@@ -10,6 +10,8 @@ import { buildSpec } from '../../detection/recognise/build-spec.ts';
 import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed } from '../../detection/recognise/recognise-named.ts';
 import type { BackupSpec } from '../../backups/core/spec.ts';
 import type { CheckVerdict } from '../../backups/core/outcome.ts';
+import { sealedFolderOf } from '../../backups/sources/kit/copy-index.ts';
+import { findStoreLock } from '../../backups/core/store-lock.ts';
 import { findPreviousPoint } from './previous-point.ts';
 import type { VerifyRequest } from './verify-backup.ts';
 import { isFileRepository } from '../../detection/formats/registry.ts';
@@ -27,7 +29,11 @@ export async function testNamedBackup(named: NamedBackup, given: BackupContext, 
   let { summary } = first;
   for (const other of others) {
     const next = await proveAt(other);
-    summary = `${summary} At ${other.at}: ${next.summary}`;
+    if (findStoreLock(next, context.keychain) !== null) return next;
+    const isKitStandingIn = first.outcome === 'fail' && !gaveNoCopy(next) && sealedFolderOf(other.at) !== null;
+    summary = isKitStandingIn
+      ? `Only the copy in the recovery kit is available on this laptop. ${next.summary}`
+      : `${summary} At ${other.at}: ${next.summary}`;
     if (!gaveNoCopy(next)) return { ...next, summary, outcome: isVerified(next.outcome) ? 'warn' : next.outcome };
   }
   return { ...first, summary };

@@ -16,7 +16,6 @@ import type { ErrorEnvelope } from '../../../../electron/contract/errors.ts';
 import { PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { firstMissing, FormDialog, type Submission } from '../../components/FormDialog.tsx';
-import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { BackupsCard, type BackupSearchState, useBackupSearch } from './BackupsCard.tsx';
 import { DataDialog } from './DataDialogs.tsx';
@@ -66,9 +65,7 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
     setWantsNightly(is_wanted);
     void change.run(() => client.call('add.nightly', { is_wanted }));
   };
-  const store = useCredentialFile(by);
   const confirm = useAction(async (acceptedRow: string | null) => {
-    if (!(await store.open())) return;
     await forms.flush();
     const accepted = forms.formOf(acceptedRow);
     accepted?.edit({ ...accepted.settings, accepts_unverified_text: true });
@@ -139,7 +136,6 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
           />
         )}
       </Confirmation>
-      {store.dialog}
       {question !== null && askedForm !== null && (
         <DataDialog {...askedForm} question={question} onStarted={started} onClose={() => setQuestion(null)} />
       )}

@@ -243,7 +243,6 @@ export const CREDENTIALS = {
   columns: ['Name', 'Store', 'Status', 'Since', { hidden: 'Actions' }],
   removeNamed: (name: string) => `Remove ${name}`,
   remove: 'Remove',
-  passphrase: 'Encrypted file passphrase',
   unlock: 'Unlock file…',
   consequence: 'The value cannot be recovered. Whatever it decrypts becomes unreadable, unless you have another copy.',
 };

@@ -9,8 +9,7 @@ import { NameField, useYourName } from '../../components/NameField.tsx';
 import { PathField } from '../../components/PathField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { CONTROLS, FORM } from '../../components/texts.ts';
-import { useCredentialFile } from '../../components/use-credential-file.tsx';
-import { useAction, useCall } from '../../engine-context.ts';
+import { useCall } from '../../engine-context.ts';
 import { Gaps } from './DriveContents.tsx';
 import { Fingerprint } from './Fingerprint.tsx';
 import { TaskCard, useTask } from '../../components/LongTask.tsx';
@@ -54,7 +53,6 @@ function Result({ packed: { kit, systems, program, gaps }, fingerprint }: Method
 export function PackKitDialog({ view, include, onClose }: { view: KitView; include?: string; onClose(): void }) {
   const task = useTask('kit');
   const [by, setBy] = useYourName();
-  const store = useCredentialFile(by);
   const { form, field } = useForm(view.defaults);
   const [isUpdate] = useState(view.status.packed !== null);
   const offers = view.systems.flatMap(({ system, offer }) => (offer === null ? [] : { system, ...offer }));
@@ -71,13 +69,10 @@ export function PackKitDialog({ view, include, onClose }: { view: KitView; inclu
   };
   const [result, setResult] = useState<MethodResult<'kit.pack'> | null>(null);
   const pack = useCall('kit.pack', { ...form, to: form.to.trim(), by, backups }, setResult);
-  const begin = useAction(async () => {
-    if (await store.open()) await pack.run();
-  });
   const stage =
     result === null
-      ? { id: 'pack kit', title: PACK.title(isUpdate), label: PACK.submit(isUpdate), submit: begin }
-      : { id: 'kit packed', title: PACKED.title(result.packed), label: KIT.done, submit: { ...begin, run: onClose } };
+      ? { id: 'pack kit', title: PACK.title(isUpdate), label: PACK.submit(isUpdate), submit: pack }
+      : { id: 'kit packed', title: PACKED.title(result.packed), label: KIT.done, submit: { ...pack, run: onClose } };
   return (
     <FormDialog
       wide
@@ -116,7 +111,6 @@ export function PackKitDialog({ view, include, onClose }: { view: KitView; inclu
           <NameField required value={by} onChange={setBy} />
         </>
       )}
-      {store.dialog}
     </FormDialog>
   );
 }

@@ -11,7 +11,6 @@ import { Button } from '../../components/Buttons.tsx';
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { useAction, useCall, useEngine, useQuery } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { PUBLISHED } from './published-texts.ts';
@@ -57,16 +56,10 @@ export function PublishedKit({ status, fetching, onAccepted }: PublishedKitProps
 export function PublishedKitOnRequest({ status }: Pick<PublishedKitProps, 'status'>) {
   const { client } = useEngine();
   const [refused, setRefused] = useState<string[]>([]);
-  const file = useCredentialFile();
   const { run, busy, error } = useAction(async () => {
-    if (await file.open()) setRefused((await client.call('kit.fetch', {})).refused);
+    setRefused((await client.call('kit.fetch', {})).refused);
   });
-  return (
-    <>
-      <PublishedKit status={status} fetching={{ isBusy: busy, error, refused, again: run }} />
-      {file.dialog}
-    </>
-  );
+  return <PublishedKit status={status} fetching={{ isBusy: busy, error, refused, again: run }} />;
 }
 
 /** Fetches the kit at once, and again if `before` changes. Null parameters fetch nothing. */

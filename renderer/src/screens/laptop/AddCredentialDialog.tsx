@@ -4,7 +4,6 @@ import { SelectField, TextField, takeBytes } from '../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { SecretField } from '../../components/SecretField.tsx';
-import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { ADD_CREDENTIAL, STORE_LABELS } from '../audit-log/texts.ts';
 
@@ -18,12 +17,10 @@ export function AddCredentialDialog({ wanted = '', onClose }: { wanted?: string;
   const [chosen, choose] = useState<CredentialStore | null>(null);
   const [bytes, setBytes] = useState(0);
   const field = useRef<HTMLTextAreaElement>(null);
-  const file = useCredentialFile(by);
   const place = chosen ?? view?.place ?? 'vault';
   const keyring = view?.place === 'keytar' ? 'keytar' : 'keyring';
   const stores: CredentialStore[] = view?.keyring.state === 'unavailable' ? ['vault'] : [keyring, 'vault'];
   const send = useAction(async () => {
-    if (!(await file.open(place))) return;
     const value = takeBytes(field);
     setBytes(0);
     await client.call('credentials.set', { name, by, value, place }).finally(() => value.fill(0));
@@ -51,7 +48,6 @@ export function AddCredentialDialog({ wanted = '', onClose }: { wanted?: string;
         hint={place === 'vault' ? ADD_CREDENTIAL.fileHint : undefined}
       />
       <NameField value={by} onChange={setBy} />
-      {file.dialog}
     </FormDialog>
   );
 }

@@ -4,7 +4,7 @@ import { Page, PageHead } from '../../app/Page.tsx';
 import { ENTRY_TITLES } from '../../app/texts.ts';
 import { PrimaryButton, Button } from '../../components/Buttons.tsx';
 import { findOwner } from '../../components/use-laptop-passphrase.tsx';
-import { useQuery, useReloadOnHomeChange, useAction, useEngine, type Query } from '../../engine-context.ts';
+import { useQuery, useReloadOnHomeChange, useAction, useCall, useEngine, type Query } from '../../engine-context.ts';
 import { ContactBooks } from '../people/ContactBooks.tsx';
 import { EnrolDialog } from '../people/EnrolDialog.tsx';
 import { PeopleCard } from '../people/PeopleCard.tsx';
@@ -36,7 +36,6 @@ import type { Credential, CredentialsView } from '../../../../electron/contract/
 import { ConfirmDialog } from '../../components/ConfirmDialog.tsx';
 import { DialogButton } from '../../components/DialogButton.tsx';
 import { Table } from '../../components/Table.tsx';
-import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { useNow } from '../../use-now.ts';
 import { formatShortDay } from '../../wording.ts';
 import { AddCredentialDialog } from './AddCredentialDialog.tsx';
@@ -161,14 +160,11 @@ function AuditLogCard() {
 }
 
 /** Manages stored credentials. Names are listed, but values are write-only. */
-function CredentialsCard({ store: { result: view, error } }: { store: Query<CredentialsView> }) {
+function CredentialsCard({ store: { result: view, error, reload } }: { store: Query<CredentialsView> }) {
   const { client } = useEngine();
   const now = useNow();
   const [leaving, setLeaving] = useState<Credential | null>(null);
-  const file = useCredentialFile();
-  const unlock = useAction(async (toRemove: Credential | null) => {
-    if (await file.open(toRemove?.place ?? 'vault')) setLeaving(toRemove);
-  });
+  const unlock = useCall('credentials.unlock', {}, reload);
   if (view === null) return <ErrorMessage error={error} />;
   const { vault, credentials } = view;
   return (
@@ -176,7 +172,7 @@ function CredentialsCard({ store: { result: view, error } }: { store: Query<Cred
       title={CREDENTIALS.title}
       action={
         <div className="row">
-          {vault.state === 'locked' && <Button onPress={() => unlock.run(null)}>{CREDENTIALS.unlock}</Button>}
+          {vault.state === 'locked' && <Button onPress={unlock.run}>{CREDENTIALS.unlock}</Button>}
           <DialogButton text={CREDENTIALS.add}>{(close) => <AddCredentialDialog onClose={close} />}</DialogButton>
         </div>
       }
@@ -204,7 +200,7 @@ function CredentialsCard({ store: { result: view, error } }: { store: Query<Cred
                 {one.by === null ? '' : `, ${one.by}`}
               </td>
               <td className="num">
-                <Button look="danger" label={CREDENTIALS.removeNamed(one.name)} onPress={() => unlock.run(one)}>
+                <Button look="danger" label={CREDENTIALS.removeNamed(one.name)} onPress={() => setLeaving(one)}>
                   {CREDENTIALS.remove}
                 </Button>
               </td>
@@ -212,7 +208,6 @@ function CredentialsCard({ store: { result: view, error } }: { store: Query<Cred
           ))}
         </Table>
       )}
-      {file.dialog}
       {leaving !== null && (
         <ConfirmDialog
           id={`remove ${leaving.name}`}

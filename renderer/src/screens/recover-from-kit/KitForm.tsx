@@ -17,7 +17,6 @@ import type { OpenedKit } from '../../../../electron/contract/kit.ts';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import { firstMissing } from '../../components/FormDialog.tsx';
 import { FORM } from '../../components/texts.ts';
-import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { wipeSheets } from '../keys/sheet/entered-sheets.ts';
 
 interface KitFormProps {
@@ -73,7 +72,6 @@ export function KitForm({ label, lock, onReady }: KitFormProps) {
         </Section>
       )}
       <Actions form={form} lock={lock} onReady={onReady} />
-      {form.dialog}
     </>
   );
 }
@@ -129,7 +127,6 @@ function useKitForm(label: KitLabel | null, { opened_by: key }: KitLock) {
   const sheets = useHeldSheets();
   const wholeKey = usePassphrase();
   const signer = useSigner(label, sheets);
-  const store = useCredentialFile();
   const [by, setBy] = useYourName();
   const [older, setOlder] = useState('');
   const passphrase = useNewPassphrase();
@@ -157,7 +154,7 @@ function useKitForm(label: KitLabel | null, { opened_by: key }: KitLock) {
   };
   /** Call it after the import, which may enroll this person. Returns null if a passphrase must be entered again. */
   const openKit = async (): Promise<OpenedKit | null> => {
-    if (!(isSignedIn || (await signIn())) || !(await store.open())) return null;
+    if (!isSignedIn && !(await signIn())) return null;
     // The sheets stay held, so that one bad sheet does not make the user type all of them again.
     const shares = sheets.copy();
     const whole = new TextEncoder().encode(wholeKey.take());
@@ -195,7 +192,6 @@ function useKitForm(label: KitLabel | null, { opened_by: key }: KitLock) {
     passphrase,
     name: { value: by, onChange: setBy },
     reason: { value: older, onChange: setOlder },
-    dialog: store.dialog,
     imported,
     needsImport,
     isSignedIn,

@@ -5,7 +5,6 @@ import { TextField } from '../../components/Fields.tsx';
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { TaskCard, useTask } from '../../components/LongTask.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { takeOperator, useOperatorChoice } from './OperatorFields.tsx';
 import { OperatorPicker } from './OperatorPicker.tsx';
@@ -23,11 +22,9 @@ function ProvisionDialog({ plan, draft, onChange, onClose }: Props & { onClose()
   const { client } = useEngine();
   const { outlook } = plan;
   const operator = useOperatorChoice(outlook.operators);
-  const store = useCredentialFile();
   const task = useTask('provision');
   const isUnsigned = outlook.needs.includes('unsigned');
   const submit = useAction(async () => {
-    if (!(await store.open())) return;
     const { outage_at, targets } = await client.call('incident.provision', {
       ...plan.requestWith(plan.values.judgedOf),
       ...takeOperator(operator),
@@ -72,7 +69,6 @@ function ProvisionDialog({ plan, draft, onChange, onClose }: Props & { onClose()
         <OperatorPicker operator={operator} people={outlook.operators} required onEnrolled={plan.reload} />
         <TaskCard task={task} />
       </FormDialog>
-      {store.dialog}
     </>
   );
 }

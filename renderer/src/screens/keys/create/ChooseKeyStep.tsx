@@ -17,7 +17,6 @@ import { FileButton } from '../../../components/FileButton.tsx';
 import { emptyToNull, firstMissing, useForm } from '../../../components/FormDialog.tsx';
 import { PathField } from '../../../components/PathField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
-import { useCredentialFile } from '../../../components/use-credential-file.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { readChosenShareFile } from '../ceremony/read-file.ts';
 import { SystemChoice } from '../dialogs/BackupSetDialog.tsx';
@@ -64,7 +63,6 @@ function useSystemBackup(location: string, setLocation: (location: string) => vo
 
 export function ChooseKeyStep({ way, as, before, onDone }: Props) {
   const { client } = useEngine();
-  const store = useCredentialFile();
   const version = before?.versions.find(({ state }) => state === 'current');
   const sources = sourcesFor(as, version?.total ?? 1, way.isForKit);
   const { form, put, field } = useForm({
@@ -101,7 +99,6 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
     return { given: new TextEncoder().encode(first) };
   };
   const choose = useAction(async () => {
-    if (isForSnapshots && !(await store.open())) return;
     const from = await take();
     const at = emptyToNull(form.backups);
     const title = isForSnapshots ? null : emptyToNull(form.title);
@@ -175,7 +172,6 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
         {isMade && <p className="t2">{CHOOSE_KEY.shownOnce}</p>}
         {isOwnKey && as === 'new' && <CheckField label={CHOOSE_KEY.isUnused} {...field('isUnused')} />}
       </div>
-      {store.dialog}
     </MakeFrame>
   );
 }

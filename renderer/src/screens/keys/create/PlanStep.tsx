@@ -8,7 +8,6 @@ import { SelectField, TextField } from '../../../components/Fields.tsx';
 import { emptyToNull, firstMissing } from '../../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../../components/NameField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
-import { useCredentialFile } from '../../../components/use-credential-file.tsx';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { MakeFrame, type WizardState } from './MakeFrame.tsx';
 import { PEOPLE } from './texts.ts';
@@ -50,17 +49,13 @@ export function PlanStep({ way, plan, chosen, onChange, onDone }: PlanProps) {
   const programs = useQuery('sheets.programs', {}).result;
   const problem = total === 1 ? null : (programs?.split_problem ?? null);
   const [by, setBy] = useYourName();
-  const store = useCredentialFile(by);
   const names = Array.from({ length: total }, (_, at) => plan.people[at] ?? '');
   const locations = names.map((_, at) => plan.locations[at] ?? '');
   const people = names.map((name) => name.trim());
   const setTotal = (count: number): void =>
     onChange({ ...plan, total: count, threshold: Math.min(Math.max(2, threshold), count) });
   const split = useAction(async () => {
-    if (chosen === null) {
-      if (!(await store.open())) return;
-      await client.call('sheets.choose-key', KIT_KEY);
-    }
+    if (chosen === null) await client.call('sheets.choose-key', KIT_KEY);
     const request = {
       threshold,
       people,
@@ -133,7 +128,6 @@ export function PlanStep({ way, plan, chosen, onChange, onDone }: PlanProps) {
           <NameField value={by} onChange={setBy} />
         </div>
       </div>
-      {store.dialog}
     </MakeFrame>
   );
 }

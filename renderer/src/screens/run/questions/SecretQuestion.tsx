@@ -1,13 +1,11 @@
 import { useRef, useState } from 'react';
 import { Button } from '../../../components/Buttons.tsx';
-import { PassphraseField, takeBytes, usePassphrase } from '../../../components/Fields.tsx';
+import { takeBytes } from '../../../components/Fields.tsx';
 import { SecretField } from '../../../components/SecretField.tsx';
 import { CeremonyDialog } from '../../keys/ceremony/CeremonyDialog.tsx';
 import { useQuery, useAction, useEngine } from '../../../engine-context.ts';
 import { isWholeKeyFormat } from '../../../../../electron/contract/recovery-keys.ts';
 import { useStepForm } from '../step-form.ts';
-import { CREDENTIALS } from '../../audit-log/texts.ts';
-import { FORM } from '../../../components/texts.ts';
 import type { RunSession } from '../use-run.ts';
 import type { QuestionProps } from './question-of.ts';
 import { SECRET } from './texts.ts';
@@ -37,17 +35,10 @@ export function SecretQuestion({ run, step, asks }: QuestionProps<'secret'>) {
       ? named
       : null;
   const file = useLockedCredential(run, asks.sources);
-  const byUnlock = file.isLocked && bytes === 0 && (file.passphrase.isTyped || file.unlock.busy || key === null);
+  const byUnlock = file.isLocked && bytes === 0;
   const byQuorum = !byUnlock && key !== null && bytes === 0;
-  const missing = byUnlock
-    ? file.missing
-    : byQuorum
-      ? null
-      : bytes === 0
-        ? SECRET.needSecret
-        : bytes < 6
-          ? SECRET.tooShort
-          : null;
+  const lack = bytes === 0 ? SECRET.needSecret : SECRET.tooShort;
+  const missing = byUnlock || byQuorum || bytes >= 6 ? null : lack;
   useStepForm(byUnlock ? SECRET.unlock : byQuorum ? SECRET.startCeremony : null, missing, () => {
     if (byUnlock) {
       void file.unlock.run();
@@ -67,15 +58,7 @@ export function SecretQuestion({ run, step, asks }: QuestionProps<'secret'>) {
   return (
     <section className="ask">
       <h2 className="s16">{asks.prompt}</h2>
-      {file.isLocked && (
-        <PassphraseField
-          {...file.passphrase.field}
-          autoFocus
-          label={CREDENTIALS.passphrase}
-          hint={SECRET.inLockedFile}
-          problem={file.unlock.error?.message ?? null}
-        />
-      )}
+      {file.isLocked && <p className="s13 t2">{SECRET.inLockedFile}</p>}
       {key !== null && (
         <div className="row wrap">
           <span className="s13 t2">{SECRET.inEscrow(<span className="mono">{key}</span>)}</span>
@@ -108,13 +91,12 @@ export function SecretQuestion({ run, step, asks }: QuestionProps<'secret'>) {
 function useLockedCredential(run: RunSession, sources: readonly string[]) {
   const { client } = useEngine();
   const { result, reload } = useQuery('credentials.view', {});
-  const passphrase = usePassphrase();
   const isLocked =
     result?.vault.state === 'locked' &&
     result.credentials.some(({ name, place }) => place === 'vault' && sources.some((one) => one.endsWith(` ${name}`)));
   const unlock = useAction(async () => {
-    const bytes = new TextEncoder().encode(passphrase.take());
-    await client.call('credentials.unlock', { passphrase: bytes }).finally(() => bytes.fill(0));
+    const { vault } = await client.call('credentials.unlock', {});
+    if (vault.state === 'locked') return;
     // Parallel steps can be waiting for the same file. In an incident, the engine may get to the others first.
     const [first, ...others] = run.view?.steps.filter(({ waiting_for }) => waiting_for === 'secret') ?? [];
     if (first !== undefined) await run.send({ do: 'start', step: first.id });
@@ -125,6 +107,5 @@ function useLockedCredential(run: RunSession, sources: readonly string[]) {
     );
     reload();
   });
-  const missing = unlock.busy ? SECRET.unlocking : passphrase.isTyped ? null : FORM.needPassphrase;
-  return { isLocked, passphrase, unlock, missing };
+  return { isLocked, unlock };
 }

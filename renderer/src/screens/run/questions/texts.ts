@@ -39,8 +39,7 @@ export const SECRET = {
   notFound: (places: string) => `Not found in: ${places}.`,
   label: (noKey: boolean, secret: string) => (noKey ? `Secret ${secret}` : `Or enter the complete secret ${secret}`),
   inLockedFile: 'This secret is stored in the encrypted credential file, which is locked.',
-  unlock: 'Unlock',
-  unlocking: 'Unlocking the credential file…',
+  unlock: 'Unlock…',
   needSecret: 'Type or paste the secret.',
   tooShort: 'The secret must be at least 6 bytes long to be masked in output.',
 };

@@ -63,7 +63,6 @@ export function AssignForm({ settings, first, ...dialog }: SettingProps & { firs
         [source?.at ?? true, DATA.needsPath],
         [choices.length === 0 || choice !== undefined, BACKUPS.needChoice],
       )}
-      needsStore={settings.has_credentials || passphrase.isTyped || isInStore(source?.at ?? '')}
       toEdit={() => ({ assign: toAssignment() })}
       onChoices={(all) => setFound({ question, choices: all })}
     >

@@ -26,7 +26,7 @@ function ScriptForm({ purpose, others, ...dialog }: FormProps) {
     script: { ...script.take(), rehearsal: rehearsal.trim() || undefined },
   });
   return (
-    <SettingDialog {...dialog} missing={script.missing} needsStore toEdit={toEdit}>
+    <SettingDialog {...dialog} missing={script.missing} toEdit={toEdit}>
       <ScriptFields script={script} others={others} hint={SCRIPTS.hints[purpose]} othersLabel={SCRIPTS.others}>
         <div className="field">
           <PathField label={SCRIPTS.rehearsal.label} value={rehearsal} onChange={setRehearsal} />
@@ -40,7 +40,7 @@ function ScriptForm({ purpose, others, ...dialog }: FormProps) {
 function RemoveForm({ purpose, name, ...dialog }: EditProps & { purpose: ScriptPurpose; name: string }) {
   const toEdit = (): ScriptEdit => ({ systems: [...dialog.systems], purpose, script: null });
   return (
-    <SettingDialog {...dialog} title={SCRIPTS.removeTitle} label={SCRIPTS.removeTitle} needsStore toEdit={toEdit}>
+    <SettingDialog {...dialog} title={SCRIPTS.removeTitle} label={SCRIPTS.removeTitle} toEdit={toEdit}>
       <p className="med anywhere">{name}</p>
       <p className="t2">{SCRIPTS.removeHelp}</p>
     </SettingDialog>

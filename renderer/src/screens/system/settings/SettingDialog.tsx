@@ -8,7 +8,6 @@ import { hasOpenChecks, summariseHealth } from '../../../../../electron/contract
 import { firstMissing, FormDialog } from '../../../components/FormDialog.tsx';
 import { NameField, usePeopleNames, useYourName } from '../../../components/NameField.tsx';
 import { FORM } from '../../../components/texts.ts';
-import { useCredentialFile } from '../../../components/use-credential-file.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { CHECKS, EDIT } from './texts.ts';
 
@@ -29,8 +28,6 @@ interface Props extends EditProps {
   label?: string;
   isChanged?: boolean;
   missing?: string | undefined;
-  /** Whether saving reads or writes the credential store. */
-  needsStore?: boolean;
   onChoices?(choices: BackupChoice[]): void;
   children: ReactNode;
 }
@@ -42,10 +39,9 @@ export function useAuthor() {
 }
 
 export function SettingDialog(props: Props) {
-  const { title, systems, toEdit, isChanged = true, missing, needsStore = false, onChoices, onSaved, onClose } = props;
+  const { title, systems, toEdit, isChanged = true, missing, onChoices, onSaved, onClose } = props;
   const { client } = useEngine();
   const author = useAuthor();
-  const store = useCredentialFile();
   const task = useTask('edit');
   const saveChecks = async (edit: CheckEdit): Promise<SavedEdit> => {
     const variables = edit.add !== undefined && 'script' in edit.add ? edit.add.script.variables : [];
@@ -65,7 +61,6 @@ export function SettingDialog(props: Props) {
     }
   };
   const save = useAction(async () => {
-    if (needsStore && !(await store.open())) return;
     const edit = toEdit();
     if ('purpose' in edit) return onSaved(await saveScript(edit));
     if ('systems' in edit) return onSaved(await saveChecks(edit));
@@ -101,7 +96,6 @@ export function SettingDialog(props: Props) {
         <NameField {...author} />
         {task !== undefined && task.stages.length > 0 && <TaskCard task={task} />}
       </FormDialog>
-      {store.dialog}
     </>
   );
 }

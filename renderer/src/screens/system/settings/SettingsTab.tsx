@@ -30,7 +30,6 @@ import { CheckField } from '../../../components/Fields.tsx';
 import { firstMissing, FormDialog } from '../../../components/FormDialog.tsx';
 import { NameField } from '../../../components/NameField.tsx';
 import { FORM } from '../../../components/texts.ts';
-import { useCredentialFile } from '../../../components/use-credential-file.tsx';
 import { systemName } from '../../../wording.ts';
 import { useAuthor } from './SettingDialog.tsx';
 
@@ -104,10 +103,8 @@ function RemoveDialog({ system, onClose }: { system: string; onClose(): void }) 
   const { go } = useNavigation();
   const { result: removal, error } = useQuery('system.removal', { system });
   const author = useAuthor();
-  const store = useCredentialFile();
   const [isConfirmed, setConfirmed] = useState(false);
   const remove = useAction(async () => {
-    if (removal?.credentials.length !== 0 && !(await store.open())) return;
     await client.call('system.remove', { system, by: author.value });
     go({ screen: 'home' });
   });
@@ -145,7 +142,6 @@ function RemoveDialog({ system, onClose }: { system: string; onClose(): void }) 
           </>
         )}
       </FormDialog>
-      {store.dialog}
     </>
   );
 }

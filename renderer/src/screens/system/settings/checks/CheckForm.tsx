@@ -35,7 +35,6 @@ interface Props extends SettingProps {
 /** What the dialog needs to save the selected kind. */
 interface Saving {
   missing: string | undefined;
-  needsStore?: boolean;
   isChanged?: boolean;
   toEdit(): SystemEdit | CheckEdit;
 }
@@ -78,7 +77,6 @@ export function CheckForm({ row, settings, others, edited, ...dialog }: Props) {
     return {
       missing: undefined,
       isChanged: !isSameCheck(check, settings.check) || hasToken || settings.is_check_unverified,
-      needsStore: hasToken || isSearched,
       toEdit: () => ({ check, check_token: hasToken ? new TextEncoder().encode(token.take()) : undefined }),
     };
   }
@@ -89,7 +87,7 @@ export function CheckForm({ row, settings, others, edited, ...dialog }: Props) {
         systems: [...systems, ...script.form.systems],
         add: { script: { ...script.take(), name, safe } },
       });
-      return { missing: script.missing, needsStore: true, toEdit };
+      return { missing: script.missing, toEdit };
     }
     const check = toClientCheck(selected, client.form, { name, safe });
     if (typeof check === 'string') return { missing: check, toEdit: () => ({ systems }) };

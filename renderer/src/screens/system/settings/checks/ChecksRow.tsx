@@ -34,7 +34,7 @@ function ConfirmForm({ texts: { title, help }, change, check, ...dialog }: Confi
   const [, ...others] = dialog.systems;
   const toEdit = (): CheckEdit => ({ systems: [...dialog.systems], ...change });
   return (
-    <SettingDialog {...dialog} title={title} label={title} needsStore={check?.origin === 'script'} toEdit={toEdit}>
+    <SettingDialog {...dialog} title={title} label={title} toEdit={toEdit}>
       {check !== undefined && <p className="med anywhere">{check.title}</p>}
       <p className="t2">
         {help} {others.length > 0 && CHECKS.alsoFor(others)}
