@@ -8,7 +8,7 @@ import { ShareFormat, KeyTestLevel, KmsKeyRecord, ShareAgreement } from './recov
 import { KeyTestStrength } from './known-answer.ts';
 import { Day } from './scalars.ts';
 import { MAX_SHEETS, SheetLayout, SheetProgress } from './share-sheets.ts';
-import { pluralize, toSentence } from './wording.ts';
+import { pluralize } from './wording.ts';
 
 /** The id of a recovery key, as used in runbooks: `{ escrow: ID }`. */
 export const RecoveryKeyId = z
@@ -450,22 +450,6 @@ export const VerificationRow = z.object({
   ),
 });
 export type VerificationRow = z.infer<typeof VerificationRow>;
-
-/** Shares that match do not pass while the key itself is in doubt. */
-export function judgeVerification({
-  ok,
-  in_doubt,
-  is_untested,
-}: Pick<VerificationRow, 'ok' | 'in_doubt' | 'is_untested'>): 'passed' | 'failed' | 'inconclusive' {
-  if (ok) return in_doubt === true ? 'inconclusive' : 'passed';
-  return is_untested === true ? 'inconclusive' : 'failed';
-}
-
-export function describeVerification({ result, in_doubt }: Pick<VerificationRow, 'result' | 'in_doubt'>): string {
-  return in_doubt === true
-    ? `${toSentence(result)} Other tests suggest that the key may not decrypt the backups.`
-    : result;
-}
 
 /**
  * L1 checks each share without reconstructing the key. L3 reconstructs it from a quorum. L4 also tests it on the backups,

@@ -37,6 +37,14 @@ export function lineLabels({ share_lines: share, key_lines: key }: SheetLayout):
   return [...labels('', share), ...labels(share === 0 ? 'K' : 'W', key)];
 }
 
+/** Returns the same digest for a sheet's typed lines and for its QR code, or null if the input has no share. */
+export function identifySheet(text: string): string | null {
+  const ofCode = /^(?:QR-Code:)?\d{1,3}-([\da-f]+)\s*$/imu.exec(text)?.[1];
+  const lines = text.split('\n').map((line) => withoutLabel('1', line));
+  const digits = ofCode ?? lines.find(fitsCheckGroup);
+  return digits === undefined ? null : bytesToHex(sha256(utf8ToBytes(typedDigits(digits).slice(0, SHARE_LINE_DIGITS))));
+}
+
 /** A typed sheet is not named after a number or a custodian, because only its hash shows whose it is. */
 export const TYPED_SHEET = 'typed sheet';
 export const nameTypedEntry = (position: number): string => `entry ${position}`;

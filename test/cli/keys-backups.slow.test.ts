@@ -109,14 +109,13 @@ describe('without --backups', () => {
     expect(await toDo()).toMatch(/Key right: Not ready\..*keys status/su);
   });
 
-  it('a backup that is not available is named, and the verification stays at L3', async () => {
+  it('a backup that is not available leaves the key not verified', async () => {
     await sealWithAge(`nas/shop-${day(3)}.db.age`, RIGHT);
     await enrol();
     await escrow('backup-set', 'right', '--backups', 'nas');
     rmSync(at('nas'), { recursive: true });
     const done = await verifyByDefault();
-    expect(done).toMatchObject({ status: 0, level: 'L3', proofs: [] });
-    expect(done.deviations.join()).toContain('was not tested');
+    expect(done).toMatchObject({ status: 1, level: 'L3', proofs: [{ verdict: 'cannot-tell' }] });
     expect(await verify()).toMatchObject({ status: 1 });
     expect(await toDo()).toContain('The last ceremony did not verify the key');
   });

@@ -4,11 +4,13 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { END } from '../../renderer/src/screens/keys/ceremony/texts.ts';
+import { ENROL } from '../../renderer/src/screens/people/texts.ts';
+import { OPERATOR } from '../../renderer/src/screens/start/texts.ts';
+import { CANCEL, CEREMONY, END, SIGN } from '../../renderer/src/screens/keys/ceremony/texts.ts';
 import { START_CEREMONY } from '../../renderer/src/screens/keys/dialogs/texts.ts';
 import { MAKE, PEOPLE, PROVE } from '../../renderer/src/screens/keys/create/texts.ts';
 import { SHEET, VERIFY_SHEET } from '../../renderer/src/screens/keys/sheet/texts.ts';
-import { KEYS_HEAD } from '../../renderer/src/screens/keys/texts.ts';
+import { HISTORY, KEYS_HEAD } from '../../renderer/src/screens/keys/texts.ts';
 import { KIT } from '../../renderer/src/screens/kit/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
@@ -117,6 +119,8 @@ it('takes sheets in any order in a ceremony, without bags or witnesses', SLOW, a
     .waitFor();
   expect(await dialog.getByRole('radio').count()).toBe(0);
   expect(await dialog.innerText()).not.toMatch(/bag|witness/iu);
+  await dialog.getByText(START_CEREMONY.noPeople).waitFor();
+  await look('no-people');
   await click(START_CEREMONY.submit);
   await typeSheetLines(page, linesOfPdf(pdf, 3));
   await heading(END.sharesEntered(1, 1));
@@ -125,6 +129,36 @@ it('takes sheets in any order in a ceremony, without bags or witnesses', SLOW, a
   for (const hasText of [END.rebuild(false), END.writeRecord])
     await page.locator('[data-primary]', { hasText }).click();
   await heading(END.recorded(false, []));
+  expect(await page.locator('.track .step.done').allInnerTexts()).not.toContainEqual(expect.stringMatching(/sign/iu));
+  await look('not-signed');
   expect(await page.locator('body').innerText()).not.toMatch(/bag|seal|skipped/iu);
   expect(filesWith(cli.data, linesOfPdf(pdf, 1).join('').replaceAll(' ', '').slice(0, 20))).toEqual([]);
+});
+
+it('makes the only person the operator, who can cancel the signing', SLOW, async () => {
+  await click(END.finish(true));
+  await click(KEYS_HEAD.startCeremony);
+  await click(OPERATOR.enrolYourself);
+  const enrolment = page.getByRole('dialog').last();
+  await enrolment.getByLabel(ENROL.name, { exact: true }).fill('Nina Vogt');
+  for (const field of await enrolment.locator('input[type=password]').all()) await field.fill(VAULT);
+  await click(ENROL.submit('Nina Vogt'));
+  await expect
+    .poll(() => page.getByRole('combobox', { name: START_CEREMONY.whoRunsIt }).inputValue(), SLOW)
+    .toBe('nina-vogt');
+  const why = page.getByLabel(START_CEREMONY.whyOnline);
+  if (await why.isVisible()) await why.fill('The test laptop cannot be cut off');
+  await click(START_CEREMONY.submit);
+  await typeSheetLines(page, linesOfPdf(pdf, 2));
+  await heading(END.sharesEntered(1, 1));
+  await typeSheetLines(page, linesOfPdf(pdf, 1));
+  for (const hasText of [END.rebuild(false), END.writeRecord])
+    await page.locator('[data-primary]', { hasText }).click();
+  await heading(SIGN.head.title);
+  await click(CEREMONY.cancelCeremony);
+  await page.getByText(CANCEL.ofSigning).waitFor();
+  await look('cancel-signing');
+  await page.getByRole('alertdialog').locator('[data-primary]').click();
+  await page.getByRole('button', { name: KEYS_HEAD.startCeremony }).waitFor();
+  expect(await page.locator('table.history tbody tr').first().innerText()).toContain(HISTORY.notSigned);
 });

@@ -1,11 +1,12 @@
 /** `keys read-back` completes the setup started by `keys create`, either immediately or later. */
+import { judgeRecord } from '../../contract/judge-verification.ts';
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
 import type { VerificationRecord } from '../../contract/key-register.ts';
 import { isEscrowFinished } from '../../contract/share-sheets.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
-import { capitalize, pluralize, toSentence } from '../../contract/wording.ts';
+import { pluralize, toSentence } from '../../contract/wording.ts';
 import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
 import { defineBackupSet } from '../../engine/keys/register/backup-sets.ts';
 import { SheetReadBack, type SheetReading } from '../../engine/keys/register/read-back.ts';
@@ -13,6 +14,7 @@ import { askLine, untilAccepted } from '../ask-line.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName, listShareFiles, readShareInputs } from '../keys-input.ts';
 import { BY_OPTION } from '../option-values.ts';
+import { printVerificationResult } from '../print-verification.ts';
 import type { Session } from '../session.ts';
 import { typeSheet } from '../type-sheet.ts';
 import type { ShareScheme } from '../../contract/recovery-keys.ts';
@@ -84,7 +86,8 @@ export async function readBackSheets(
     const { unread, is_proven } = readBack.progress();
     const isFinished = isEscrowFinished(readBack.progress());
     printNextStep(session, readBack);
-    const isBad = record?.ok === false || readings.some(({ result }) => result !== 'match');
+    const isBad =
+      (record !== null && judgeRecord(record) !== 'passed') || readings.some(({ result }) => result !== 'match');
     return {
       status: isBad ? EXIT.bad : isFinished ? EXIT.good : EXIT.waiting,
       document: {
@@ -199,9 +202,7 @@ export async function askForSheet(
 async function prove({ terminal, command }: Session, readBack: SheetReadBack): Promise<VerificationRecord> {
   terminal.progress('Reconstructing the key from the printed shares only, and testing it…');
   const record = await readBack.prove();
-  terminal.line(
-    `${record.ok ? terminal.paint('green', '✓') : terminal.paint('red', '✕')} ${capitalize(record.result)}`,
-  );
+  printVerificationResult(terminal, record);
   for (const deviation of record.deviations)
     terminal.line(`  ${terminal.paint('amber', '!')} ${toSentence(deviation)}`);
   terminal.line(

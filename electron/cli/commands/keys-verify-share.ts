@@ -3,7 +3,8 @@
  */
 import { Option } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
-import type { VerifiedShare } from '../../contract/key-register.ts';
+import { judgeRecord } from '../../contract/judge-verification.ts';
+import type { VerificationRecord, VerifiedShare } from '../../contract/key-register.ts';
 import type { ShareScheme } from '../../contract/recovery-keys.ts';
 import { verifyShares } from '../../engine/keys/quorum/ask-quorum.ts';
 import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
@@ -15,6 +16,7 @@ import { parseVerifier } from '../../engine/base/signed-note/note.ts';
 import { readShareInput } from '../keys-input.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
+import { printVerificationResult } from '../print-verification.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
@@ -70,7 +72,12 @@ async function verifyAgainstRegister(session: Session, { key, share }: ShareOpti
       operator: null,
       network: null,
     });
-    return answer(session, { key, version: record.version, generation: record.generation, signers: [] }, record.shares);
+    return answer(
+      session,
+      { key, version: record.version, generation: record.generation, signers: [] },
+      record.shares,
+      record,
+    );
   } finally {
     for (const { bytes } of shares) bytes.fill(0);
   }
@@ -136,13 +143,15 @@ function answer(
   { terminal }: Session,
   about: { key: string; version: number; generation: number; signers: string[] },
   shares: readonly Answered[],
+  record?: VerificationRecord,
 ): ExitStatus {
   const [only] = shares;
   if (shares.length === 1 && only?.result === 'unreadable')
     throw new EngineError('refused', `Cannot read ${only.label} as a share: ${only.detail}.`, {
       hint: 'Type or copy the share again. Nothing was stored.',
     });
-  const ok = shares.every(({ result }) => result === 'match');
+  const match = shares.every(({ result }) => result === 'match');
+  const ok = record === undefined ? match : judgeRecord(record) === 'passed';
   if (terminal.json) {
     const rows = shares.map(({ label, x, slot, generation, result, detail }) => ({
       file: label,
@@ -156,12 +165,13 @@ function answer(
     terminal.document({
       ...about,
       ok,
-      level: ok ? 'L1' : null,
-      match: ok,
+      level: match ? 'L1' : null,
+      match,
       ...(rows.length === 1 ? { share: rows[0] } : {}),
       shares: rows,
     });
   }
+  if (record?.doubts !== undefined) printVerificationResult(terminal, record);
   for (const { label, slot, result, detail } of shares)
     terminal.line(
       `${result === 'match' ? terminal.paint('green', 'match') : terminal.paint('red', result.replaceAll('-', ' '))}: ${slot ?? label} of ${about.key} version ${about.version}. ${detail}`,

@@ -1,8 +1,8 @@
 /** `keys verify` checks shares, a quorum or an unsplit key against the register. */
+import { isWrongShare, judgeRecord } from '../../contract/judge-verification.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { type CeremonyGoal, type ChainStep, listChainSteps, VerificationPurpose } from '../../contract/key-register.ts';
 import { ShareScheme } from '../../contract/recovery-keys.ts';
-import { capitalize } from '../../contract/wording.ts';
 import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
 import { requireDualControl } from '../../engine/keys/register/require-people.ts';
 import { newVerificationId } from '../../engine/keys/register/enroll.ts';
@@ -13,12 +13,14 @@ import {
   toKeyEvent,
   requireKey,
   requireKeyVersion,
+  requireVerification,
   type KeyRegisterHost,
 } from '../../engine/keys/register/register.ts';
 import type { SampleTrial } from '../../engine/keys/register/trials.ts';
 import { verifyKey, type VerificationOutcome } from '../../engine/keys/register/verify.ts';
 import { readKnownAnswers, passphraseFromVariable, readKeyInput, readOrTypeShares } from '../keys-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
+import { printVerificationResult } from '../print-verification.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
 import { wholeNumber, parseChoice } from '../option-values.ts';
@@ -66,7 +68,7 @@ export function keysVerifyCommand(): CliCommand {
     .option('--sample <which>', 'position of the sample in that backup: "oldest" or "newest"')
     .option(
       '--backups',
-      'fail unless the oldest and latest restore points of every backup are decrypted; default: test those that are available',
+      'require a backup, and decrypt its oldest and latest restore points; default: do so if the key has one',
     )
     .option('--no-backups', 'verify only the shares and the key')
     .option('--key-version <n>', 'key version; default: detected from the shares', wholeNumber())
@@ -89,7 +91,7 @@ export function keysVerifyCommand(): CliCommand {
       const done = await verify(session, options);
       if (session.terminal.json) session.terminal.document(documentOf(done));
       else printVerified(session, done);
-      return done.record.ok ? EXIT.good : EXIT.bad;
+      return judgeRecord(done.record) === 'passed' ? EXIT.good : EXIT.bad;
     });
 }
 
@@ -220,13 +222,13 @@ function namedPeople(
 }
 
 function documentOf({ record, sha256 }: VerificationOutcome) {
-  const { id, key, version, generation, ok, level, result, shares, agreement, quorum, proofs, deviations, next_due } =
+  const { id, key, version, generation, level, result, shares, agreement, quorum, proofs, deviations, next_due } =
     record;
   return {
     key,
     version,
     generation,
-    ok,
+    ok: judgeRecord(record) === 'passed',
     level,
     result,
     shares: shares.map(({ label, x, slot, generation: of, result: found, detail }) => ({
@@ -250,13 +252,14 @@ function documentOf({ record, sha256 }: VerificationOutcome) {
   };
 }
 
-function printVerified({ terminal }: Session, { record }: VerificationOutcome): void {
+function printVerified({ terminal, writer }: Session, { record }: VerificationOutcome): void {
   const mark = (isGood: boolean): string => (isGood ? terminal.paint('green', '✓') : terminal.paint('red', '✕'));
-  terminal.line(`${mark(record.ok)} ${capitalize(record.result)}`);
-  for (const { label, slot, result, detail } of record.shares)
-    terminal.line(
-      `  ${result === 'no-commitment' ? terminal.paint('amber', '!') : mark(result === 'match')} ${label}${slot === null ? '' : `, ${slot}`}: ${detail}`,
-    );
+  printVerificationResult(terminal, record);
+  for (const share of record.shares) {
+    const { label, slot, result, detail } = share;
+    const sign = result === 'match' || isWrongShare(share) ? mark(result === 'match') : terminal.paint('amber', '!');
+    terminal.line(`  ${sign} ${label}${slot === null ? '' : `, ${slot}`}: ${detail}`);
+  }
   if (record.agreement !== null) terminal.line(`  shares: ${record.agreement.detail}`);
   if (record.quorum !== null) terminal.line(`  key: ${record.quorum.detail}`);
   const signOf = (verdict: ChainStep['verdict']): string =>
@@ -271,8 +274,11 @@ function printVerified({ terminal }: Session, { record }: VerificationOutcome): 
     const answer = verdict === 'opens' ? `decrypts (${strength})` : TRIAL_VERDICTS[verdict];
     terminal.line(`  ${sign} ${describeCopy(proof, Date.parse(record.ended_at))} ${answer}: ${detail}`);
   }
-  for (const warning of [...(record.doubts ?? []), ...record.deviations])
-    terminal.line(`  ${terminal.paint('amber', '!')} ${warning}`);
+  for (const warning of record.deviations) terminal.line(`  ${terminal.paint('amber', '!')} ${warning}`);
   if (record.witnesses.length > 0) terminal.line(`  witnesses: ${record.witnesses.map(({ name }) => name).join(', ')}`);
-  terminal.line(`Recorded as ${record.id}. To sign it, run: blackstart keys sign ${record.id} --as PERSON --role ROLE`);
+  const { signatures } = requireVerification(writer().escrow.host.registerState(), record.id);
+  const unsigned = signatures.length === 0 ? ' No person signed it.' : '';
+  terminal.line(
+    `Recorded as ${record.id}.${unsigned} To sign it, run: blackstart keys sign ${record.id} --as PERSON --role ROLE`,
+  );
 }

@@ -177,7 +177,7 @@ function remedyOf(
 
 /** A system without a certificate or a known cipher can still be rebuilt. */
 export function severityOf(
-  { kind, severity }: Pick<CheckBlock, 'kind' | 'severity'>,
+  { kind, severity }: Pick<CheckResult, 'kind' | 'severity'>,
   outcome?: CheckResult['outcome'],
 ): CheckResult['severity'] {
   return kind === 'snapshot' && outcome === 'unknown' ? 'warning' : severity;

@@ -1,6 +1,7 @@
 /** Turns the due verifications of the recovery keys into calendar entries. No side effects. */
+import { judgeVerification } from '../../../contract/judge-verification.ts';
 import type { ScheduledCeremony } from '../../../contract/exercises.ts';
-import { type RecoveryKeyView, type KeysView, judgeVerification } from '../../../contract/key-register.ts';
+import type { RecoveryKeyView, KeysView } from '../../../contract/key-register.ts';
 
 export type KeySchedule = Pick<KeysView, 'keys' | 'history'>;
 

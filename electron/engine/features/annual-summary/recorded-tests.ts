@@ -1,4 +1,5 @@
 /** Normalises all tests recorded on this laptop to one format. */
+import { describeVerification, judgeVerification } from '../../../contract/judge-verification.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { describeOperator } from '../../../contract/run/operator.ts';
 import { judgeRun } from '../../../contract/run/outcome.ts';
@@ -12,12 +13,7 @@ import { listRestoreTests } from './restore-tests.ts';
 import { NOBODY } from './testers.ts';
 import { isOfManual, type SummarySources } from './summary-sources.ts';
 import { emulates } from '../../data-folder/exercises/due-exercises.ts';
-import {
-  describeVerification,
-  judgeVerification,
-  type VerificationRecord,
-  type VerificationRow,
-} from '../../../contract/key-register.ts';
+import type { VerificationRecord, VerificationRow } from '../../../contract/key-register.ts';
 import { HOUR_MS, pluralize, toSentence } from '../../../contract/wording.ts';
 
 export const KIND_OF_EXERCISE = {
@@ -187,8 +183,10 @@ function ofCeremony(one: KeyVerification): RecordedTest {
 
 function ofSession(session: readonly KeyVerification[]): RecordedTest[] {
   const unsigned = session.filter(({ isSigned }) => !isSigned);
+  const open = unsigned.filter((one) => !one.ok && !isResolved(one, session.slice(session.indexOf(one) + 1)));
   const deciding =
-    unsigned.find((one) => !one.ok && !isResolved(one, session.slice(session.indexOf(one) + 1))) ??
+    open.find((one) => judgeVerification(one) === 'failed') ??
+    open[0] ??
     unsigned.findLast((one) => one.ok && isOfWholeKey(one)) ??
     unsigned.at(-1);
   if (deciding === undefined) return [];
@@ -198,7 +196,7 @@ function ofSession(session: readonly KeyVerification[]): RecordedTest[] {
     people: unsigned.flatMap(({ people }) => people),
   });
   if (unsigned.length === 1) return [test];
-  const failed = unsigned.filter((one) => !one.ok).length;
+  const failed = unsigned.filter((one) => judgeVerification(one) === 'failed').length;
   const counts = `This session had ${pluralize(unsigned.length, 'verification', 'verifications')}${failed === 0 ? '' : `, of which ${failed} failed`}.`;
   return [{ ...test, detail: `${toSentence(test.detail)} ${counts}` }];
 }

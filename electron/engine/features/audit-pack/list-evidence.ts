@@ -1,5 +1,5 @@
 /** Lists what happened in a period, whether it passed or failed. Examples are not evidence, and are left out. */
-import { describeVerification, judgeVerification } from '../../../contract/key-register.ts';
+import { describeVerification, judgeVerification } from '../../../contract/judge-verification.ts';
 import type { RestoreTest } from '../../../contract/restore-test.ts';
 import type { RecordedTest, AnnualSummary } from '../../../contract/annual-summary.ts';
 import { CeremonyBegunEvent, CeremonyEndedEvent } from '../../keys/register/events.ts';
@@ -87,6 +87,7 @@ function verifications(folder: DataFolderReader): Evidence[] {
     const result = judgeVerification(row);
     // Its row says all that its report would. A failure or a signature deserves the full record.
     const isReadBack = row.level === 'L1' && result === 'passed' && signatures.length === 0 && !ceremonies.has(id);
+    const isSignable = signatures.length > 0 || ceremonies.has(id);
     return {
       section: 'keys',
       at,
@@ -98,20 +99,22 @@ function verifications(folder: DataFolderReader): Evidence[] {
       detail: describeVerification(row),
       not_counted: null,
       report: isReadBack ? { kind: 'read-back' } : { kind: 'verification', id },
-      ...(signatures.length === 0 ? {} : { signers: signatures.filter(({ holds }) => holds).map(({ name }) => name) }),
+      ...(isSignable ? { signers: signatures.filter(({ holds }) => holds).map(({ name }) => name) } : {}),
     };
   });
 }
 
-/** A finished ceremony has a verification record. The others would otherwise leave no trace in the pack. */
-function unfinishedCeremonies({ journal }: DataFolderReader): Evidence[] {
+/** A ceremony that finished or found a fault has a verification record. The others would otherwise leave no trace in the pack. */
+function unfinishedCeremonies(folder: DataFolderReader): Evidence[] {
+  const { journal } = folder;
+  const recorded = new Set(folder.escrow().view.history.map(({ id }) => id));
   const ends = [...journal.events({ types: ['escrow.ceremony-ended'] })].map(({ data }) =>
     CeremonyEndedEvent.parse(data),
   );
   return [...journal.events({ types: ['escrow.ceremony'] })].flatMap(({ data, wall }): Evidence[] => {
     const { id, key } = CeremonyBegunEvent.parse(data);
     const end = ends.find((one) => one.id === id);
-    if (end?.how === 'finished') return [];
+    if (recorded.has(id)) return [];
     return [
       {
         section: 'keys',
@@ -121,7 +124,7 @@ function unfinishedCeremonies({ journal }: DataFolderReader): Evidence[] {
         result: 'inconclusive',
         detail: end === undefined ? 'The ceremony has not ended.' : `The ceremony was ${end.how}. ${end.reason}`.trim(),
         not_counted: null,
-        report: { kind: 'none', reason: 'Only a finished ceremony has a record.' },
+        report: { kind: 'none', reason: 'It ended without a result, so it has no record.' },
       },
     ];
   });

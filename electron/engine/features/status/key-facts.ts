@@ -17,8 +17,8 @@ export interface EscrowedKey {
   paper: PaperKey | null;
   /** Why it no longer leads to a latest backup. `set` is `RUNBOOK/CHECK` for that of a system. */
   faults: readonly { set: string | null; words: string }[];
-  /** Why its last verification failed, or null. */
-  failure: string | null;
+  /** Why its last verification did not pass, or null. */
+  failure: { level: 'not-ready' | 'not-checked'; text: string } | null;
   judge(backup: LocatedBackup): KeyOnBackup;
 }
 

@@ -15,12 +15,11 @@ export function listFailedKeys(escrowed: readonly EscrowedKey[], ofSystems: read
     const subject = `Key ${key}`;
     const isListed = ofSystems.some((finding) => finding.code === 'escrowed-key' && finding.subject === subject);
     if (failure === null || isListed) return [];
-    const text = toSentence(failure);
     return createFinding(key, {
       code: 'escrowed-key',
-      level: 'not-ready',
+      level: failure.level,
       subject,
-      text,
+      text: toSentence(failure.text),
       systems: [],
       action: REVIEW_KEY,
     });

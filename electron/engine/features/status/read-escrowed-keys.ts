@@ -1,4 +1,5 @@
 /** Reads the recovery keys that are in use from the register. */
+import { judgeVerification } from '../../../contract/judge-verification.ts';
 import { isReplaced } from '../../keys/register/key-problems.ts';
 import {
   type KeyAlarm,
@@ -31,12 +32,20 @@ export function listEscrowedKeys(register: ReturnType<typeof readRegister>, now:
 const FAILURES: ReadonlySet<KeyAlarm['kind']> = new Set(['silent-rotation', 'key-wrong', 'share-wrong']);
 
 /** A ceremony can also fail without an alarm, because it could not test a backup. */
-function findFailure(register: ReturnType<typeof readRegister>, view: RecoveryKeyView, current: KeyVersionView) {
+function findFailure(
+  register: ReturnType<typeof readRegister>,
+  view: RecoveryKeyView,
+  current: KeyVersionView,
+): EscrowedKey['failure'] {
   const alarm = view.alarms.find(({ kind, severity }) => severity === 'bad' && FAILURES.has(kind));
+  if (alarm !== undefined) return { level: 'not-ready', text: alarm.words };
   const last = register.verifications.findLast(({ key, quorum }) => key === view.key && quorum !== null);
-  const isOfCurrentShares = last?.version === current.version && last.generation === current.generation;
-  if (alarm !== undefined || !isOfCurrentShares || last.ok) return alarm?.words ?? null;
-  return `The last ceremony ${last.is_untested === true ? 'did not verify the key' : 'failed'}. ${last.result}`;
+  if (last?.version !== current.version || last.generation !== current.generation || last.ok) return null;
+  // Opening a kit or re-splitting is no ceremony. The alarms cover what it has found out about a share.
+  if (last.purpose === 'transfer' && register.obtained.some(({ id }) => id === last.id)) return null;
+  return judgeVerification(last) === 'failed'
+    ? { level: 'not-ready', text: `The last ceremony failed. ${last.result}` }
+    : { level: 'not-checked', text: `The last ceremony did not verify the key. ${last.result}` };
 }
 
 function toPaperKey({ key, alarms, opens_kit: opensKit }: RecoveryKeyView, version: KeyVersionView): PaperKey {

@@ -6,7 +6,6 @@
 import { capitalize, toSentence } from '../../../contract/wording.ts';
 import {
   type CeremonyView,
-  type GoneShareState,
   type NetworkStatus,
   ONLINE_BECAUSE,
   type SealState,
@@ -18,16 +17,8 @@ import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { obtainKey } from '../quorum/ask-quorum.ts';
 import type { ShareInput } from '../quorum/quorum.ts';
-import {
-  nameAttempt,
-  slotOf,
-  toVerifiedShare,
-  UNTOUCHED,
-  type ShareStep,
-  describeShareResults,
-  judgeEnteredShare,
-  listMixUps,
-} from './ceremony-share.ts';
+import { nameAttempt, slotOf, UNTOUCHED, type ShareStep, judgeEnteredShare } from './ceremony-share.ts';
+import { hasFaultBeyondTypos, mergeFindings } from './ceremony-findings.ts';
 import { recordCeremonyStart } from './ceremony-start.ts';
 import { listStandInCanaries } from './ceremony-plan.ts';
 import type { VerificationRequest } from './verified-shares.ts';
@@ -44,11 +35,6 @@ import { isWholeKeyFormat } from '../../../contract/recovery-keys.ts';
 /** Shares are wiped from memory after this much idle time. */
 const IDLE_MS = 60 * 60_000;
 const PHOTO_BYTES = 20 * 1024 * 1024;
-const GONE_DETAILS: Readonly<Record<GoneShareState, string>> = {
-  lost: 'The share is recorded as lost.',
-  revoked: 'The custodian has left.',
-  destroyed: 'The share is recorded as destroyed.',
-};
 
 export class Ceremony {
   readonly id: string;
@@ -67,6 +53,8 @@ export class Ceremony {
   readonly #deviations: string[] = [];
   readonly #delivered: string[] = [];
   #findings: VerificationFindings | null = null;
+  /** The last test of the key. Unlike `#findings`, it outlasts the entry of another share. */
+  #lastTest: VerificationFindings | null = null;
   #state: CeremonyView['state'] = 'open';
   #idle = new AbortController();
   #busy = false;
@@ -263,6 +251,7 @@ export class Ceremony {
       });
       this.#journal(null, 'combined', findings.result, {});
       this.#findings = findings;
+      this.#lastTest = findings;
       this.#state = 'proven';
     });
   }
@@ -294,44 +283,16 @@ export class Ceremony {
       );
     const isExplained = this.#deviations.some((text) => text.startsWith(ONLINE_BECAUSE));
     if (!this.#network.off && !isExplained) this.#deviate('The laptop was not offline');
-    recordVerification(this.#host, this.#allFindings(), [
+    recordVerification(this.#host, this.#allFindings(this.#findings), [
       toKeyEvent('escrow.ceremony-ended', { id: this.id, how: 'finished', reason: 'recorded' }),
     ]);
     this.#state = 'signing';
     this.#finishWhenSigned();
   }
 
-  /** Merges the quorum results, if any, with the results of the individual shares. */
-  #allFindings(): VerificationFindings {
-    const { shares } = this.view();
-    const seen = [...this.#steps].map(([x, step]) => {
-      const gone = shares.find((share) => share.x === x)?.gone;
-      const detail = step.detail ?? (gone === undefined ? null : GONE_DETAILS[gone]);
-      return toVerifiedShare(this.#version, this.#whole, x, { ...step, detail });
-    });
-    const given = seen.filter(({ result }) => result !== 'not-entered');
-    const found = this.#findings;
-    const allMatch = given.length > 0 && given.every(({ result }) => result === 'match');
-    const base: VerificationFindings = found ?? {
-      ...this.#asked(),
-      generation: currentGeneration(this.#version).generation,
-      shares: [],
-      agreement: null,
-      quorum: null,
-      proofs: [],
-      level: allMatch ? 'L1' : given.length > 0 ? null : 'L0',
-      ok: allMatch,
-      result: describeShareResults(`${this.#key.key} version ${this.#version.version}`, given),
-      deviations: [],
-      run: null,
-    };
-    return {
-      ...base,
-      id: this.id,
-      ok: base.ok && allMatch,
-      shares: seen,
-      deviations: [...base.deviations, ...this.#deviations, ...listMixUps(this.#version, this.#steps)],
-    };
+  #allFindings(tested: VerificationFindings | null): VerificationFindings {
+    const progress = { view: this.view(), version: this.#version, steps: this.#steps, deviations: this.#deviations };
+    return mergeFindings(progress, tested);
   }
 
   /** @throws EngineError `refused` if the person is not the operator or a witness of this ceremony */
@@ -427,13 +388,17 @@ export class Ceremony {
 
   /** Ends the ceremony and wipes all shares from memory. An existing verification record is kept. */
   abort(reason: string): void {
-    if (this.#state !== 'finished' && this.#state !== 'signing' && this.#state !== 'aborted') {
-      this.#host.journal.append(
-        toKeyEvent('escrow.ceremony-ended', { id: this.id, how: 'aborted', reason: reason.slice(0, 500) }),
-      );
-    }
+    const isUnrecorded = this.#state === 'open' || this.#state === 'proven';
     this.#wipe();
-    this.#state = this.#state === 'signing' || this.#state === 'finished' ? 'finished' : 'aborted';
+    if (this.#state === 'signing') this.#state = 'finished';
+    if (!isUnrecorded) return;
+    this.#state = 'aborted';
+    const ended = toKeyEvent('escrow.ceremony-ended', { id: this.id, how: 'aborted', reason: reason.slice(0, 500) });
+    this.#deviate(`The ceremony was cancelled: ${reason}`);
+    const findings = this.#allFindings(this.#findings ?? this.#lastTest);
+    // Cancelling must not hide a fault.
+    if (hasFaultBeyondTypos(findings)) recordVerification(this.#host, findings, [ended]);
+    else this.#host.journal.append(ended);
   }
 
   #wipe(): void {

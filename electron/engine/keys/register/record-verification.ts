@@ -2,6 +2,7 @@
  * Stores a verification. The full record for auditors goes into a blob, and the fields needed for the register state go
  * into events.
  */
+import { flagsOf } from '../../../contract/judge-verification.ts';
 import { z } from 'zod';
 import { type NetworkStatus, VerificationRecord } from '../../../contract/key-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -10,7 +11,6 @@ import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import { hashToWords } from '../../audit-log/journal/hash-to-words.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
 import { inChunks } from '../../base/platform/in-chunks.ts';
-import { hasFault } from './verified-shares.ts';
 import { isAboutDecryption, listKeyProblems } from './key-problems.ts';
 import { withoutAddresses } from './network.ts';
 import { findGeneration, findVersion, isUnchecked } from './register-state.ts';
@@ -46,16 +46,23 @@ export function recordVerification(
   const { sha256, size } = host.journal.blobs.put(
     Buffer.from(canonicalJson(Json.parse(JSON.parse(JSON.stringify(record))))),
   );
-  const doubt = record.doubts === undefined ? {} : { in_doubt: true };
-  host.journal.appendAll([...eventsOf(host, { ...findings, ...doubt }, { sha256, size }), ...more]);
-  if (findings.shares.length > 1 && findings.run === null)
-    host.journal.checkpoint(`escrow verification ${findings.id}`);
+  host.journal.appendAll([...eventsOf(host, { ...findings, doubts: record.doubts }, { sha256, size }), ...more]);
+  if (findings.shares.length > 1 && findings.run === null) checkpoint(host, findings.id);
   return { record, sha256 };
+}
+
+/** The result stands although the device key is locked. The journal creates the checkpoint once it is unlocked. */
+function checkpoint({ journal }: KeyRegisterHost, id: string): void {
+  try {
+    journal.checkpoint(`escrow verification ${id}`);
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError) || thrown.code !== 'waiting') throw thrown;
+  }
 }
 
 function eventsOf(
   host: KeyRegisterHost,
-  findings: VerificationFindings & { in_doubt?: boolean },
+  findings: VerificationFindings & Pick<VerificationRecord, 'doubts'>,
   record: { sha256: string; size: number },
 ): NewEvent[] {
   const { id, key, version, generation, result, quorum, run, proofs } = findings;
@@ -73,13 +80,12 @@ function eventsOf(
   }));
   const known = findVersion(host.registerState(), key, version);
   const doubt = known !== null && isUnchecked(known) ? { unchecked: true } : {};
-  const is_untested = findings.ok || hasFault(findings) ? undefined : true;
   // Each event's schema strips the fields that it does not define.
   return [
     toKeyEvent('escrow.verified', {
       ...findings,
       ...doubt,
-      is_untested,
+      ...flagsOf(findings),
       result: result.slice(0, 500),
       quorum: proven,
       record,

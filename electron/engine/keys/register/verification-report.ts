@@ -1,11 +1,12 @@
 /**
  * Renders the audit report of one verification, with the same content in every format. The report contains no secrets.
  */
+import { isWrongShare, judgeRecord } from '../../../contract/judge-verification.ts';
 import { CHAIN_VERDICTS, describeKeyVersion, listChainSteps, PURPOSE_LABELS } from '../../../contract/key-register.ts';
 import { stringify } from 'csv-stringify/sync';
 import type { VerificationRecord, VerificationRow, VerifiedShare } from '../../../contract/key-register.ts';
 import { SHARE_FORMAT_LABELS, KEY_TEST_LEVEL_MEANINGS } from '../../../contract/recovery-keys.ts';
-import { formatUtcDateTime } from '../../../contract/wording.ts';
+import { formatUtcDateTime, toSentence } from '../../../contract/wording.ts';
 import { statusMark, type ReportCell, type ReportPart } from '../../base/document/block.ts';
 import { sheetMarkdown } from '../../base/document/markdown.ts';
 import type { Paper } from '../../base/document/paper.ts';
@@ -16,7 +17,6 @@ import {
   warnOfOldCopies,
   POSITION_NAMES,
 } from '../../../contract/tried-backups.ts';
-import { hasFault, isWrongShare } from './verified-shares.ts';
 import { withoutAddresses } from './network.ts';
 
 export type VerificationFormat = 'html' | 'md' | 'csv';
@@ -40,7 +40,7 @@ export function renderVerificationReport(
 function sheetOf(record: VerificationRecord, signatures: Signatures): ReportSheet {
   return {
     title: `Escrow verification: ${record.key} version ${record.version}`,
-    sub: `${formatUtcDateTime(record.began_at)} to ${formatUtcDateTime(record.ended_at)}`,
+    sub: `${formatUtcDateTime(record.began_at)} to ${formatUtcDateTime(record.ended_at)}${signatures.length === 0 ? '. No person signed it' : ''}`,
     verdict: verdictOf(record),
     parts: [
       keyPart(record),
@@ -53,30 +53,33 @@ function sheetOf(record: VerificationRecord, signatures: Signatures): ReportShee
 }
 
 function verdictOf(record: VerificationRecord): ReportSheet['verdict'] {
-  const { ok, result, shares, proofs, ended_at, doubts } = record;
-  if (ok && doubts !== undefined) return { met: null, answer: 'Not verified', sentence: [result, ...doubts].join(' ') };
+  const { result, shares, proofs, ended_at, doubts = [] } = record;
+  switch (judgeRecord(record)) {
+    case 'passed':
+      break;
+    case 'inconclusive':
+      return { met: null, answer: 'Not verified', sentence: [result, ...doubts].join(' ') };
+    case 'failed': {
+      const bad = shares.filter(isWrongShare).map(({ slot, label }) => slot ?? label);
+      const again = bad.length === 0 ? [] : `The following failed and must be verified again: ${bad.join(', ')}.`;
+      return { met: false, answer: 'Failed', sentence: [toSentence(result), again].flat().join(' ') };
+    }
+  }
   const old = warnOfOldCopies(proofs, Date.parse(ended_at));
-  if (ok && old.length > 0)
+  if (old.length > 0)
     return { met: null, answer: 'Passed with a stale backup', sentence: `${result} ${old.join('. ')}.` };
   const untested = [
     ...new Set(listChainSteps(proofs).flatMap(({ name, verdict }) => (verdict === 'opens' ? [] : name))),
   ];
-  if (ok && untested.length > 0)
+  if (untested.length > 0)
     return {
       met: null,
       answer: 'Passed with untested links',
       sentence: `${result} Not tested: ${untested.join('; ')}.`,
     };
-  if (ok && proofs.length === 0)
+  if (proofs.length === 0)
     return { met: true, answer: 'Passed', sentence: `${result} The key was not tested against a backup.` };
-  if (ok) return { met: true, answer: 'Passed', sentence: result };
-  const bad = shares.filter((share) => isWrongShare(share)).map(({ slot, label }) => slot ?? label);
-  const sentence =
-    bad.length === 0
-      ? result
-      : `${result.replace(/\.$/u, '')}. The following failed and must be verified again: ${bad.join(', ')}.`;
-  const answer = hasFault(record) ? 'Failed' : 'Not verified';
-  return { met: false, answer, sentence: [sentence, ...(doubts ?? [])].join(' ') };
+  return { met: true, answer: 'Passed', sentence: result };
 }
 
 function describeLevel({ level, proofs }: VerificationRecord): string {

@@ -1,4 +1,5 @@
 /** Builds the per-share results and the summary text of a verification. */
+import { isStraySheet, sharesHold } from '../../../contract/judge-verification.ts';
 import { listChainSteps } from '../../../contract/key-register.ts';
 import type {
   NetworkStatus,
@@ -6,7 +7,6 @@ import type {
   SampleTest,
   ShareResult,
   VerificationPurpose,
-  VerificationRecord,
   VerifiedShare,
 } from '../../../contract/key-register.ts';
 import type {
@@ -50,8 +50,8 @@ export interface VerificationRequest {
   passphrase?: Uint8Array | undefined;
   trials: readonly SampleTrial[];
   /**
-   * Also tests the oldest and latest backups of each set. With `true`, the verification fails if there are none, or if one
-   * cannot be tested. With `available`, it then only reaches L3.
+   * Also tests the oldest and latest backups of each set. With `true`, the verification does not pass if the key has no
+   * set. With `available`, it then only reaches L3.
    */
   backups?: boolean | 'available';
   purpose: VerificationPurpose;
@@ -86,21 +86,19 @@ export interface ShareFindings {
   warnings?: readonly string[];
 }
 
-export function sharesHold(shares: readonly VerifiedShare[]): boolean {
-  return shares.every(({ result }) => result === 'match');
-}
+/** The same intact share was entered again. It counts once. */
+export const isRepeated = ({ fault, commitment }: ShareVerdict): boolean =>
+  commitment === 'match' && fault?.code === 'duplicate';
 
 /**
- * Returns false if the result says nothing about the custodian of that number. An intact share was entered twice, or a
- * printed sheet does not match: its lines and QR code have checksums, so it is probably the sheet of another key.
+ * A printed sheet that does not match says nothing about the custodian of that number. Its lines and QR code have
+ * checksums, so it is probably the sheet of another key.
  */
-function isAttributable({ fault, commitment }: ShareVerdict, version: KeyVersion): boolean {
-  if (commitment === 'match') return fault?.code !== 'duplicate';
-  return commitment !== 'mismatch' || currentGeneration(version).enrolled.sheets === undefined;
+function withoutFalseOwner(found: ShareVerdict, version: KeyVersion): ShareVerdict {
+  const isUnknown = found.commitment === 'mismatch' || found.commitment === 'not-enrolled';
+  if (!isUnknown || currentGeneration(version).enrolled.sheets === undefined) return found;
+  return { ...found, x: null, slot: null, fault: null, commitment: 'mismatch', matched: null };
 }
-
-const withoutFalseOwner = (found: ShareVerdict, version: KeyVersion): ShareVerdict =>
-  isAttributable(found, version) ? found : { ...found, x: null, slot: null, matched: null };
 
 export function verifiedShare(
   { registerState }: KeyRegisterHost,
@@ -185,25 +183,16 @@ function detailOf(
   }
 }
 
-const WRONG: ReadonlySet<ShareResult> = new Set(['no-match', 'superseded', 'destroyed', 'unreadable']);
-
-/** Shares that were absent or have no commitment are not wrong. */
-export const isWrongShare = ({ result }: VerifiedShare): boolean => WRONG.has(result);
-
-/** A verification that did not pass has only failed if it found a fault. Otherwise, something could not be tested. */
-export function hasFault({
-  shares,
-  quorum,
-  proofs,
-}: Pick<VerificationRecord, 'shares' | 'quorum' | 'proofs'>): boolean {
-  const isKeyWrong = quorum?.state === 'mismatch' || quorum?.state === 'none';
-  return isKeyWrong || shares.some(isWrongShare) || proofs.some(({ verdict }) => verdict === 'refused');
-}
-
-export function describeEarlierShares(shares: readonly VerifiedShare[]): string[] {
+export function describeUnusedShares(shares: readonly VerifiedShare[]): string[] {
+  const list = (lead: string, unused: readonly VerifiedShare[]): string[] => {
+    const names = unused.map(({ label, slot }) => (slot === null ? label : `${label} (${slot})`));
+    return names.length === 0 ? [] : [`${lead}: ${names.join('; ')}`];
+  };
   const earlier = shares.filter(({ result }) => result === 'superseded' || result === 'destroyed');
-  const names = earlier.map(({ label, slot }) => `${label} (${slot ?? 'a share'})`);
-  return earlier.length === 0 ? [] : [`Earlier shares were entered: ${names.join('; ')}`];
+  return [
+    ...list('Earlier shares were entered', earlier),
+    ...list('Sheets that do not belong to this key were entered', shares.filter(isStraySheet)),
+  ];
 }
 
 export function agreementOf({ verdict, verdicts }: ShareFindings): ShareAgreement | null {
@@ -254,14 +243,14 @@ export function describeVerificationResult(
 ): string {
   const name = `${key} version ${version}`;
   const bad = shares
-    .filter(({ result }) => result !== 'match')
+    .filter((share) => share.result !== 'match' && !isStraySheet(share))
     .map(({ label, slot }) => `${label}${slot === null ? '' : ` (${slot})`}`);
   const named =
     bad.length === 0 ? '' : ` ${pluralize(bad.length, 'share', 'shares')} failed verification: ${bad.join(', ')}.`;
   if (sharesOnly === true)
     return holds
       ? `${shares.length === 1 ? `${capitalize(shares[0]?.slot ?? 'The share')} of ${name} is` : `All ${shares.length} shares of ${name} are`} unchanged.`
-      : `${name}:${named}`;
+      : `${name}:${named || ' A sheet does not belong to this key.'}`;
   if (holds && level === 'L4') {
     const skipped = listChainSteps(found.proofs).filter(({ verdict }) => verdict === 'cannot-tell');
     const detours = [...new Set(skipped.map((step) => ` ${step.name} was not tested: ${step.detail}.`))].join('');

@@ -2,6 +2,7 @@
  * Verifies shares or an unsplit key against the register, up to the highest level (L1 to L4) that the inputs allow, and
  * records the result.
  */
+import { isStraySheet, sharesHold } from '../../../contract/judge-verification.ts';
 import { withoutOlderSeals } from './chain-steps.ts';
 import { capitalize } from '../../../contract/wording.ts';
 import type { QuorumResult, SampleTest, ShareResult, VerificationRecord } from '../../../contract/key-register.ts';
@@ -33,9 +34,9 @@ import { loadSampleTrial, toSampleTest, type SampleTrial } from './trials.ts';
 import {
   type VerificationRequest,
   type KnownCommitment,
-  sharesHold,
+  isRepeated,
   verifiedShare,
-  describeEarlierShares,
+  describeUnusedShares,
   agreementOf,
   quorumOf,
   levelOf,
@@ -341,16 +342,6 @@ function restoreTestsOf(trials: readonly SampleTrial[], { proofs }: KeyTestVerdi
 const NO_SET =
   'No backups were tested because none is registered for this key. To add one, run: blackstart keys backup-set --key KEY --backups PLACE';
 
-/** A replaced key need not open the latest backup. Backups that opened do not make up for one that was not tested. */
-function withoutUntested<T extends ShareFindings & { warnings: string[] }>(found: T, isCurrentKey: boolean): T {
-  if (!isCurrentKey) return { ...found, proofs: [] };
-  const untested = found.proofs.filter(({ verdict }) => verdict === 'cannot-tell');
-  if (untested.length === 0) return found;
-  const notes = untested.map(({ name, detail }) => `Backup ${name} was not tested: ${detail}`);
-  const proofs = found.proofs.filter(({ verdict }) => verdict === 'refused');
-  return { ...found, proofs, warnings: [...found.warnings, ...new Set(notes)] };
-}
-
 function findingsOf(
   host: KeyRegisterHost,
   request: VerificationRequest,
@@ -361,15 +352,18 @@ function findingsOf(
   const key = requireKey(host.registerState(), request.key);
   const current = withoutOlderSeals(key, version, all.proofs);
   const tried = { ...all, proofs: current.proofs, warnings: [...new Set(all.warnings), ...current.warnings] };
-  const found = request.backups === 'available' ? withoutUntested(tried, version === currentVersion(key)) : tried;
-  const shares = found.verdicts.map((one, position) => verifiedShare(host, request, version, found, one, position));
+  // A replaced key need not open the latest backup.
+  const found = request.backups === 'available' && version !== currentVersion(key) ? { ...tried, proofs: [] } : tried;
+  const shares = found.verdicts.flatMap((one, position) =>
+    isRepeated(one) ? [] : verifiedShare(host, request, version, found, one, position),
+  );
   const isVerified = found.verdict?.key.state === 'match' || found.verdict?.key.state === 'self-proven';
   const hasNoSet = request.backups === true && isVerified && found.proofs.length === 0;
   const holds =
     sharesHold(shares) &&
     !hasNoSet &&
     found.proofs.every(({ verdict }) => verdict === 'opens') &&
-    (found.verdict === null || isVerified);
+    (found.verdict === null ? !shares.some(isStraySheet) : isVerified);
   const level = levelOf(shares, found);
   return {
     id: request.id ?? newVerificationId(now),
@@ -387,7 +381,7 @@ function findingsOf(
     result: describeVerificationResult({ ...request, version: version.version }, { shares, found, level, holds, now }),
     deviations: [
       ...(request.deviations ?? []),
-      ...describeEarlierShares(shares),
+      ...describeUnusedShares(shares),
       ...(hasNoSet ? [NO_SET] : []),
       ...warnOfOldCopies(found.proofs, now),
       ...found.warnings,

@@ -1,11 +1,6 @@
 /** Lists upcoming and past verifications. */
-import {
-  describeVerification,
-  judgeVerification,
-  type DueVerification,
-  type RecoveryKeyView,
-  type VerificationRow,
-} from '../../../../electron/contract/key-register.ts';
+import { describeVerification, judgeVerification } from '../../../../electron/contract/judge-verification.ts';
+import type { DueVerification, RecoveryKeyView, VerificationRow } from '../../../../electron/contract/key-register.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';

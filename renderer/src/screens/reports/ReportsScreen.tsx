@@ -1,4 +1,5 @@
 /** The Reports screen: the audit pack, and every report that it draws on. */
+import { describeVerification, judgeVerification } from '../../../../electron/contract/judge-verification.ts';
 import { useState } from 'react';
 import type { PackVerification } from '../../../../electron/contract/audit-pack.ts';
 import type { ImportedRun } from '../../../../electron/contract/audit-log.ts';
@@ -13,7 +14,6 @@ import { RUNS, VERIFICATION } from '../audit-log/texts.ts';
 import { useBundleExport } from '../audit-log/use-bundle-export.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { formatUtcDateTime } from '../../../../electron/contract/wording.ts';
-import { describeVerification, judgeVerification } from '../../../../electron/contract/key-register.ts';
 import { VerificationReportDialog } from '../keys/dialogs/SheetDialog.tsx';
 import { HISTORY } from '../keys/texts.ts';
 import { formatMoment } from '../restore-test/texts.ts';

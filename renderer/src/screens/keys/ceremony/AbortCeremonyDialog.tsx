@@ -2,9 +2,8 @@ import type { CeremonyView, KeysView } from '../../../../../electron/contract/ke
 import { ConfirmDialog } from '../../../components/ConfirmDialog.tsx';
 import { useEngine } from '../../../engine-context.ts';
 import { sharesToSeal } from './stages.ts';
-import { CANCEL } from './texts.ts';
+import { CANCEL, END } from './texts.ts';
 
-/** Cancels a ceremony without writing a verification record. The start and the cancellation remain in the journal. */
 export function AbortCeremonyDialog({
   ceremony,
   onEnded,
@@ -16,16 +15,19 @@ export function AbortCeremonyDialog({
 }) {
   const { client } = useEngine();
   const open = sharesToSeal(ceremony);
+  const isRecorded = ceremony.state === 'signing';
   return (
     <ConfirmDialog
       role="alertdialog"
       {...CANCEL.dialog}
       onClose={onClose}
       id={`abort ${ceremony.id}`}
-      reason={{ label: CANCEL.reason }}
-      onConfirm={({ reason }) => client.call('escrow.ceremony.abort', { ceremony: ceremony.id, reason }).then(onEnded)}
+      reason={isRecorded ? undefined : { label: CANCEL.reason }}
+      onConfirm={({ reason }) =>
+        client.call('escrow.ceremony.abort', { ceremony: ceremony.id, reason: reason || END.endReason }).then(onEnded)
+      }
     >
-      <p>{CANCEL.consequence}</p>
+      <p>{isRecorded ? CANCEL.ofSigning : CANCEL.consequence}</p>
       {open.length > 0 && <p className="t2">{CANCEL.openBags(open.map(({ slot }) => slot).join(', '))}</p>}
     </ConfirmDialog>
   );

@@ -23,7 +23,7 @@ import { inputFormOf, ShareBuffer } from './share-buffer.ts';
 type ResultChoice = { x: number; tries: number; wish: 'again' | 'seal' };
 
 export function CeremonyPanel(props: CeremonyPanelProps) {
-  const { ceremony, onView, onEnd } = props;
+  const { ceremony, history, onView, onEnd } = props;
   const [place, setPlace] = useState<CeremonyPosition>(() => initialPosition(ceremony));
   const [wish, setWish] = useState<ResultChoice | null>(null);
   /** Length of the input typed so far, or null if the share was loaded from a file. */
@@ -51,6 +51,7 @@ export function CeremonyPanel(props: CeremonyPanelProps) {
     <>
       <CeremonyProgress
         ceremony={ceremony}
+        isSigned={history.some(({ id, signatures }) => id === ceremony.verification && signatures.length > 0)}
         place={share === null ? { kind: 'end' } : place}
         stage={stage}
         typed={typed}

@@ -10,6 +10,7 @@ import { CEREMONY, ceremonyShareLabel, holderName } from './texts.ts';
 
 interface TrackProps {
   ceremony: CeremonyView;
+  isSigned: boolean;
   place: CeremonyPosition;
   stage: ShareStage | null;
   typed: number | null;
@@ -66,9 +67,10 @@ function noteOf(share: CeremonyShare): string {
   return share.state === 'waiting' && share.gone !== undefined ? ceremonyShareLabel(share).word : '';
 }
 
-export function CeremonyProgress({ ceremony, place, stage, typed, onGo }: TrackProps) {
+export function CeremonyProgress({ ceremony, isSigned, place, stage, typed, onGo }: TrackProps) {
   const over = ceremony.state === 'signing' || ceremony.state === 'finished';
   const atEnd = place.kind === 'end';
+  const isFinished = ceremony.state === 'finished';
   return (
     <nav className="track" aria-label={CEREMONY.stepsOfCeremony}>
       <div className="phase">
@@ -115,7 +117,12 @@ export function CeremonyProgress({ ceremony, place, stage, typed, onGo }: TrackP
         here={atEnd && (ceremony.state === 'proven' || (ceremony.goal === 'L1' && ceremony.state === 'open'))}
         onGo={over ? null : () => onGo({ kind: 'end' })}
       />
-      <End word={CEREMONY.sign} done={ceremony.state === 'finished'} here={ceremony.state === 'signing'} onGo={null} />
+      <End
+        word={isFinished && !isSigned ? CEREMONY.notSigned : CEREMONY.sign}
+        done={isFinished && isSigned}
+        here={ceremony.state === 'signing'}
+        onGo={null}
+      />
     </nav>
   );
 }

@@ -1,4 +1,5 @@
 /** The final steps of a ceremony: the quorum result, the verification record and the signatures. */
+import { describeVerification, judgeVerification } from '../../../../../electron/contract/judge-verification.ts';
 import { useState } from 'react';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { useNavigation } from '../../../app/navigation.ts';
@@ -9,7 +10,7 @@ import { firstMissing } from '../../../components/FormDialog.tsx';
 import { useAction, useEngine, useCall } from '../../../engine-context.ts';
 import { VerificationReportDialog } from '../dialogs/SheetDialog.tsx';
 import { isWholeKeyFormat } from '../../../../../electron/contract/recovery-keys.ts';
-import { type CeremonyView, judgeVerification } from '../../../../../electron/contract/key-register.ts';
+import type { CeremonyView } from '../../../../../electron/contract/key-register.ts';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { CeremonyFrame, BigVerdict, type CeremonyPanelProps } from './CeremonyFrame.tsx';
 import { CeremonySheets } from './CeremonySheets.tsx';
@@ -177,7 +178,7 @@ function Finished({ ceremony, history, onDone, deliver }: EndProps) {
     <CeremonyFrame
       title={
         <BigVerdict state={state}>
-          {END.recorded(row?.ok === false, row?.signatures.map(({ name }) => name) ?? [])}
+          {END.recorded(outcome !== 'passed', row?.signatures.map(({ name }) => name) ?? [])}
         </BigVerdict>
       }
       error={done.error ?? resplit.error}
@@ -197,7 +198,7 @@ function Finished({ ceremony, history, onDone, deliver }: EndProps) {
         </>
       }
     >
-      {row !== undefined && <p className="said">{row.result}</p>}
+      {row !== undefined && <p className="said">{describeVerification(row)}</p>}
       <CeremonyFindings ceremony={ceremony} />
       <ShareResults ceremony={ceremony} />
       {reading && ceremony.verification !== null && (

@@ -31,7 +31,7 @@ function useSigners(ceremony: CeremonyView, history: readonly VerificationRow[])
 }
 
 /** Participants sign the verification record one at a time, each with their own passphrase. */
-export function SignPanel({ ceremony, history, onView }: Pick<CeremonyPanelProps, 'ceremony' | 'history' | 'onView'>) {
+export function SignPanel({ ceremony, history, onView, onEnd }: CeremonyPanelProps) {
   const { client } = useEngine();
   const signers = useSigners(ceremony, history);
   const [chosen, setChosen] = useState<string | null>(null);
@@ -55,7 +55,7 @@ export function SignPanel({ ceremony, history, onView }: Pick<CeremonyPanelProps
       focused
       {...SIGN.head}
       error={sign.error}
-      onEnd={null}
+      onEnd={onEnd}
       actions={
         <PrimaryButton
           id={`sign ${ceremony.id} ${signer?.id ?? ''}`}

@@ -36,6 +36,7 @@ export const CEREMONY = {
   rebuildKey: 'Reconstruct the key',
   writeRecord: 'Record the result',
   sign: 'Sign',
+  notSigned: 'Not signed',
 };
 
 /** Strings for a ceremony that is started from a run step. */
@@ -223,7 +224,7 @@ export const END = {
   reasonExample: 'e.g. not needed today; due in March',
   endReason: 'Ceremony complete',
   recorded: (hasFailed: boolean, signers: readonly string[]) =>
-    `${hasFailed ? 'Not all checks passed. ' : ''}Recorded${signers.length > 0 ? ` and signed by ${signers.join(' and ')}` : ''}`,
+    `${hasFailed ? 'Not all checks passed. ' : ''}Recorded${signers.length > 0 ? ` and signed by ${signers.join(' and ')}` : ', but not signed'}`,
   readRecord: 'View verification record…',
   finish: (holdsShares: boolean) => (holdsShares ? 'Finish and wipe shares from memory' : 'Finish'),
   needShares: (missing: number) =>
@@ -392,7 +393,9 @@ export const RECORD_SIDE = {
 export const CANCEL = {
   dialog: { title: 'Cancel ceremony', escape: 'continue ceremony', label: 'Cancel ceremony' },
   consequence:
-    'The entered shares are wiped from memory, and no verification is recorded. The audit log keeps the start of the ceremony and your reason.',
+    'The entered shares are wiped from memory. A share or backup that has failed is recorded as a failed verification. Otherwise, the audit log only keeps the start of the ceremony and your reason.',
+  ofSigning:
+    'The entered shares are wiped from memory. The result stays recorded, without the missing signatures. To add them later, run: blackstart keys sign',
   openBags: (bags: string) => `Open bags: ${bags}. Reseal them before anyone leaves the room.`,
   reason: 'Reason',
 };

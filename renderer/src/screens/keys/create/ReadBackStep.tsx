@@ -1,4 +1,5 @@
 /** Reads back the printed sheets in any order, and tests the key that they reconstruct. */
+import { judgeRecord } from '../../../../../electron/contract/judge-verification.ts';
 import { useState } from 'react';
 import { EngineError } from '../../../../../electron/contract/errors.ts';
 import type {
@@ -24,6 +25,7 @@ import { type EnteredSheet, tryEach } from '../sheet/entered-sheets.ts';
 import { SheetEntry } from '../sheet/SheetEntry.tsx';
 import { SHEET } from '../sheet/texts.ts';
 import { REMEDIES } from '../texts.ts';
+import { HISTORY } from '../texts.ts';
 import { MakeFrame, type WizardState } from './MakeFrame.tsx';
 import { CHOOSE_KEY, MAKE, PROVE, READ, PRINT } from './texts.ts';
 import { PrintChoice, usePrinting } from './PrintStep.tsx';
@@ -126,12 +128,13 @@ export function ReadBackStep({ way, view, version, sheets, making, onMaking }: P
 }
 
 function TestResult({ record, isForKit }: { record: VerificationRecord; isForKit: boolean }) {
+  const { tone } = HISTORY[judgeRecord(record)];
   return (
     <>
-      <Notice tone={record.ok ? 'green' : 'red'}>
+      <Notice tone={tone}>
         {record.ok && isForKit ? PROVE.isKitKey : capitalize(record.result)} {!record.ok && !isForKit && PROVE.unproven}
       </Notice>
-      {record.deviations.map((deviation) => (
+      {[...(record.doubts ?? []), ...record.deviations].map((deviation) => (
         <Notice key={deviation} tone="amber">
           {toSentence(deviation)}
         </Notice>

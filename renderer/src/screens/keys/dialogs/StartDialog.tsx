@@ -1,4 +1,5 @@
 /** Says what a ceremony will test, collects its participants, and checks that the laptop is offline. */
+import { useState } from 'react';
 import {
   type CeremonyGoal,
   type CeremonyView,
@@ -10,10 +11,12 @@ import {
 import type { Person } from '../../../../../electron/contract/audit-log.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { CheckField, RadioField, SelectField, TextField, memberOf } from '../../../components/Fields.tsx';
-import { FormDialog, useForm } from '../../../components/FormDialog.tsx';
+import { emptyToNull, FormDialog, useForm } from '../../../components/FormDialog.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { isWholeKeyFormat } from '../../../../../electron/contract/recovery-keys.ts';
+import { EnrolDialog } from '../../people/EnrolDialog.tsx';
+import { OPERATOR } from '../../start/texts.ts';
 import { GOAL_LABELS, START_CEREMONY } from './texts.ts';
 
 interface Form {
@@ -126,16 +129,18 @@ export function StartCeremonyDialog({
   const whole = view.versions.some((one) => one.version === version && isWholeKeyFormat(one.scheme));
   const plan = useQuery('escrow.ceremony.plan', { key: view.key, version });
   const tests = (plan.result?.tests ?? []).filter(({ goal }) => !quorum || goal !== 'L1');
-  const { form, put, field } = useForm<Form>({
+  const [selected, select] = useState<string | null>(null);
+  const [isEnrolling, setEnrolling] = useState(false);
+  const { form, put, field } = useForm<Omit<Form, 'operator'>>({
     purpose,
     goal: quorum ? 'L3' : null,
-    operator: '',
     witnesses: [],
     why: '',
   });
   const test = tests.find(({ goal }) => goal === (form.goal ?? plan.result?.goal));
   const active = (people.result?.people ?? []).filter(({ revoked_at }) => revoked_at === null);
-  const eligible = eligibleWitnesses(active, view, version, form.operator);
+  const operator = selected ?? (active.length === 1 ? active[0]?.id : undefined) ?? '';
+  const eligible = eligibleWitnesses(active, view, version, operator);
   const chosen = form.witnesses.filter((id) => eligible.some((person) => person.id === id));
   const start = useAction(async () => {
     if (test === undefined) return;
@@ -144,7 +149,7 @@ export function StartCeremonyDialog({
       version,
       purpose: form.purpose,
       goal: test.goal,
-      operator: form.operator === '' ? null : form.operator,
+      operator: emptyToNull(operator),
       witnesses: chosen,
     });
     onStarted(
@@ -166,20 +171,28 @@ export function StartCeremonyDialog({
       missing={
         test === undefined
           ? START_CEREMONY.needPlan
-          : missingToStartCeremony({ ...form, witnesses: chosen }, view, network.result)
+          : missingToStartCeremony({ ...form, operator, witnesses: chosen }, view, network.result)
       }
       submit={start}
       error={plan.error ?? network.error ?? people.error}
     >
       <p className="med">{test?.description ?? START_CEREMONY.needPlan}</p>
-      <SelectField
-        label={START_CEREMONY.whoRunsIt}
-        {...field('operator')}
-        options={[
-          { value: '', label: START_CEREMONY.choose(active.length) },
-          ...active.map(({ id, name }) => ({ value: id, label: name })),
-        ]}
-      />
+      {people.result !== null && active.length === 0 ? (
+        <Notice tone="amber" action={<Button onPress={() => setEnrolling(true)}>{OPERATOR.enrolYourself}</Button>}>
+          {START_CEREMONY.noPeople}
+        </Notice>
+      ) : (
+        <SelectField
+          label={START_CEREMONY.whoRunsIt}
+          value={operator}
+          onChange={select}
+          options={[
+            { value: '', label: START_CEREMONY.nobody(view.witnesses > 0) },
+            ...active.map(({ id, name }) => ({ value: id, label: name })),
+          ]}
+        />
+      )}
+      {isEnrolling && <EnrolDialog people={people} onClose={() => setEnrolling(false)} />}
       {view.witnesses > 0 && (
         <WitnessFields
           needed={view.witnesses}

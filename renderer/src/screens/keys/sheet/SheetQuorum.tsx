@@ -1,6 +1,6 @@
 /** Holds a quorum of sheets until a form is submitted, to split their key again or to open a kit. */
 import { useEffect, useState } from 'react';
-import { nameTypedEntry, TYPED_SHEET } from '../../../../../electron/contract/sheet-lines.ts';
+import { identifySheet, nameTypedEntry, TYPED_SHEET } from '../../../../../electron/contract/sheet-lines.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { type EnteredSheet, isSameBytes, wipeSheets } from './entered-sheets.ts';
 import { SheetEntry, type SheetFormat } from './SheetEntry.tsx';
@@ -29,7 +29,9 @@ export function useHeldSheets(): HeldSheets {
         if (held.some((sheet) => isSameBytes(sheet.bytes, bytes))) continue;
         held.push({ label: label === TYPED_SHEET ? nameTypedEntry(held.length + 1) : label, bytes: bytes.slice() });
       }
-      setLabels(held.map(({ label }) => label));
+      // A sheet that was typed and photographed counts once. Both stay, because only one may have the wrapped key.
+      const distinct = Map.groupBy(held, ({ bytes }) => identifySheet(new TextDecoder().decode(bytes)) ?? bytes);
+      setLabels([...distinct.values()].map((same) => same.map(({ label }) => label).join(' = ')));
     },
     copy: () => held.map(({ label, bytes }) => ({ label, bytes: bytes.slice() })),
     wipe: () => {
