@@ -4,15 +4,14 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { HEALTH_TEXTS } from '../../electron/contract/health-table.ts';
-import { STORE } from '../../renderer/src/components/texts.ts';
 import { SETTINGS } from '../../renderer/src/screens/add-system/texts.ts';
-import { CREDENTIALS } from '../../renderer/src/screens/audit-log/texts.ts';
 import { HEALTH } from '../../renderer/src/screens/health/texts.ts';
 import { INTERRUPTED } from '../../renderer/src/screens/incident/texts.ts';
 import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { ACTIONS } from '../../renderer/src/screens/run/texts.ts';
 import { CHECKS, EDIT } from '../../renderer/src/screens/system/settings/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
+import { keepAnsweringCredentialPrompt } from '../support/credential-prompt.ts';
 import { launchConsole } from '../support/electron.ts';
 import { press, sendWords, write } from '../support/fill-in.ts';
 import { goToTab } from '../support/go-to.ts';
@@ -61,11 +60,7 @@ it(
       const opened = await launchConsole({ dataDir: laptop.data, env: { ...lab.env, ...OPERATOR_ENV } });
       onTestFinished(() => opened.close());
       const { page } = opened;
-      const unlock = page.getByLabel(CREDENTIALS.passphrase).or(page.getByLabel(STORE.passphrase, { exact: true }));
-      await page.addLocatorHandler(unlock, async () => {
-        await unlock.fill(PASSPHRASE);
-        await enterToHide(page, unlock);
-      });
+      await keepAnsweringCredentialPrompt(page, PASSPHRASE);
       const look = async (name: string): Promise<void> => {
         await takePictures(opened, join(ROOT, 'screenshots', 'direct-checks'), name);
         await expectAccessible(page, name);

@@ -164,11 +164,12 @@ it('reports shares with an old password everywhere, until the key is rotated', L
   expect(await keys()).toMatchObject({ answers: ['yes'], atRisk: ['shop'], due: expect.arrayContaining(['L4 6']) });
 
   // Intact shares say nothing about the backups.
-  await good('keys verify --key k --shares one --no-backups');
+  const verifyShares = () => here.run(...'keys verify --key k --shares one --no-backups'.split(' '));
+  expect((await verifyShares()).status).toBe(1);
   expect(VerificationRecord.parse((await good('keys record last --json')).json()).doubts).toBeDefined();
   expect((await good('report year --format csv')).stdout).toMatch(/,key,k,.*,inconclusive,.*may not decrypt/u);
   await here.run('keys', 'verify', '--key', 'k', '--shares', 'one', '--backups');
-  await good('keys verify --key k --shares one --no-backups');
+  expect((await verifyShares()).status).toBe(1);
   expect(await keyGaps()).toEqual([expect.stringContaining('No enrolled key decrypts')]);
   expect(await keyGaps('2020')).toEqual([]);
 
