@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { InjectBlock } from '../runbook.ts';
 import { Day, durationSeconds, Id } from '../scalars.ts';
 import { parseTypedDuration } from '../typed-duration.ts';
-import { DAY_MS, iso } from '../wording.ts';
+import { DAY_MS, formatClock, iso } from '../wording.ts';
 
 /** Maximum size of the plan settings or of one inject, as UTF-8 JSON. Each must fit in a single journal event. */
 export const MAX_PLAN_BYTES = 12 * 1024;
@@ -195,10 +195,8 @@ type ShownSeconds = 'always' | 'if-any' | 'never';
 
 /** Formats a time as `0:45` or `1:10:05`, for a clock or a column. By default, seconds are only shown if they are not zero. */
 export function formatExerciseTime(ms: number, seconds: ShownSeconds = 'if-any'): string {
-  const total = Math.floor(Math.max(0, ms) / 1000);
-  const pad = (n: number): string => String(n).padStart(2, '0');
-  const tail = seconds === 'always' || (seconds === 'if-any' && total % 60 > 0) ? `:${pad(total % 60)}` : '';
-  return `${Math.floor(total / 3600)}:${pad(Math.floor((total % 3600) / 60))}${tail}`;
+  const clock = formatClock(Math.max(0, ms) / 1000);
+  return seconds === 'always' || (seconds === 'if-any' && !clock.endsWith(':00')) ? clock : clock.slice(0, -3);
 }
 
 /** In a sentence, `0:45` alone would read as a time of day. */

@@ -7,6 +7,7 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Readable } from 'node:stream';
+import { formatRunbookDuration } from '../../../contract/typed-duration.ts';
 import { CapturedBytes } from './captured-bytes.ts';
 import { findProgram } from './find-program.ts';
 import { findSurvivors, killSurvivors } from './find-survivors.ts';
@@ -348,15 +349,5 @@ function ended(stage: StageOutcome, name = 'a stage'): string {
 
 /** Formats a duration, such as "1m30s" for 90000. */
 function formatTimeout(milliseconds: number): string {
-  if (milliseconds < 10_000) return `${milliseconds / 1000} s`;
-  const seconds = Math.round(milliseconds / 1000);
-  const parts: [number, string][] = [
-    [Math.floor(seconds / 3600), 'h'],
-    [Math.floor(seconds / 60) % 60, 'm'],
-    [seconds % 60, 's'],
-  ];
-  return parts
-    .filter(([count]) => count > 0)
-    .map(([count, unit]) => `${count}${unit}`)
-    .join('');
+  return milliseconds < 10_000 ? `${milliseconds / 1000} s` : formatRunbookDuration(milliseconds / 1000);
 }
