@@ -7,11 +7,16 @@ import { deflateRawSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
 import { loadProgram } from '../../electron/cli/command-line.ts';
 import { listCommands } from '../../electron/cli/command-tree.ts';
-import { openLab } from '../support/run-lab.ts';
+import { FAST_TOOLS, openLab } from '../support/run-lab.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { hasSecret, searchFolder } from '../support/secret-traces.ts';
 import { PLAIN_OPTIONS, SECRET_OPTIONS } from './secret-options.ts';
 import { markerOf, TYPED_INPUTS, typeEverySecret, writePrograms } from './typed-secrets.ts';
+import { readScript } from '../../electron/engine/features/system-settings/read-script.ts';
+import { createLaptopClient } from '../../electron/engine/health/client.ts';
+import { runOnLaptop } from '../../electron/engine/sandbox/sandbox-server.ts';
+import { REAL_NAMES } from '../../electron/engine/health/site-names.ts';
+import { checkScript } from '../../electron/engine/health/check-script.ts';
 
 useCheapScryptStandIn();
 
@@ -36,6 +41,26 @@ it('keeps what is typed into a run out of the data folder, the screens and the a
   const { commands } = live.runState;
   expect(commands.filter(({ state }) => state !== 'succeeded')).toEqual([]);
   expect(commands[0]?.text).toMatch(/^PGPASSWORD=‹.+› sh -c/u);
+});
+
+it('keeps the variables and files of a health script out of its result', async () => {
+  const folder = temporaryFolder();
+  const laptop = { dataDir: folder, runTool: FAST_TOOLS, env: writePrograms(folder) };
+  const markers = ['a variable', 'a file', 'a setting in a file'].map(markerOf);
+  const [variable = '', word = '', setting = ''] = markers;
+  const script = `. ./settings; echo 'not ok login'; for one in "$LOGIN" "$(cat word)" "$DB_PASSWORD"; do
+    echo "$one" "$(printf 'kim:%s' "$one" | openssl base64)"; done`;
+  const contents = { 'smoke.sh': script, word, settings: `DB_USER=kim\nDB_PASSWORD=${setting}\n` };
+  for (const [name, text] of Object.entries(contents)) writeFileSync(join(folder, name), text);
+  const [path = '', ...files] = Object.keys(contents).map((name) => join(folder, name));
+  const { check, bytes } = readScript({ path, files, variables: [{ name: 'LOGIN', value: Buffer.from(variable) }] });
+  const client = createLaptopClient((request) => runOnLaptop(laptop, request), REAL_NAMES);
+  const site = { address: '', moves: {}, serverAddresses: [], zones: [], trustAnchors: '', usesRealDns: false };
+  const result = JSON.stringify(
+    await checkScript(check, { ...site, client, readSecret: () => Promise.resolve(bytes) }),
+  );
+  expect(markers.filter((marker) => hasSecret(result, marker))).toEqual([]);
+  expect(new Set(result.match(/‹.*?›/gu)).size).toBe(markers.length);
 });
 
 it('has a row for every option that takes a secret', async () => {

@@ -53,6 +53,8 @@ export const StepForm = z.strictObject({
   rehearsal: Text,
   /** Without that, true if a rehearsal runs the live command, and false if the step is only talked through. */
   isRehearsedAsLive: z.boolean(),
+  /** Whether a blank is a secret, by its label. Its label decides for a blank that is not listed. */
+  secretBlanks: z.record(z.string(), z.boolean()),
   /** The operator must type the step's id. */
   isIrreversible: z.boolean(),
   /** Who is notified. */

@@ -193,6 +193,7 @@ function joinForms(earlier: StepItem, later: StepItem): StepItem {
     command: joinLines(own.command, later.command),
     rehearsal: joinLines(own.rehearsal, later.rehearsal),
     isRehearsedAsLive: own.isRehearsedAsLive && later.isRehearsedAsLive,
+    secretBlanks: { ...own.secretBlanks, ...later.secretBlanks },
     isIrreversible: own.isIrreversible || later.isIrreversible,
   };
 }

@@ -24,6 +24,7 @@ export const EMPTY_FORM: StepForm = {
   host: '',
   rehearsal: '',
   isRehearsedAsLive: false,
+  secretBlanks: {},
   isIrreversible: false,
   audience: '',
   answers: [],

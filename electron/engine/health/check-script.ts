@@ -4,10 +4,9 @@ import type { ScriptCheck } from '../../contract/health-checks.ts';
 import { durationSeconds } from '../../contract/scalars.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { createRedactor } from '../base/secrets/create-redactor.ts';
-import { secretsToMask } from '../base/secrets/mask-forms.ts';
 import { lastWords } from '../base/tool/last-words.ts';
 import { type CheckedSite, missingProgram, type Outcome, unknown, failed, passed } from './checked-site.ts';
-import { writeScriptInput } from './script-input.ts';
+import { secretsOfScript, writeScriptInput } from './script-input.ts';
 import { readOutput } from './script-output.ts';
 import { type StoredScript, unpackScript } from './stored-script.ts';
 
@@ -18,7 +17,7 @@ const PREPARATION = [['enter_temporary_folder'], ['isolate']];
 
 /** A colour code inside a secret would hide it from the redactor. */
 function mask(output: string, { variables }: StoredScript): string {
-  const redactor = createRedactor(secretsToMask('variable', Object.values(variables)));
+  const redactor = createRedactor(secretsOfScript(script));
   const masked = redactor.text(stripVTControlCharacters(output));
   redactor.forget();
   return masked;

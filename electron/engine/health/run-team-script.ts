@@ -4,11 +4,10 @@ import { join } from 'node:path';
 import type { ScriptReference } from '../../contract/team-scripts.ts';
 import { attempt } from '../base/platform/attempt.ts';
 import { createRedactor } from '../base/secrets/create-redactor.ts';
-import { secretsToMask } from '../base/secrets/mask-forms.ts';
 import type { SecretHandle } from '../base/secrets/secret.ts';
 import { lastWords } from '../base/tool/last-words.ts';
 import type { RunTool, StoredOutput, ToolOutcome, ToolRequest } from '../base/tool/tool.ts';
-import { filesOfScript, writeScriptInput } from './script-input.ts';
+import { filesOfScript, secretsOfScript, writeScriptInput } from './script-input.ts';
 import { type StoredScript, unpackScript } from './stored-script.ts';
 
 export interface ScriptRun extends Pick<ToolRequest, 'cwd' | 'env' | 'marker' | 'output'> {
@@ -73,7 +72,7 @@ export async function runTeamScript(run: ScriptRun): Promise<ScriptResult> {
     return {
       problem: `The stored script ${reference.script} is not the one that the system file names. Set it again.`,
     };
-  const redactor = createRedactor([...run.secrets, ...secretsToMask('variable', Object.values(script.variables))], env);
+  const redactor = createRedactor([...run.secrets, ...secretsOfScript(script)], env);
   const decoder = new TextDecoder();
   try {
     const outcome = await run.runTool({

@@ -1,10 +1,23 @@
 /** Writes the shell input that unpacks a stored script and starts it. It has secrets, so it is only sent on stdin. */
 import { shellCommand } from '../../contract/quoting.ts';
 import type { ScriptReference } from '../../contract/team-scripts.ts';
+import { type MaskedSecret, secretsToMask } from '../base/secrets/mask-forms.ts';
 import { scriptFile } from '../base/shell/script-file.ts';
 import { FILE_NAME, interpreterOf, type StoredScript } from './stored-script.ts';
+import { isDistinctive, listSecretValues } from '../base/secrets/find-secrets.ts';
 
 const RUN_SCRIPT = scriptFile(new URL('./run-script.sh', import.meta.url));
+
+/** A file can be code, whose lines an error quotes. So only its secrets are masked, or all of it if it is one word. */
+function listSecretsOfFile(base64: string): string[] {
+  const text = Buffer.from(base64, 'base64').toString().trim();
+  return (/\s/u.test(text) ? listSecretValues(text) : [text]).filter(isDistinctive);
+}
+
+export function secretsOfScript({ variables, files }: StoredScript): MaskedSecret[] {
+  const ofFiles = Object.values(files).flatMap(listSecretsOfFile);
+  return [...secretsToMask('variable', Object.values(variables)), ...secretsToMask('file', ofFiles)];
+}
 
 const nameOfScript = ({ script }: ScriptReference): string => (FILE_NAME.test(script) ? script : 'script');
 

@@ -134,3 +134,9 @@ export function findSecrets(text: string, kind: 'typed' | 'log' = 'typed'): Foun
     if (one.start >= (kept.at(-1)?.end ?? 0)) kept.push(one);
   return kept;
 }
+
+/** Without quotes, a shell ends the value at the next operator. */
+export function listSecretValues(text: string): string[] {
+  const values = findSecrets(text).map(({ start, end }) => text.slice(start, end));
+  return [...new Set(values.flatMap((value) => [value, value.replace(/[;&|].*/su, '')]))];
+}

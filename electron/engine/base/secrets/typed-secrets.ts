@@ -4,7 +4,7 @@ import { findSecrets } from './find-secrets.ts';
 
 /** The fields of commands and events that hold free text. Others hold ids, digests and signatures, which must not change. */
 const TYPED_FIELD =
-  /^(?:text|note|reason|what|why|how|purpose|kept_at|deviations|reached|whom|output|done|running|worries|acknowledged_unsigned|proceeded_not_ready|without_retest)$/u;
+  /^(?:text|title|note|reason|what|why|how|purpose|kept_at|deviations|reached|whom|output|done|running|worries|acknowledged_unsigned|proceeded_not_ready|without_retest)$/u;
 const MASK = /^‹[^›]*›?$/u;
 
 export function maskFoundSecrets(text: string, kind: 'typed' | 'log' = 'typed'): string {

@@ -1,6 +1,8 @@
 /** The fields of a command: its host, its live and rehearsal forms, and their blanks. */
 import { type MouseEvent, type ReactNode, useId, useState } from 'react';
+import { listBlanks } from '../../../../electron/contract/editor/blanks.ts';
 import type { StepItem } from '../../../../electron/contract/editor/draft.ts';
+import { isSecretLabel } from '../../../../electron/contract/secret-names.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { CheckField, FieldFrame, TextField } from '../../components/Fields.tsx';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
@@ -132,6 +134,14 @@ export function CommandFields({ step, hosts, isReadOnly, fill }: Props) {
             label={COMMAND.rehearsal}
             hint={<RehearsalHint step={step} fill={fill} />}
           />
+          {listBlanks(`${step.command}\n${step.rehearsal}`).map((label) => (
+            <CheckField
+              key={label}
+              label={COMMAND.secretBlank(label)}
+              value={step.secretBlanks[label] ?? isSecretLabel(label)}
+              onChange={(isSecret) => fill({ secretBlanks: { ...step.secretBlanks, [label]: isSecret } })}
+            />
+          ))}
           <CheckField
             label={COMMAND.irreversible}
             value={step.isIrreversible}

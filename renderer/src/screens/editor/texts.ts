@@ -134,6 +134,7 @@ export const COMMAND = {
   sameAsLive: 'This is still the live command, so a rehearsal confines it to the sandbox. Point it at a test system.',
   blankName: 'Name of the blank',
   makeBlank: 'Make it a blank',
+  secretBlank: (label: string) => `<${label}> is a secret: hide it, and never store it`,
   irreversible: 'Irreversible: the operator must type the step’s ID',
   readOnly: 'This command is known to be read-only.',
   notReadOnly: 'This command is not known to be read-only, so a live recovery waits for one click.',

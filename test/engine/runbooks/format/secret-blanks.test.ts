@@ -7,9 +7,10 @@ import { isSecretLabel } from '../../../../electron/contract/secret-names.ts';
 import { ownPrograms } from '../../../../electron/contract/step.ts';
 import { fillTemplate } from '../../../../electron/engine/base/shell/template.ts';
 import { resolveParams } from '../../../../electron/engine/runbooks/format/params.ts';
-import { newDraft, saveIn, stepOf, temporaryFolder } from '../../../support/drafts.ts';
+import { newDraft, openSaved, saveIn, stepOf, temporaryFolder } from '../../../support/drafts.ts';
 import { loadRunbook } from '../../../support/load-runbook.ts';
 import { runbookText } from '../../../support/system-folder.ts';
+import { isStep } from '../../../../electron/contract/editor/edits.ts';
 
 const VALUE = String.raw`it's "a" $HOME \n * value`;
 
@@ -70,6 +71,20 @@ it.each([
   const { path, problems } = saveIn(temporaryFolder(), newDraft([stepOf('Log in', { kind: 'command', command })]));
   expect(problems).toEqual([]);
   expect(outputOf(path)).toBe(output.replaceAll('%', () => VALUE));
+});
+
+it('lets the editor mark and unmark a blank, without changing its step', () => {
+  const folder = temporaryFolder();
+  const command = 'unlock <pin> <page token>';
+  const first = saveIn(folder, newDraft([stepOf('Unlock', { kind: 'command', command, secretBlanks: { pin: true } })]));
+  const secretsOf = (path: string) => Object.keys(loadRunbook(path).front.secrets ?? {});
+  expect(secretsOf(first.path)).toEqual(['pin', 'page_token']);
+  const saved = openSaved(first.path);
+  expect(saved.items.filter(isStep)).toMatchObject([{ command, secretBlanks: { pin: true } }]);
+  const items = saved.items.map((item) => (isStep(item) ? { ...item, secretBlanks: { 'page token': false } } : item));
+  const second = saveIn(folder, { ...saved, items });
+  expect(secretsOf(second.path)).toEqual(['pin']);
+  expect(second.text.split('---').at(-1)).toBe(first.text.split('---').at(-1));
 });
 
 it('converts the blanks that an earlier import has put into variables', () => {

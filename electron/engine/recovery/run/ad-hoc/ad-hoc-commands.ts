@@ -23,7 +23,7 @@ import { exitCodes } from '../steps/step-result.ts';
 import { inputFor, listCommandTargets, type ReachableTarget } from './command-targets.ts';
 import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
 import { createRedactor } from '../../../base/secrets/create-redactor.ts';
-import { findSecrets, isDistinctive } from '../../../base/secrets/find-secrets.ts';
+import { isDistinctive, listSecretValues } from '../../../base/secrets/find-secrets.ts';
 import { secretsToMask } from '../../../base/secrets/mask-forms.ts';
 import { maskFoundSecrets } from '../../../base/secrets/typed-secrets.ts';
 
@@ -92,12 +92,6 @@ type CommandRequest = Extract<RunCommand, { do: 'command' }>;
 
 const refused = (message: string, hint: string): EngineError => new EngineError('refused', message, { hint });
 
-/** Without quotes, a shell ends the value at the next operator. */
-function listTypedSecrets(text: string): string[] {
-  const values = findSecrets(text).map(({ start, end }) => text.slice(start, end));
-  return [...new Set(values.flatMap((value) => [value, value.replace(/[;&|].*/su, '')]))];
-}
-
 /** Closing a terminal is not a failure, unless some of its processes may still be running. */
 function findProblem({ ok, how, reason, survivors, ssh }: ToolOutcome, { terminal }: CommandRequest): string | null {
   const isClosed = terminal !== undefined && how === 'killed' && survivors.length === 0 && ssh === undefined;
@@ -162,7 +156,7 @@ export class AdHocCommands {
     const number = runState.commands.length + 1;
     if (order.password !== undefined) this.#maskFromNowOn(`password_${number}`, order.password);
     // An ordinary word, such as "postgres", is only masked in this command's output.
-    for (const [index, value] of listTypedSecrets(order.text).filter(isDistinctive).entries())
+    for (const [index, value] of listSecretValues(order.text).filter(isDistinctive).entries())
       if (context.redactor().text(value) === value) this.#maskFromNowOn(`typed_${number}_${index + 1}`, value);
     const title = fillForDisplay(target.title, context.templateVariables(''));
     const started: RunEventOf<'command.started'>['data'] = {
@@ -277,7 +271,7 @@ export class AdHocCommands {
     const { block, scope } = step.plan;
     const output = this.#outputs.begin(number);
     let end: { exit_code: number | null; problem: string | null };
-    const typed = secretsToMask('typed', listTypedSecrets(order.text));
+    const typed = secretsToMask('typed', listSecretValues(order.text));
     const redactor = createRedactor([...context.secrets.all(), ...typed], context.processEnv);
     const files = writeSecretFiles(context, secrets);
     try {

@@ -3,9 +3,10 @@ import { forEachChild, parse, type SyntaxNode, type Word, type WordPart } from '
 import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { parseTemplate, escapeTemplate } from '../../../base/shell/template.ts';
+import { BLANK_PATTERN, isBlankIn } from '../../../../contract/editor/blanks.ts';
 
 const STOP_AT_ERRORS = 'set -eo pipefail\n';
-const REFERENCE = /(?<!<)<([A-Za-z](?:[\w .,:'’/()-]{0,100}[\w)])?)>|\{\{([a-z][\w.:-]*)((?:\|[a-z]+)*)\}\}/gu;
+const REFERENCE = new RegExp(String.raw`${BLANK_PATTERN}|\{\{([a-z][\w.:-]*)((?:\|[a-z]+)*)\}\}`, 'gu');
 /** Stands for a reference while the text is parsed or quoted. It is a plain word for a shell. */
 const MARK = /@@ref(\d+)@@/gu;
 const SHELL_ONLY =
@@ -71,7 +72,7 @@ function markReferences(text: string, names: CommandNames): { marked: string; re
   const hasOtherTemplates = text.replace(REFERENCE, '').includes('{{');
   const marked = text.replace(REFERENCE, (whole, label: string | undefined, name: string = '', marks: string = '') => {
     const isKnown = label === undefined && names.isKnown(name);
-    if (label === undefined ? !isKnown && hasOtherTemplates : text.includes(`</${label.split(' ')[0]}>`)) return whole;
+    if (label === undefined ? !isKnown && hasOtherTemplates : !isBlankIn(text, label)) return whole;
     references.push({ label: isKnown ? undefined : (label ?? name), name, marks });
     return `@@ref${references.length - 1}@@`;
   });

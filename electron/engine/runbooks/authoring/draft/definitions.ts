@@ -1,12 +1,12 @@
 /** Collects what the steps of a draft need beside themselves: entries of the front matter and the system file, and audiences. */
-import type { Param } from '../../../../contract/front-matter.ts';
+import { Param } from '../../../../contract/front-matter.ts';
 import { formatHostAddress, parseHostAddress } from '../../../../contract/host-address.ts';
 import { Name } from '../../../../contract/scalars.ts';
 import type { Backup } from '../../../../contract/system.ts';
 import { BUILT_IN_VARIABLES, escapeTemplate } from '../../../base/shell/template.ts';
 import { THIS_LAPTOP } from '../../system-file/resolved-targets.ts';
 import { toId } from '../runbook-text.ts';
-import { asFields, type Surroundings } from './surroundings.ts';
+import { asFields, labelOfBlank, type Surroundings } from './surroundings.ts';
 import { findFreeName } from '../../../base/platform/free-name.ts';
 
 const WITHOUT_SHELL_CHARACTERS = String.raw`^[\w@%+=:,./ -]+$`;
@@ -99,9 +99,21 @@ export class RunbookEntries {
     return name;
   }
 
+  #changeBlank(name: string, fields: { pattern: string } | { secret: boolean }): void {
+    const blank = this.params[name] ?? Param.safeParse(asFields(this.#around.front['params'])[name]).data;
+    if (blank?.type === 'string') this.params[name] = { ...blank, ...fields };
+  }
+
   refuseShellCharacters(name: string): void {
-    const { prompt } = asFields(this.params[name] ?? asFields(this.#around.front['params'])[name]);
-    this.params[name] = { type: 'string', prompt: String(prompt), at_step: true, pattern: WITHOUT_SHELL_CHARACTERS };
+    this.#changeBlank(name, { pattern: WITHOUT_SHELL_CHARACTERS });
+  }
+
+  /** @param marks Whether a blank is a secret, by its label. */
+  markSecretBlank(name: string, marks: Readonly<Record<string, boolean>>): void {
+    const label = labelOfBlank({ front: { params: this.params } }, name) ?? labelOfBlank(this.#around, name);
+    const secret = new Map(Object.entries(marks)).get(label ?? '');
+    const saved = asFields(asFields(this.#around.front['params'])[name]);
+    if (secret !== undefined && secret !== saved['secret']) this.#changeBlank(name, { secret });
   }
 
   addSecret(variable: string): void {

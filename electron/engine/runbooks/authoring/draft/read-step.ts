@@ -8,6 +8,7 @@ import { expandListed } from '../../system-file/rebuild/listed-steps.ts';
 import { THIS_LAPTOP } from '../../system-file/resolved-targets.ts';
 import { describeCommand, type StoredCommand } from './command-text.ts';
 import { asFields, type Fields, labelOfBlank, readYamlValue, type Surroundings } from './surroundings.ts';
+import { valuesFilledInto } from '../../../base/shell/template.ts';
 
 type Stored = NonNullable<StepItem['stored']>;
 type Rehearsal = NonNullable<WrittenStep['modes']>['rehearsal'];
@@ -42,6 +43,15 @@ function hasLiveOnlySettings(
   return hasSettings && (host !== '' || front['source'] !== undefined);
 }
 
+function readSecretBlanks(step: WrittenStep, around: Surroundings): StepForm['secretBlanks'] {
+  const marks = valuesFilledInto(step).flatMap((name) => {
+    const label = labelOfBlank(around, name);
+    const { secret } = asFields(asFields(around.front['params'])[name]);
+    return label === undefined || typeof secret !== 'boolean' ? [] : [[label, secret] as const];
+  });
+  return Object.fromEntries(marks);
+}
+
 function readCommand(step: WrittenStepOf<'run'>, around: Surroundings): Partial<StepForm> {
   const { on = '', cwd, env = {}, stdin, modes } = step;
   const instead: Rehearsal = modes?.rehearsal;
@@ -68,6 +78,7 @@ function readCommand(step: WrittenStepOf<'run'>, around: Surroundings): Partial<
     host,
     rehearsal: hasForm ? describe(rehearsed) : '',
     isRehearsedAsLive: isCopy || (instead ?? 'run') === 'run',
+    secretBlanks: readSecretBlanks(step, around),
     isIrreversible: step.point_of_no_return === true,
   };
 }

@@ -209,6 +209,7 @@ export function writeStepFields(step: StepItem, context: StepContext): Fields {
   if (step.stored?.isListed === true) return stored;
   const before = step.stored === null ? null : readStepForm(step.stored, context.around);
   const fields = { ...changeWork(step, before, stored, context) };
+  for (const name of valuesFilledInto(fields)) context.runbook.markSecretBlank(name, step.secretBlanks);
   const isHealthCheck = step.kind === 'health-check';
   if (isHealthCheck !== (before?.kind === 'health-check') || (isHealthCheck && fields['is_health_check'] !== true))
     fields['is_health_check'] = isHealthCheck || undefined;

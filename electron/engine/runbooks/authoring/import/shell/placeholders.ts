@@ -1,4 +1,5 @@
 /** Marks the placeholders in shell code. */
+import { BLANK_PATTERN, isBlankIn } from '../../../../../contract/editor/blanks.ts';
 
 /** A shell parses `<name>` as two redirections, so placeholders use different delimiters during parsing. */
 export const BLANK = /‹([^›]+)›/gu;
@@ -18,8 +19,8 @@ export function markPlaceholders(text: string): string {
   const lines = text.split('\n').map((line) => (TAKES_NAMES.test(line) ? line : markUnbracketed(line)));
   return lines
     .join('\n')
-    .replace(/(?<!<)<([A-Za-z](?:[\w .,:'’/()-]{0,100}[\w)])?)>/gu, (all, name: string) =>
-      text.includes(`</${name.split(' ')[0]}>`) ? all : `‹${name.replace(/['’()]/gu, '').replaceAll(' ', '·')}›`,
+    .replace(new RegExp(BLANK_PATTERN, 'gu'), (all, name: string) =>
+      isBlankIn(text, name) ? `‹${name.replace(/['’()]/gu, '').replaceAll(' ', '·')}›` : all,
     );
 }
 
