@@ -111,7 +111,8 @@ it('imports a plan, corrects it by keyboard, and signs it again after an edit', 
   expect(await stepField(COMMAND.live).inputValue()).toBe('dbctl restore --backup <backup> --env production');
   await tabTo(page, stepField(COMMAND.rehearsal));
   await page.keyboard.type('echo restore <backup> --env staging');
-  await press('Escape');
+  await tabTo(page, page.getByLabel(COMMAND.secretBlank('backup')));
+  await press('Space', 'Escape');
   await look('step');
 
   await press('ArrowLeft', 'ArrowDown', 's', 'ArrowDown', 't');
@@ -132,6 +133,7 @@ it('imports a plan, corrects it by keyboard, and signs it again after an edit', 
   const saved = await saveAndExpectSigned();
   for (const text of ['kind: approve', 'is_health_check: true', 'restores_service: true', 'Use this procedure'])
     expect(saved).toContain(text);
+  expect(saved).toContain('secret: true');
 
   await pressToShow(page, 'e', checklist());
   await expect.poll(titles).toHaveLength(7);
