@@ -96,18 +96,24 @@ function watchLaptop(marker = markerOf('nothing')): WatchedLaptop {
 
 const markersOf = (inputs: string[]) => Object.fromEntries(inputs.map((input) => [input, markerOf(input)]));
 
-async function addShop({ folder, write, call }: WatchedLaptop): Promise<void> {
-  const web = { image: 'shop/web:1', ports: ['8080:80'], volumes: ['uploads:/uploads'] };
-  mkdirSync(join(folder, 'project'));
-  write('project/compose.yaml', stringify({ name: 'shop', services: { web }, volumes: { uploads: {} } }));
+async function addSite({ folder, write, call }: WatchedLaptop): Promise<void> {
   write('page.md', 'The first page');
   execFileSync('tar', ['-czf', 'uploads.tar.gz', 'page.md'], { cwd: folder });
-  await call('system add shop --from project/compose.yaml --backup-for uploads=uploads.tar.gz --yes --no-rehearse');
+  const steps = [{ id: 'restore', kind: 'restore', backup: 'uploads', on: 'site' }];
+  const backups = { uploads: { at: join(folder, 'uploads.tar.gz') } };
+  const fields = {
+    system: 'site',
+    targets: { rto: '2h', rpo: '1d' },
+    backups,
+    places: { site: { folder: '/srv/site' } },
+  };
+  writeSystem(join(folder, 'site'), fields, { site: runbookText('site', steps, { system: 'site' }) });
+  await call('runbook add site --link --sign --by Kim');
 }
 
 it.each(Object.entries(SECRET_OPTIONS))('keeps the secret of %s', async (option, enter) => {
   const laptop = watchLaptop(markerOf(option));
-  await addShop(laptop);
+  await addSite(laptop);
   const secret = (await enter(laptop)) ?? laptop.marker;
   expect(await laptop.findLeaks({ [option]: secret })).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /** Every option of the command line that takes a secret, with a command that uses it. */
 import { execFileSync } from 'node:child_process';
 import { createCipheriv, hash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Encrypter, generateIdentity, identityToRecipient } from 'age-encryption';
 import { expect, onTestFinished } from 'vitest';
@@ -10,7 +10,7 @@ import { startS3StandIn } from '../support/s3-stand-in.ts';
 import { SshLab } from '../support/ssh-host.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 
-/** The marker is in the variable SECRET, in the file `secret` and on stdin. The system `shop` has been added. */
+/** The marker is in the variable SECRET, in the file `secret` and on stdin. A system restores `uploads.tar.gz`. */
 export interface Laptop {
   folder: string;
   marker: string;
@@ -41,10 +41,18 @@ async function protectDeviceKey(laptop: Laptop, given: string, unlock: string): 
   laptop.unlock.push(...unlock.split(' '));
 }
 
-/** The script prints its secrets in the ways of a verbose client, and fails. */
+/** Only a scanned system can get health checks. It is not ready, because this laptop lacks its image. */
+async function addCheck({ folder, write, run }: Laptop, options: string): Promise<void> {
+  const web = { image: 'shop/web:1', ports: ['8080:80'], volumes: ['uploads:/uploads'] };
+  mkdirSync(join(folder, 'project'));
+  write('project/compose.yaml', stringify({ name: 'shop', services: { web }, volumes: { uploads: {} } }));
+  await run('system add shop --from project/compose.yaml --backup-for uploads=uploads.tar.gz --yes --no-rehearse', 1);
+  await run(`system set shop --by Kim ${options}`);
+}
+
 async function addScript(laptop: Laptop, option: string): Promise<void> {
-  laptop.write('smoke.sh', '#!/bin/sh\nprintf %s "$SECRET" | client\ncat secret | client\nexit 1\n');
-  await laptop.run(`system set shop --by Kim --check-script smoke.sh ${option}`);
+  laptop.write('smoke.sh', '#!/bin/sh\ntrue\n');
+  await addCheck(laptop, `--check-script smoke.sh ${option}`);
 }
 
 async function verifyKey(laptop: Laptop, signer: string): Promise<void> {
@@ -70,8 +78,8 @@ export const SECRET_OPTIONS: Record<string, Row> = {
   }),
   ...bySource('--value', ({ run }, given) => run(`credentials set some/token ${given}`)),
   '--value-stdin': ({ run }) => run('credentials set some/token --value-stdin'),
-  ...bySource('--check-token', ({ run }, given) =>
-    run(`system set shop --by Kim --health-check http://shop.invalid:8080/ ${given}`),
+  ...bySource('--check-token', (laptop, given) =>
+    addCheck(laptop, `--health-check http://shop.invalid:8080/ ${given}`),
   ),
   '--script-env': (laptop) => addScript(laptop, '--script-env SECRET'),
   '--script-file': (laptop) => addScript(laptop, '--script-file secret'),

@@ -16,7 +16,7 @@ const STARTED = /^started\n/mu;
 const PREPARATION = [['enter_temporary_folder'], ['isolate']];
 
 /** A colour code inside a secret would hide it from the redactor. */
-function mask(output: string, { variables }: StoredScript): string {
+function mask(output: string, script: StoredScript): string {
   const redactor = createRedactor(secretsOfScript(script));
   const masked = redactor.text(stripVTControlCharacters(output));
   redactor.forget();
