@@ -24,8 +24,7 @@ export function createCredentialPrompt(
     if (!existsSync(credentialFilePath(dataDir))) return askNewSecret(io, 'the new credential file');
     const purpose = wanted === undefined ? '' : `, to unlock ${wanted}`;
     const typed = await askSecret(io, `Credential file passphrase${purpose} (Enter to skip): `);
-    // With --json, stderr is for the error document.
-    if (typed === null && !terminal.json) terminal.progress(HOW_TO_UNLOCK);
+    if (typed === null) terminal.progress(HOW_TO_UNLOCK);
     return typed;
   };
 }

@@ -4,7 +4,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { KeyFormat } from '../../contract/recovery-keys.ts';
 import { detectKeyFormat } from '../../engine/keys/key/recognise-format.ts';
 import { testKey } from '../../engine/keys/quorum/ask-quorum.ts';
-import { loadSampleTrial, toSampleTest, type SampleTrial } from '../../engine/keys/register/trials.ts';
+import { loadSampleTrial, restoreTestsOf, type SampleTrial } from '../../engine/keys/register/trials.ts';
 import { toPlainUtf8, passphraseVariants, normalizeSecret } from '../../engine/base/files/typed-secret.ts';
 import { readKnownAnswers, passphraseFromVariable, readKeyInput } from '../keys-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
@@ -44,11 +44,13 @@ export function keysProveCommand(): CliCommand {
       session.terminal.document({ ok, level: ok ? 'L4' : null, proofs });
       for (const { name, verdict, strength, detail } of proofs)
         session.terminal.line(
-          `${verdict === 'opens' ? session.terminal.paint('green', TRIAL_VERDICTS.opens) : session.terminal.paint('red', TRIAL_VERDICTS[verdict])} ${name} (${strength}): ${detail}`,
+          `${session.terminal.paint(TRIAL_COLOURS[verdict], TRIAL_VERDICTS[verdict])} ${name} (${strength}): ${detail}`,
         );
       return ok ? EXIT.good : EXIT.bad;
     });
 }
+
+const TRIAL_COLOURS = { opens: 'green', refused: 'red', 'cannot-tell': 'amber' } as const;
 
 interface KeyFile {
   bytes: Uint8Array;
@@ -73,10 +75,7 @@ async function testUnsplitKey({ folderOptions }: Session, key: KeyFile, trials: 
       throw new EngineError('refused', `Cannot use the key: ${verdict.key.detail}.`, {
         hint: 'Check that the file contains the key and that --format is correct.',
       });
-    return verdict.proofs.flatMap(({ id, proof }) => {
-      const trial = trials[Number(id)];
-      return trial === undefined ? [] : [toSampleTest(trial, proof)];
-    });
+    return restoreTestsOf(trials, verdict);
   };
   try {
     const [way, ...others] = keyInterpretations(key);

@@ -26,6 +26,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { joinPages } from '../../../contract/join-pages.ts';
 import { accountName } from '../../base/platform/account-name.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
+import { describeBadShares } from '../../keys/register/verified-shares.ts';
 
 export type BackupsLocation = Omit<BackupLocationOptions, 'system'> & { at: string };
 
@@ -206,12 +207,10 @@ async function fromOldShares(
     false,
   );
   if (done.key !== null) return Buffer.from(done.key.buffer, done.key.byteOffset, done.key.length);
-  const faults = done.record.shares
-    .filter(({ result }) => result !== 'match')
-    .map(({ label, detail }) => ` ${label}: ${toSentence(detail)}`);
+  const faults = describeBadShares(done.record.shares);
   throw new EngineError(
     'bad',
-    `The old shares do not reconstruct the key: ${done.record.quorum?.detail ?? ''}.${faults.join('')}`,
+    [`The old shares do not reconstruct the key: ${done.record.quorum?.detail ?? ''}.`, ...faults].join(' '),
     {
       hint: 'Provide a quorum of current shares, or the key itself.',
     },

@@ -1,5 +1,4 @@
 /** A kit is imported without its key. A laptop that has opened an earlier one already has that key. */
-import { EngineError } from '../../../contract/errors.ts';
 import { readImportedKit } from '../../data-folder/open/kit-status.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import {
@@ -11,6 +10,7 @@ import {
 import { kitRoot } from '../../base/files/kit-folder.ts';
 import { decryptImportedKit } from '../../snapshots/store/kit-cipher.ts';
 import { readSnapshotKey } from '../refresh/snapshot-key.ts';
+import { lockedStoreError } from '../../audit-log/credentials/locked-store.ts';
 
 /** Does nothing if the credential store is locked or lacks the key. */
 export async function decryptWithStoredKey(folder: DataFolder): Promise<void> {
@@ -31,7 +31,5 @@ export async function decryptWithStoredKey(folder: DataFolder): Promise<void> {
 export async function requireDecryptedKit(folder: DataFolder): Promise<void> {
   await decryptWithStoredKey(folder);
   if (awaitsDecryption(folder.dataDir) && readImportedKit(folder, 0)?.is_locked !== true)
-    throw new EngineError('waiting', 'The images and backups of the imported kit are not decrypted yet.', {
-      hint: 'Unlock the keyring, or provide the passphrase of the credential file. Then try again.',
-    });
+    throw lockedStoreError('The images and backups of the imported kit are not decrypted yet.');
 }

@@ -75,6 +75,7 @@ import { addScripts } from './pack-scripts.ts';
 import { listReplacements } from '../../../contract/recovery-map.ts';
 import { readDataFolder } from '../../data-folder/open/read-data-folder.ts';
 import { loadHome } from '../status/collect-home.ts';
+import { lockedStoreError } from '../../audit-log/credentials/locked-store.ts';
 
 export interface PackRequest {
   to: string;
@@ -250,9 +251,7 @@ async function gather(
 function refuseLossOfData(kit: string, groups: readonly RunbookGroup[]): void {
   const hasData = groups.some((group) => listSignedFiles(group).length < group.survey.files.length);
   if (hasData && existsSync(join(kit, KIT_PATHS.addedRunbooks)))
-    throw new EngineError('waiting', 'The snapshot key could not be created, so the kit would lose its backups.', {
-      hint: 'Unlock the keyring, or provide the passphrase of the credential file. Then pack again.',
-    });
+    throw lockedStoreError('The snapshot key could not be created, so the kit would lose its backups.');
 }
 
 const announceTo =

@@ -13,6 +13,7 @@ import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { snapshotRecipient } from '../../snapshots/store/key.ts';
 import { readImportedKit } from '../../data-folder/open/kit-status.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { lockedStoreError } from '../../audit-log/credentials/locked-store.ts';
 
 const TAKE_OVER = 'Specify another folder. To take that kit over, run "blackstart kit setup" on it and open it first.';
 
@@ -81,8 +82,8 @@ export async function requireUnlockedStore(
       credentials.vault.state().kind === 'locked' ||
       (answer.kind !== 'absent' && credentials.list().some((stored) => stored.name === name))
     )
-      throw new EngineError('waiting', 'The credential store is locked, so the kit would lack what a recovery needs.', {
-        hint: `Unlock the keyring, or provide the passphrase of the credential file. Then pack again. ${kit} was not changed.`,
-      });
+      throw lockedStoreError(
+        `The credential store is locked, so the kit would lack what a recovery needs. ${kit} was not changed.`,
+      );
   }
 }

@@ -45,6 +45,8 @@ import { PLATFORM_STEPS } from '../../platforms/steps.ts';
 import { recordVerification } from '../../keys/register/record-verification.ts';
 import { currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
 import { type KeyRegisterHost, toKeyEvent } from '../../keys/register/register.ts';
+import { lockedStoreError } from '../../audit-log/credentials/locked-store.ts';
+import { describeBadShares } from '../../keys/register/verified-shares.ts';
 
 export interface KitSetup {
   kit: InstalledKit;
@@ -166,9 +168,7 @@ interface StoredKeys {
 async function readStoredKeys({ credentials, dataDir }: DataFolder): Promise<StoredKeys> {
   const answer = await readSnapshotCredential(credentials);
   if (answer.kind === 'locked' || (answer.kind === 'absent-or-locked' && snapshotRecipient(dataDir) !== null))
-    throw new EngineError('waiting', 'The credential store is locked, so the key of the kit cannot be stored.', {
-      hint: 'Unlock the keyring, or provide the passphrase of the credential file. Then open the kit again.',
-    });
+    throw lockedStoreError('The credential store is locked, so the key of the kit cannot be stored.');
   if (answer.kind !== 'found') return { identities: [], place: undefined };
   const identities = identitiesIn(answer.bytes);
   answer.bytes.fill(0);
@@ -205,12 +205,7 @@ async function obtainKitKey(
     { secret: SNAPSHOT_CREDENTIAL, for: 'opening the recovery kit' },
     false,
   );
-  const badShares = record.shares
-    .filter(({ result }) => result !== 'match')
-    .map(({ label, slot, custody, detail }) => {
-      const whose = [slot, custody?.custodian].filter((part) => part != null).join(', ');
-      return `${label}${whose === '' ? '' : ` (${whose})`}: ${toSentence(detail)}`;
-    });
+  const badShares = describeBadShares(record.shares);
   if (key !== null) return { key, badShares };
   const reason = capitalize(toSentence(record.quorum?.detail ?? record.result));
   throw new EngineError('bad', ['The key shares do not open the kit.', ...badShares, reason].join(' '), {

@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CredentialName } from '../../../contract/credentials.ts';
-import { EngineError } from '../../../contract/errors.ts';
 import type { KitDifference } from '../../../contract/nightly-server.ts';
 import { parseRepositoryAddress } from '../../../contract/repository-address.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -16,6 +15,7 @@ import { decryptWithKey } from '../../snapshots/store/key.ts';
 import { CollectedSecrets, collectSecrets } from '../kit/collect-secrets.ts';
 import { selectRunbooks } from '../kit/select-runbooks.ts';
 import { readSnapshotKey } from '../refresh/snapshot-key.ts';
+import { lockedStoreError } from '../../audit-log/credentials/locked-store.ts';
 
 export interface ChangedSecret {
   difference: KitDifference;
@@ -39,9 +39,7 @@ const OWN_SERVICE = partsOfCredential(SNAPSHOT_CREDENTIAL)[0];
 async function readCredential({ credentials }: DataFolder, name: string): Promise<Uint8Array | null> {
   const answer = await credentials.read(...partsOfCredential(name));
   if (answer.kind !== 'locked') return answer.kind === 'found' ? answer.bytes : null;
-  throw new EngineError('waiting', `Credential ${name} is locked.`, {
-    hint: 'Unlock the keyring or the credential file.',
-  });
+  throw lockedStoreError(`Credential ${name} is locked.`);
 }
 
 async function findFreeName(folder: DataFolder, credential: string): Promise<string> {

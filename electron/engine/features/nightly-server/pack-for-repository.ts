@@ -1,5 +1,4 @@
 /** Packs the kit that is published. It has no program, people, scripts or backups, which only a drive carries. */
-import { EngineError } from '../../../contract/errors.ts';
 import { createPrivateFolder } from '../../base/files/durable-file.ts';
 import type { Signer } from '../../base/signed-note/note.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -21,6 +20,7 @@ import { collectRoutes } from '../kit/repository-access.ts';
 import { sealSecrets } from '../kit/seal-secrets.ts';
 import { selectRunbooks } from '../kit/select-runbooks.ts';
 import type { PublishedResults } from '../status/published-results.ts';
+import { lockedStoreError } from '../../audit-log/credentials/locked-store.ts';
 
 interface Packing {
   to: string;
@@ -73,10 +73,7 @@ export async function packForRepository(
       snapshots,
       steps: new Map(),
     });
-    if (identity === null)
-      throw new EngineError('waiting', 'The snapshot key is not available.', {
-        hint: 'Unlock the keyring or the credential file.',
-      });
+    if (identity === null) throw lockedStoreError('The snapshot key is not available.');
     if (results === null) addRegister(folder, draft, false);
     else draft.written.set(KIT_PATHS.results, JSON.stringify(results));
     if (secrets.knownHosts.size > 0) draft.written.set(KIT_PATHS.knownHosts, `${[...secrets.knownHosts].join('\n')}\n`);

@@ -9,6 +9,7 @@ import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { bundleFileOf, describeMissingBundle, readBundle } from '../../snapshots/store/git-bundles.ts';
 import { decryptWithKey } from '../../snapshots/store/key.ts';
 import { readSnapshotKey } from './snapshot-key.ts';
+import { lockedStoreError } from '../../audit-log/credentials/locked-store.ts';
 
 export interface ExportedBundle {
   repository: string;
@@ -36,10 +37,7 @@ export async function exportGitBundles(
       hint: 'Name the system of the namespace that has the objects of Argo CD or Flux.',
     });
   const key = await readSnapshotKey(folder);
-  if (key === null)
-    throw new EngineError('waiting', `Credential ${SNAPSHOT_CREDENTIAL} is locked or missing.`, {
-      hint: 'Unlock the keyring or the credential file, then try again.',
-    });
+  if (key === null) throw lockedStoreError(`Credential ${SNAPSHOT_CREDENTIAL} is locked or missing.`);
   const catalog = new SnapshotCatalog(folder.dataDir);
   const exported: ExportedBundle[] = [];
   for (const bundle of bundles) {

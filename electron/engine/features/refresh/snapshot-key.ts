@@ -10,6 +10,7 @@ import {
   saveSnapshotRecipient,
   snapshotRecipient,
 } from '../../snapshots/store/key.ts';
+import { lockedStoreError } from '../../audit-log/credentials/locked-store.ts';
 
 type Folder = Pick<DataFolder, 'dataDir' | 'credentials'>;
 
@@ -29,9 +30,7 @@ export async function requireSnapshotKey(folder: Folder, by: string): Promise<Ui
   const identity = stored && (await findIdentity(stored, recipient));
   stored?.fill(0);
   if (identity !== null) return Buffer.from(identity);
-  throw new EngineError('waiting', `Credential ${SNAPSHOT_CREDENTIAL} is locked, missing or not the snapshot key.`, {
-    hint: 'Unlock the keyring or the credential file, then try again.',
-  });
+  throw lockedStoreError(`Credential ${SNAPSHOT_CREDENTIAL} is locked, missing or not the snapshot key.`);
 }
 
 /**

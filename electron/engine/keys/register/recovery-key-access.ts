@@ -7,7 +7,7 @@ import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { EngineError, describeError } from '../../../contract/errors.ts';
 import { ShareScheme } from '../../../contract/recovery-keys.ts';
-import { toSentence, capitalize } from '../../../contract/wording.ts';
+import { capitalize } from '../../../contract/wording.ts';
 import type {
   RecoveryKeyAccess,
   RecoveryKeyRequest,
@@ -22,6 +22,7 @@ import { inspectNetwork } from './network.ts';
 import { type KeyRegisterHost, toKeyEvent } from './register.ts';
 import { obtainVerifiedKey, type VerificationOutcome } from './verify.ts';
 import { joinPages } from '../../../contract/join-pages.ts';
+import { describeBadShares } from './verified-shares.ts';
 
 export function createRecoveryKeyAccess(host: KeyRegisterHost): RecoveryKeyAccess {
   const held = new HeldKeys();
@@ -118,12 +119,7 @@ async function obtain(host: KeyRegisterHost, key: string, keyRequest: RecoveryKe
 }
 
 function answerOf(name: string, { key, record }: VerificationOutcome & { key: Uint8Array | null }): SecretSourceResult {
-  const bad = record.shares
-    .filter(({ result }) => result !== 'match')
-    .map(
-      ({ label, slot, custody, detail }) =>
-        `${label}${slot === null ? '' : ` (${slot}${custody === null ? '' : `, ${custody.custodian}`})`}: ${toSentence(detail)}`,
-    );
+  const bad = describeBadShares(record.shares);
   if (key !== null)
     return { kind: 'found', source: `escrow ${name}, shares ${(record.quorum?.used ?? []).join(', ')}`, bytes: key };
   const hint = { hint: 'Use another custodian’s share, and investigate what happened to this one.' };

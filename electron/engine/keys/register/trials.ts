@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import type { SampleTest } from '../../../contract/key-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { KeyTestResult, KnownAnswer } from '../../../contract/known-answer.ts';
+import type { KeyTestVerdict } from '../../../contract/recovery-keys.ts';
 import { loadTrial } from '../quorum/ask-quorum.ts';
 import type { KnownAnswerWithSamples } from '../quorum/quorum.ts';
 import { sampleOf } from '../quorum/known-answer-sample.ts';
@@ -51,9 +52,16 @@ export function loadSampleTrial({ answer, path }: SampleTrial, index: number): K
   );
 }
 
-export function toSampleTest(
+function toSampleTest(
   { set, which, name, answer, copy }: SampleTrial,
   { verdict, strength, detail, sample_sha256 }: KeyTestResult,
 ): SampleTest {
   return { set, which, name, kind: answer.kind, verdict, strength, detail, sample_sha256, ...copy };
+}
+
+export function restoreTestsOf(trials: readonly SampleTrial[], { proofs }: KeyTestVerdict): SampleTest[] {
+  return proofs.flatMap(({ id, proof }) => {
+    const trial = trials[Number(id)];
+    return trial === undefined ? [] : [toSampleTest(trial, proof)];
+  });
 }

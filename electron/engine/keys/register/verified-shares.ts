@@ -16,7 +16,7 @@ import type {
   ShareCommitment,
   ShareVerdict,
 } from '../../../contract/recovery-keys.ts';
-import { pluralize, capitalize } from '../../../contract/wording.ts';
+import { pluralize, capitalize, toSentence } from '../../../contract/wording.ts';
 import type { ShareInput } from '../quorum/quorum.ts';
 import {
   type RegisteredShare,
@@ -181,6 +181,16 @@ function detailOf(
     case 'not-entered':
       return 'The share was not entered.';
   }
+}
+
+/** Returns a sentence for each share that did not match. */
+export function describeBadShares(shares: readonly VerifiedShare[]): string[] {
+  return shares
+    .filter(({ result }) => result !== 'match')
+    .map(({ label, slot, custody, detail }) => {
+      const whose = [slot, custody?.custodian].filter((part) => part != null).join(', ');
+      return `${label}${whose === '' ? '' : ` (${whose})`}: ${toSentence(detail)}`;
+    });
 }
 
 export function describeUnusedShares(shares: readonly VerifiedShare[]): string[] {

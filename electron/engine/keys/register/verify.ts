@@ -5,7 +5,7 @@
 import { isStraySheet, sharesHold } from '../../../contract/judge-verification.ts';
 import { withoutOlderSeals } from './chain-steps.ts';
 import { capitalize } from '../../../contract/wording.ts';
-import type { QuorumResult, SampleTest, ShareResult, VerificationRecord } from '../../../contract/key-register.ts';
+import type { QuorumResult, ShareResult, VerificationRecord } from '../../../contract/key-register.ts';
 import {
   type KeyTestVerdict,
   type KeyCommitment,
@@ -30,7 +30,7 @@ import {
 } from './register-state.ts';
 import { recordVerification, type VerificationFindings } from './record-verification.ts';
 import { toKeyEvent, requireKey, requireKeyVersion, type KeyRegisterHost } from './register.ts';
-import { loadSampleTrial, toSampleTest, type SampleTrial } from './trials.ts';
+import { loadSampleTrial, restoreTestsOf, type SampleTrial } from './trials.ts';
 import {
   type VerificationRequest,
   type KnownCommitment,
@@ -330,13 +330,6 @@ function questionFor(
     keyCommitment: currentGeneration(version).enrolled.commitment,
     trials: trials.map(loadSampleTrial),
   };
-}
-
-function restoreTestsOf(trials: readonly SampleTrial[], { proofs }: KeyTestVerdict): SampleTest[] {
-  return proofs.flatMap(({ id, proof }) => {
-    const trial = trials[Number(id)];
-    return trial === undefined ? [] : [toSampleTest(trial, proof)];
-  });
 }
 
 const NO_SET =

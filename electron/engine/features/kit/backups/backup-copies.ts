@@ -20,6 +20,7 @@ import { planCopy, type PlannedCopy } from './plan-copy.ts';
 import { type Origin, type SourceFile, withSourceContext, withSourceStore } from './source-store.ts';
 import type { SystemBackup } from './system-backups.ts';
 import { findKeptFiles, isIntact, type KeptFiles, roomFor, writeCopy } from './write-copy.ts';
+import { lockedStoreError } from '../../../audit-log/credentials/locked-store.ts';
 
 /** Leaves room in the manifest for the rest of the kit. */
 const MAX_FILES = MAX_KIT_FILES - 10_000;
@@ -135,9 +136,7 @@ export class BackupCopies {
 
   #requireKey(): string {
     if (this.#drive.identity !== null) return this.#drive.identity;
-    throw new EngineError('waiting', 'The snapshot key is locked or missing, so the kit cannot include backups.', {
-      hint: 'Unlock the keyring, or provide the passphrase of the credential file. Then pack again.',
-    });
+    throw lockedStoreError('The snapshot key is locked or missing, so the kit cannot include backups.');
   }
 
   /** Returns why the work has failed, or null. */
