@@ -32,7 +32,7 @@ async function trySystem(folder: DataFolder, file: OwnSystemFile, trial: Product
   const { system } = definition;
   const catalog = new SnapshotCatalog(folder.dataDir);
   const safe = listClientChecks(definition).filter(isSafeOnProduction);
-  const { results: earlier = {} } = catalog.productionHealth(system) ?? {};
+  const { results: earlier = {}, at: earlierAt = '' } = catalog.productionHealth(system) ?? {};
   const due = safe.filter((check) => trial.isOnlyNew !== true || !Object.hasOwn(earlier, digestOfCheck(check)));
   const deployment = due.length === 0 ? null : catalog.latest(system);
   const address = siteOfSystem(runbooks);
@@ -49,6 +49,7 @@ async function trySystem(folder: DataFolder, file: OwnSystemFile, trial: Product
   const data = { system, checks: due.map(digestOfCheck) };
   folder.journal.append({ type: 'health.trying', run: null, actor: 'engine', data });
   const withSecrets = due.some((check) => 'script' in check) ? runbooks[0] : undefined;
+  const locked = new Set<string>();
   const tried = await withRunbookSecrets(folder, withSecrets, (secrets) => {
     const site: CheckedSite = {
       ...production,
@@ -57,6 +58,8 @@ async function trySystem(folder: DataFolder, file: OwnSystemFile, trial: Product
     };
     const run = async (check: ClientCheck): Promise<[string, HealthRow[]]> => {
       const digest = digestOfCheck(check);
+      const lacksScript = 'script' in check && secrets.get(check.secret) === null;
+      if (lacksScript && folder.credentials.describeLock() !== null) locked.add(digest);
       const rows = scripts.get(digest) ?? runCheck(check, site);
       if ('script' in check) scripts.set(digest, rows);
       return [digest, await rows];
@@ -65,10 +68,12 @@ async function trySystem(folder: DataFolder, file: OwnSystemFile, trial: Product
   });
   trial.signal.throwIfAborted();
   const kept = Object.entries(earlier).filter(([digest]) => safe.some((check) => digestOfCheck(check) === digest));
+  // A script that a locked store has stopped keeps its last result, and that result keeps its age.
+  const renewed = tried.filter(([digest]) => !locked.has(digest) || !Object.hasOwn(earlier, digest));
   catalog.recordProductionHealth(system, {
-    at: iso(folder.options.clock.now()),
+    at: renewed.length < tried.length ? earlierAt : iso(folder.options.clock.now()),
     client: production.address === '' ? undefined : await findOwnAddress(production.address),
-    results: Object.fromEntries([...kept, ...tried]),
+    results: Object.fromEntries([...kept, ...renewed]),
   });
   return tried.flatMap(([, rows]) => rows);
 }
