@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { findTargetToChange } from '../../electron/contract/cutover.ts';
 import type { HealthRow } from '../../electron/contract/health-results.ts';
-import { listFailedTogether } from '../../electron/contract/failed-checks.ts';
+import { holdsCutover, listFailedTogether } from '../../electron/contract/failed-checks.ts';
 import { describeProduction, nameRow, splitRows, toHealthList } from '../../electron/contract/health-table.ts';
 import { describeIncidentPage } from '../../electron/contract/incident-page.ts';
 import type { RunView } from '../../electron/contract/run.ts';
@@ -91,4 +91,11 @@ it("counts the checks in an incident's summary, without a script's output", () =
   const page = JSON.stringify(describeIncidentPage(summariseIncident(runs, null)));
   expect(page).toContain('1 of 2 health checks failed.');
   expect(page).not.toContain('salaries');
+});
+
+it.each(['health-check', 'client-checks'] as const)('holds a live cutover at a failed step %s', (verb) => {
+  const run = checkedRun('dc', SCRIPT);
+  const steps = run.steps.map((step) => ({ ...step, id: verb, verb }));
+  expect(holdsCutover({ ...run, steps }, { id: verb })).toBe(true);
+  expect(holdsCutover({ ...run, steps, mode: 'rehearsal' }, { id: verb })).toBe(false);
 });

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
+import { NO_CHECK } from '../../../../electron/contract/check-settings.ts';
 import { NOTHING_SAID } from '../../../../electron/contract/closing.ts';
 import { listKeepOffers } from '../../../../electron/contract/keep-offers.ts';
 import type { RunCommand } from '../../../../electron/contract/run.ts';
@@ -15,6 +16,8 @@ import { systemClock } from '../../../../electron/engine/base/platform/clock.ts'
 import { openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { concludeIncident } from '../../../../electron/engine/features/after-incident/close-incident.ts';
 import { incidentReportText } from '../../../../electron/engine/features/after-incident/export-report.ts';
+import { editChecks } from '../../../../electron/engine/features/system-settings/edit-checks.ts';
+import { readStoredSystem } from '../../../../electron/engine/features/system-settings/stored-system.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 
@@ -116,24 +119,38 @@ describe('the health check', () => {
 });
 
 describe('a list of health checks', () => {
-  it('runs every check on the new server, and fails the recovery if one fails', async () => {
-    const { port, asked } = await startServers();
-    const works = [
-      { name: 'The shop opens', http: `http://${OLD}:${port}/up` },
-      { name: 'Orders exist', run: ['echo', '0'], expect: { min: 1 }, within: '1s' },
-      { run: ['curl', '--fail', `http://${OLD}:${port}/up`] },
-    ];
-    const system = { places: { server: { ssh: `root@${OLD}` } }, works };
-    const run = await begin(makeFolder(), system, [HEALTH_CHECK], { server_host: NEW });
-    expect(asked).toEqual([NEW, NEW]);
-    expect(run.view.health_checks?.rows.map(({ name, result }) => [name, result])).toEqual([
-      ['The shop opens', 'passed'],
-      ['Orders exist', 'failed'],
-      [`curl --fail http://${NEW}:${port}/up`, 'passed'],
-    ]);
-    const outcome = judgeRun(await run.send({ do: 'override', step: 'works', reason: 'A test' }));
-    expect(outcome).toMatchObject({ title: 'Recovery not verified', ok: false });
-    expect(outcome?.summary).toContain('1 of 3 health checks failed. Failed: “Orders exist”.');
+  it.each(['override', 'done'] as const)(
+    'runs every check on the new server, and keeps a failure after %s',
+    async (how) => {
+      const { port, asked } = await startServers();
+      const works = [
+        { name: 'The shop opens', http: `http://${OLD}:${port}/up` },
+        { name: 'Orders exist', run: ['echo', '0'], expect: { min: 1 }, within: '1s' },
+        { run: ['curl', '--fail', `http://${OLD}:${port}/up`] },
+      ];
+      const system = { places: { server: { ssh: `root@${OLD}` } }, works };
+      const run = await begin(makeFolder(), system, [HEALTH_CHECK], { server_host: NEW });
+      expect(asked).toEqual([NEW, NEW]);
+      expect(run.view.health_checks?.rows.map(({ name, result }) => [name, result])).toEqual([
+        ['The shop opens', 'passed'],
+        ['Orders exist', 'failed'],
+        [`curl --fail http://${NEW}:${port}/up`, 'passed'],
+      ]);
+      expect(run.view.steps[0]?.rows?.find(({ done }) => !done)?.commands).toEqual([['echo', '0']]);
+      const outcome = judgeRun(await run.send({ do: how, step: 'works', reason: 'A test' }));
+      expect(outcome).toMatchObject({ title: 'Recovery not verified', ok: false });
+      expect(outcome?.summary).toContain('1 of 3 health checks failed. Failed: “Orders exist”.');
+    },
+  );
+
+  it('keeps the position and the other fields of a check that is edited', async () => {
+    const works = ['Lines', 'Fares', 'Stops'].map((name) => ({ name, run: ['sh', '-c', 'true'], within: '7s' }));
+    const { data } = await begin(makeFolder(), { works }, [ASK, HEALTH_CHECK]);
+    const direct = { ...NO_CHECK, check: 'command', command: 'cat fares' } as const;
+    const add = { direct, name: 'Prices', replaces: 'Fares' };
+    await editChecks(data, { systems: ['shop'], add }, { by: 'Olga', signal: new AbortController().signal });
+    const edited = { name: 'Prices', run: ['sh', '-c', 'cat fares'], within: '7s' };
+    expect(readStoredSystem(data, 'shop')?.definition.works).toEqual(works.with(1, edited));
   });
 });
 
