@@ -61,6 +61,6 @@ it.each<[string, keyof typeof EXPECTED, string, object, string?]>([
   expect(live.findings?.some(needsOldBackups) ?? false).toBe(result === 'failed');
   expect(live.steps[0]?.is_verified ?? false).toBe('pasted' in decision);
   if (result !== 'passed') expect(live.report().execution[0]?.verdict).not.toBe('pass');
-  const attempts = listAttempts([toRunSummary(rehearsal)], [], false, []);
-  expect(attempts[0]?.result === 'failed').toBe(result === 'failed');
+  const attempts = listAttempts([live, rehearsal].map(toRunSummary), [], false, []);
+  expect(attempts.filter((one) => one.result === 'failed')).toHaveLength(result === 'failed' ? 2 : 0);
 });

@@ -61,6 +61,8 @@ function listDifferences(facts: VerdictFacts): Finding[] {
   return [lost];
 }
 
+const nameRun = ({ coverage }: Attempt): string => (coverage.scope === 'live' ? 'recovery' : 'rehearsal');
+
 /** A system that is only a plan has its own finding for that. */
 function findFailure({ system, attempts, now, plan }: VerdictFacts): FindingDraft | null {
   const attempt = plan === undefined ? findFailedRehearsal(attempts) : undefined;
@@ -70,7 +72,7 @@ function findFailure({ system, attempts, now, plan }: VerdictFacts): FindingDraf
     code: 'rehearsal-failed',
     level: 'not-ready',
     subject: step ?? 'Rehearsal',
-    text: `The rehearsal${id === null ? '' : ` of snapshot ${id}`} failed ${formatAgo(attempt.at, now)}${step === null ? '' : ` at “${step}”`}.`,
+    text: `The ${nameRun(attempt)}${id === null ? '' : ` of snapshot ${id}`} failed ${formatAgo(attempt.at, now)}${step === null ? '' : ` at “${step}”`}.`,
     ...(health?.problem !== undefined && { evidence: health.problem }),
     since: attempt.at,
     action: actionFor(system, 'rehearse', 'Fix the rebuild of'),
@@ -86,7 +88,9 @@ function findFailedRehearsal(attempts: readonly Attempt[]): Attempt | undefined 
   return attempts.find(
     (one) =>
       one.result === 'failed' &&
-      !completed.some((other) => idOf(other) > idOf(one) || (idOf(other) === idOf(one) && other.at > one.at)),
+      !completed.some((other) =>
+        idOf(one) === '' || idOf(other) === idOf(one) ? other.at > one.at : idOf(other) > idOf(one),
+      ),
   );
 }
 
@@ -175,7 +179,7 @@ function whyNotRehearsed(facts: VerdictFacts): string {
   if (last.result === 'outdated')
     return 'The runbook, the dependencies, the backups or the health check changed after the last full rehearsal.';
   if (last.result === 'unchecked')
-    return `The last rehearsal does not count. ${describeOpenChecks(last.coverage.health) ?? ''}`;
+    return `The last ${nameRun(last)} does not count. ${describeOpenChecks(last.coverage.health) ?? ''}`;
   if (last.result === 'unconfirmed') {
     const advice = facts.hasHealthCheck ? WEAK_HEALTH_CHECK : NO_HEALTH_CHECK;
     return `${advice} ${whyNotCompared(last, facts)}`.trim();

@@ -44,10 +44,13 @@ export function listAttempts(
 ): Attempt[] {
   const ofRuns = runs.flatMap((run) => {
     const { coverage, mode, state, left_behind: leftBehind } = run;
-    if (coverage === undefined || (hasSnapshots && !coverage.is_rebuild)) return [];
+    if (coverage === undefined) return [];
+    // A live rebuild carries its failed check as a finding of the new site, which a person can accept.
+    const hasCheckFailed = judgeChecks(coverage.health) === 'failed' && !(mode === 'live' && coverage.is_rebuild);
+    if (hasSnapshots && !coverage.is_rebuild && !hasCheckFailed) return [];
     // A live rebuild can fail because of its target. Only a rebuild selects a snapshot.
     const hasRebuildFailed = coverage.failed_step !== null && coverage.snapshot !== null;
-    const hasFailed = mode === 'rehearsal' && (hasRebuildFailed || judgeChecks(coverage.health) === 'failed');
+    const hasFailed = hasCheckFailed || (mode === 'rehearsal' && hasRebuildFailed);
     // A difference is judged again below, because it can be accepted later.
     const lacksData = run.flaws?.includes('incomplete') === true && !hasFailedComparison(coverage);
     const hasEnded = state === 'succeeded' && leftBehind === undefined && !lacksData;
