@@ -5,7 +5,7 @@ import { NO_CHECK } from '../contract/check-settings.ts';
 import { EngineError } from '../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
 import { Protocol } from '../contract/health-checks.ts';
-import { describeHealth, summariseHealth } from '../contract/health-results.ts';
+import { describeHealth, hasOpenChecks, summariseHealth } from '../contract/health-results.ts';
 import { describeSaved } from '../contract/system-settings.ts';
 import type { DataFolder } from '../engine/data-folder/open/open-data-folder.ts';
 import { invalid } from '../engine/features/editing/edit-system.ts';
@@ -135,7 +135,7 @@ function readNewCheck(session: Session, folder: DataFolder, system: string, opti
   return { direct: readCheck({ data, check_kinds }, NO_CHECK, options), name: options.checkName } satisfies NewCheck;
 }
 
-/** Returns status 1 if a new check fails on production. */
+/** Returns status 1 if a new check fails on production, or is not verified there. */
 export async function editCheckList(
   session: Session,
   folder: DataFolder,
@@ -165,5 +165,5 @@ export async function editCheckList(
   if (saved.production.length > 0) terminal.line(`On production: ${describeHealth(summary)}`);
   printHealthRows(terminal, saved.production);
   terminal.line(...saved.warnings);
-  return summary.failed > 0 ? EXIT.bad : EXIT.good;
+  return hasOpenChecks(summary) ? EXIT.bad : EXIT.good;
 }

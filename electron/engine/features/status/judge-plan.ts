@@ -15,8 +15,8 @@ import { gradeOf } from '../../../contract/run/conclusion.ts';
 /** Returns null for a run that is still open, or that was aborted before anything had failed. */
 function resultOf({ coverage, flaws }: RunSummary): LastRehearsal['result'] | null {
   if (coverage === undefined || flaws === undefined) return null;
-  const { failed_step: step, walk, health, scope } = coverage;
-  if (flaws.includes('aborted')) return step !== null || walk?.has_failed || health?.failed ? 'failed' : null;
+  const { failed_step: step, walk, scope } = coverage;
+  if (flaws.includes('aborted')) return step !== null || walk?.has_failed ? 'failed' : null;
   if (flaws.includes('incomplete') || flaws.includes('failed-check')) return 'failed';
   if (flaws.includes('missed-objective')) return 'late';
   if (flaws.includes('unverified')) return 'incomplete';
