@@ -11,7 +11,7 @@ const cli = commandFolder();
 afterAll(() => cli.remove());
 
 it('is recorded for one release only', () => {
-  expect([LATEST, ...OTHERS]).toEqual(['5895efd']);
+  expect([LATEST, ...OTHERS]).toEqual(['4b76817']);
 });
 
 it('every command still exists, with its options and their arguments', () => {

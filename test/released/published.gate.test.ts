@@ -22,7 +22,7 @@ const fetchKit = async (...options: string[]): Promise<FetchedKit> =>
   FetchedKit.parse(JSON.parse(await laptop.good('kit', 'fetch', '--json', ...options)));
 
 it('has releases with a published kit', () => {
-  expect(RELEASES).toContain('5895efd');
+  expect(RELEASES).toEqual(expect.arrayContaining(['5895efd', '4b76817']));
 });
 
 describe.each(RELEASES)('the published kit of release %s', { timeout: 180_000 }, (release) => {

@@ -1,7 +1,9 @@
 /**
- * Records a release's systems with their snapshots, baselines and read-only access, a kit with backups, a recovery plan,
- * an audit pack and an interrupted rebuild. Run it like `record-release.ts`. It needs test hosts, Docker and PostgreSQL.
+ * Records a release's systems with their snapshots, baselines, health checks and read-only access, a kit with backups, a
+ * recovery plan, an audit pack and an interrupted rebuild. Run it like `record-release.ts`. It needs test hosts, Docker
+ * and PostgreSQL.
  */
+import { hash } from 'node:crypto';
 import { cpSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseDocument } from 'yaml';
@@ -44,13 +46,21 @@ const NO_TLS = ['--not-needed', 'tls=TLS ends at the load balancer'];
 const CONFIRMATIONS = 'confirmations: { review: {}, fence: {}, cutover: {} }\n';
 const OVERRIDE =
   'failures: { check-old-site: [{ do: override, reason: It is cut off from its users, by: Kim Lee }] }\n';
+const SHELF_TOKEN = 'made-up-token-of-the-shelf';
+/** Passes only if its stored file and its stored variable are intact. */
+const SHELF_SCRIPT = `#!/bin/sh -e
+grep -q '${NOTICE}' notice.txt
+echo 'ok 1 - The file has arrived'
+test "$(printf %s "$SHELF_TOKEN" | sha256sum)" = '${hash('sha256', SHELF_TOKEN)}  -'
+echo 'ok 2 - The token has arrived'
+`;
 const ClusterAccess = z.object({ manifest: z.string(), create_kubeconfig: z.string(), identity: z.string() });
 const Findings = z.object({ findings: z.array(z.object({ id: z.string(), text: z.string() })) });
 
 const kept = process.argv[2] ?? '';
 const lab = await startHostLab();
 const PATH = [dirname(await condaProgram('docker-compose')), KUBERNETES_PROGRAMS, SYSTEM_PATH].join(':');
-const { call, good } = systemsLaptop({ ...lab.env, PATH });
+const { call, good } = systemsLaptop({ ...lab.env, PATH, SHELF_TOKEN });
 const read = (name: string): string => readFileSync(inSystems(name), 'utf8');
 
 function put(name: string, text: string): void {
@@ -127,9 +137,20 @@ async function addLedger(): Promise<void> {
   await host.run('runuser -u postgres -- pg_dump -Fc ledger', toBackup('ledger', 'database', 'dump'));
   await host.run(tarOf('/var/lib/ledger'), toBackup('ledger', 'files', 'tar.gz'));
   await addSystem('ledger', host.url, 'http://ledger.example.com:8080/', ...NO_TLS);
+  const query = ['--check-name', 'Meals exist', '--check-query', 'SELECT count(*) FROM meals'];
+  await good('system', 'set', 'ledger', ...query, ...BY);
   await useReadOnlyKeys(host, 'ledger');
   await good('system', 'refresh', 'ledger', ...BY);
   await host.destroy();
+}
+
+async function addClientChecks({ address }: Host): Promise<void> {
+  put('smoke-test.sh', SHELF_SCRIPT);
+  put('notice.txt', `${NOTICE}\n`);
+  const script = ['--check-script', 'smoke-test.sh', '--script-file', 'notice.txt', '--script-env', 'SHELF_TOKEN'];
+  await good('system', 'set', 'pantry', ...script, '--safe', ...BY);
+  await good('system', 'set', 'pantry', '--check-page', `http://${address}:8080/`, '--expect', NOTICE, ...BY);
+  for (const name of ['smoke-test.sh', 'notice.txt']) rmSync(inSystems(name));
 }
 
 /** The second backup lacks an old file, and the operator accepts that finding. */
@@ -140,6 +161,7 @@ async function addPantry(): Promise<void> {
   await host.run('tar -C / -cz srv/pantry', toBackup('pantry', 'files', 'tar.gz'));
   const options = ['--project', 'pantry', '--backup-for', '/srv/pantry=nas/pantry', ...NO_TLS];
   await addSystem('pantry', host.url, 'http://pantry.example.com:8080/', ...options);
+  await addClientChecks(host);
   await useReadOnlyKeys(host, 'pantry');
   await host.run('tar -C / -cz --exclude=draft.txt srv/pantry', toBackup('pantry', 'files', 'tar.gz'));
   await call('system', 'refresh', 'pantry', ...BY);

@@ -21,7 +21,7 @@ const Views = z.object({
 
 it('has every release', () => {
   expect(RELEASES).toEqual(
-    expect.arrayContaining(['f91b718', '85f2703', 'f909ba3', '56d4f55', 'af35d23', '567724a', '5895efd']),
+    expect.arrayContaining(['f91b718', '85f2703', 'f909ba3', '56d4f55', 'af35d23', '567724a', '5895efd', '4b76817']),
   );
 });
 

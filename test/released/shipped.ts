@@ -4,7 +4,7 @@ import { z } from 'zod';
 const named = z.array(z.looseObject({ id: z.string() })).transform((all) => all.map(({ id }) => id));
 
 /** The built-in runbooks whose steps the changelog says have been replaced since the latest release. */
-export const REWRITTEN: readonly string[] = ['first-drill'];
+export const REWRITTEN: readonly string[] = [];
 
 /** Output of `runbook show --json`. */
 const Shown = z.object({

@@ -46,7 +46,7 @@ export const readAccess = (system: string): HostAccess =>
   HostAccess.parse(JSON.parse(readFileSync(inSystems('access', `${system}.json`), 'utf8')));
 
 /** The read-only keys of the other releases are too old. To remove one from this list, name the upgrade step. */
-export const RELEASES_WITH_CURRENT_KEYS: readonly string[] = ['5895efd'];
+export const RELEASES_WITH_CURRENT_KEYS: readonly string[] = ['5895efd', '4b76817'];
 
 /** The content of `systems.json`. */
 export const RecordedSystems = z.object({

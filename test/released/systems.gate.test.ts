@@ -93,7 +93,7 @@ const RELEASES_WITH_EXPIRED_CHECKS = ['56d4f55', 'af35d23'];
 const SHOWS_CHECKS = /^(?:status|systems|show .*)$/u;
 
 it('has releases with snapshots', () => {
-  expect(RELEASES).toEqual(expect.arrayContaining(['56d4f55', 'af35d23', '567724a', '5895efd']));
+  expect(RELEASES).toEqual(expect.arrayContaining(['56d4f55', 'af35d23', '567724a', '5895efd', '4b76817']));
 });
 
 describe.each(RELEASES)('the systems of release %s', (release) => {
