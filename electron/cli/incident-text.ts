@@ -69,11 +69,10 @@ function styleOf(state: IncidentMember['state'], assessment: Assessment | undefi
 
 function memberLine(
   terminal: Terminal,
-  { system, runbook, state, lacking, achieved_s, met: isInTime, target_s, forecast_at, run }: IncidentMember,
+  { system, runbook, state, lacking, achieved_s, met, target_s, forecast_at, run }: IncidentMember,
   assessment: Assessment | undefined,
 ): string {
   const { sign, colour, word } = STATE_STYLES[styleOf(state, assessment)];
-  const met = isInTime === true && assessment?.is_timed === false ? null : isInTime;
   const target =
     target_s === null ? '' : `, RTO ${formatDuration(target_s)}${met === null ? '' : met ? ' met' : ' missed'}`;
   const when =

@@ -10,7 +10,8 @@ import { orderAttempts } from '../../../contract/incident-summary.ts';
 import { iso } from '../../../contract/wording.ts';
 import { viewConduct, viewMemberConduct } from './view-conduct.ts';
 import { listLeftDown } from './left-down.ts';
-import { isLateWithUpload } from '../../../contract/recovery-time.ts';
+import { assessRto } from '../../../contract/recovery-time.ts';
+import { isRecovered } from '../../../contract/run/outcome.ts';
 import { isAtCutover } from '../../../contract/cutover.ts';
 
 interface MemberProgress {
@@ -109,15 +110,6 @@ function stateOf({ run, back }: MemberProgress, lacking: readonly string[]): Mem
   return lacking.length > 0 ? 'blocked' : 'ready';
 }
 
-function judgeMember(
-  { member: { target_s }, run }: MemberProgress,
-  achieved_s: number | null,
-): Pick<IncidentMember, 'met' | 'not_restored'> {
-  const met = target_s === null || achieved_s === null ? null : achieved_s <= target_s && !isLateWithUpload(run);
-  const not_restored = run?.coverage?.not_restored;
-  return not_restored === undefined ? { met } : { met: met === true ? null : met, not_restored };
-}
-
 function viewMember(
   one: MemberProgress,
   all: readonly MemberProgress[],
@@ -128,6 +120,7 @@ function viewMember(
   const lacking = member.after.filter((id) => all.find((other) => other.member.runbook.id === id)?.back === null);
   const achieved_s = back === null ? null : (run?.rto.achieved_s ?? (back - outage) / 1000);
   const { target_s } = member;
+  const unrestored = run?.coverage?.not_restored;
   const to = back === null ? (placed?.to ?? null) : null;
   const state = stateOf(one, lacking);
   return {
@@ -139,7 +132,8 @@ function viewMember(
     state,
     target_s,
     achieved_s: achieved_s === null ? null : Math.round(achieved_s),
-    ...judgeMember(one, achieved_s),
+    met: run === null || back === null ? null : assessRto(run, isRecovered(run)),
+    ...(unrestored && { not_restored: unrestored }),
     recovered_at: back === null ? null : iso(back),
     forecast_at: to === null ? null : iso(to),
     begins_at: state === 'blocked' || state === 'ready' ? iso(placed?.from ?? null) : null,
@@ -183,22 +177,14 @@ function totalOf(
       ? Math.max(...ends.map((one) => one ?? 0))
       : null;
   const judged = members.filter(({ target_s }) => target_s !== null);
-  const missed = judged.some(({ met }) => met === false);
+  const isMissed = judged.some(({ met }) => met === false) || (isClosed && !isBack);
+  const isMet = isBack && judged.every(({ met }) => met === true);
   return {
     target_s: targets.length === 0 ? null : Math.max(...targets),
     achieved_s: isBack ? Math.max(...achieved.map((one) => one ?? 0)) : null,
     forecast_s: forecast === null ? null : Math.max(0, Math.round((forecast - outage) / 1000)),
     forecast_at: iso(forecast),
-    met:
-      judged.length === 0
-        ? null
-        : missed
-          ? false
-          : isBack && judged.every(({ met }) => met)
-            ? true
-            : isClosed
-              ? false
-              : null,
+    met: judged.length > 0 && (isMissed || isMet) ? isMet : null,
     recovered: achieved.filter((one) => one !== null).length,
     of: members.length,
   };

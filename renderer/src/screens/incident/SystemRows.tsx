@@ -56,7 +56,7 @@ function Row({ incident, runs, member, shown, onSelect }: SystemRowsProps & { me
   const held = hasFailed(member) ? listHeld(incident, member) : [];
   const target = describeTarget(incident, member);
   const now = describeMember(incident, member);
-  const rto = readMemberRto(incident, member, view, useNow());
+  const rto = readMemberRto(incident, member, useNow());
   const stage = view === undefined || view.finished_at !== null ? undefined : stageOf(view);
   return (
     <tr ref={row} aria-current={isShown} onClick={() => onSelect(member)}>

@@ -4,7 +4,7 @@ import type { RunView } from '../../../../electron/contract/run.ts';
 import { formatDuration, formatMeasured } from '../../../../electron/contract/wording.ts';
 import type { GlyphTone } from '../../components/Glyph.tsx';
 import { formatDayTime, formatMinutes } from '../../wording.ts';
-import { type ObjectiveReading, readRpo, recoveryTime } from '../run/objectives.ts';
+import { type ObjectiveReading, readRpo } from '../run/objectives.ts';
 import { CLOCKS as RUN_CLOCKS } from '../run/texts.ts';
 import { hasFailed } from './members.ts';
 import { CLOCKS, ROWS } from './texts.ts';
@@ -18,14 +18,11 @@ const isLate = ({ slack_s }: IncidentMember): boolean => slack_s !== null && sla
 export function readMemberRto(
   incident: IncidentView,
   member: IncidentMember,
-  view: RunView | undefined,
   now: number,
 ): { value: string; tone: GlyphTone } {
   const { achieved_s, target_s, met } = member;
-  if (achieved_s !== null) {
-    const isVerified = view !== undefined && recoveryTime(view, achieved_s).met === true;
-    return { value: formatMeasured(achieved_s, target_s), tone: met === false ? 'red' : isVerified ? 'green' : 'grey' };
-  }
+  if (achieved_s !== null)
+    return { value: formatMeasured(achieved_s, target_s), tone: met === null ? 'grey' : met ? 'green' : 'red' };
   const down = secondsDown(incident, now);
   if (target_s === null) return { value: formatMinutes(down), tone: 'grey' };
   const tone = down > target_s ? 'red' : isLate(member) ? 'amber' : 'grey';

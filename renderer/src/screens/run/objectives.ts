@@ -30,7 +30,7 @@ export interface ObjectiveReading {
 
 const NO_FIGURE = { used_s: null, met: null, alert: false } as const;
 
-export function recoveryTime(view: RunView, seconds: number): ObjectiveReading {
+function recoveryTime(view: RunView, seconds: number): ObjectiveReading {
   const { target_s: target } = view.rto;
   const met = assessRto(view, isRecovered(view));
   const reading = { ...NO_FIGURE, label: CLOCKS.recoveryTime, value: formatMeasured(seconds, target), used_s: seconds };
