@@ -150,7 +150,8 @@ it('starts a signed application in the nightly run, and reports its failed healt
     { ...fill, point_of_no_return: true },
     ...STEPS.slice(2),
   ];
-  const folder = writeShop(cli, { ...system, application: { ...system.application, nightly: true } }, steps);
+  const nightly = { ...system, application: { ...system.application, nightly: true } };
+  const folder = writeShop(cli, { ...nightly, targets: { rto: '0s' } }, steps);
   const night = async (outcome: string): Promise<void> => {
     const said = await cli.run('prove', '--all', '--json', '--prometheus', 'night.prom');
     const item: unknown = expect.objectContaining({ check: 'works', outcome });
@@ -160,6 +161,8 @@ it('starts a signed application in the nightly run, and reports its failed healt
   await cli.run('runbook', 'add', folder, '--link', '--by', 'Kim');
   await night('unknown');
   await cli.run('runbook', 'add', folder, '--link', '--sign', '--by', 'Kim');
+  await night('fail'); // It works, but misses its RTO.
+  await cli.run('runbook', 'add', writeShop(cli, nightly, steps), '--link', '--sign', '--by', 'Kim');
   await night('pass');
   dump('Kettle');
   await night('fail');

@@ -23,7 +23,7 @@ afterEach(() => here.remove());
 async function recover(step: string, answers = '{}') {
   const front = 'drills: [{ kind: tabletop, title: Quarterly, every: 90d }]\n';
   const runbook = wikiRunbook(`## Restore\n${wikiStep('load', step)}`, front);
-  here.write('wiki.runbook.md', runbook.replace('rto: 1h', 'rto: 1h, rpo: 1h'));
+  here.write('wiki.runbook.md', runbook.replace('rto: 1h', 'rto: 3650d, rpo: 1h'));
   const plan = ['--runbook', 'wiki-restore', '--runbooks', '.'];
   await here.run('incident', 'open', 'The wiki is lost', '--incident-start', START, ...plan, ...BY);
   const options = ['--incident', 'last', '--answers', here.write('answers.yaml', answers), ...ANYWAY];

@@ -151,7 +151,7 @@ export function servicesStillDown(view: RunView): string[] {
 const isLossUnknown = ({ rpo }: RunView): boolean =>
   rpo.target_s !== null && rpo.achieved_s === null && rpo.has_no_data !== true;
 
-export function describeStatements(view: RunView): string[] {
+function describeStatements(view: RunView): string[] {
   const staters = { 'recovery time': findEndStater(view), 'data loss': view.rpo.stated_by };
   return Object.entries(staters).flatMap(([figure, by]) =>
     by === undefined ? [] : `The ${figure} is as stated by ${by}, and was not measured.`,

@@ -7,7 +7,7 @@ import { describeResult, isPassed } from '../../../contract/tabletop/result.ts';
 import type { ReportHistory } from './report-history.ts';
 import type { RunFacts } from './run-facts.ts';
 import { RunOutcome } from '../../../contract/run/conclusion.ts';
-import { describeOverrides, describeStatements, judgeRun } from '../../../contract/run/outcome.ts';
+import { describeOverrides, judgeRun, objectiveWarnings } from '../../../contract/run/outcome.ts';
 
 export function buildResults(
   view: RunView,
@@ -34,7 +34,7 @@ export function buildResults(
     verdict:
       judgement === null
         ? `The run has not finished (status: ${view.state}).`
-        : `${judgement.title}. ${[judgement.summary, ...describeStatements(view)].join(' ')}${stillRunning(view)}${notMeasured(view, facts, notVerified)}`,
+        : `${judgement.title}. ${[judgement.summary, ...objectiveWarnings(view)].join(' ')}${stillRunning(view)}${notMeasured(view, facts, notVerified)}`,
     ...(judgement === null ? {} : { judgement: RunOutcome.parse(judgement) }),
     verdict_by: history.facts.verdict_by ?? 'Blackstart, based on the measured times',
   };
