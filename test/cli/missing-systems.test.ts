@@ -37,7 +37,7 @@ it('names the missing folders, and keeps their systems in the kit', async () => 
   renameSync(at('blog'), at('unmounted-blog'));
   for (const command of [['status'], ['system', 'list']]) {
     const { status, stdout } = await laptop.run(...command);
-    expect(status).toBe(1);
+    expect(status).toBe(command[0] === 'status' ? 1 : 0);
     expect(stdout).toContain(`${at('wiki')} and ${at('blog')} are missing`);
     expect(stdout).not.toMatch(/No systems|No backups|system add/u);
   }

@@ -55,6 +55,12 @@ async function check() {
   return status;
 }
 
+async function readUncheckedStatus(): Promise<string> {
+  const { status, stdout, stderr } = await cli.run('status');
+  expect(status, stderr).toBe(1);
+  return stdout;
+}
+
 async function edit(file: string, from: string, to: string): Promise<void> {
   const path = join(cli.folder, file);
   const text = readFileSync(path, 'utf8');
@@ -175,7 +181,7 @@ describe('the printed copy', () => {
     expect([await later(364), await later(366)]).toEqual([[], [{ topic: 'age', system: null }]]);
     await folder.close();
     expect(await check()).toMatchObject({ state: 'current', id: before.id });
-    expect(await runWell(cli, 'status')).not.toContain('recovery plan');
+    expect(await readUncheckedStatus()).not.toContain('recovery plan');
     const after = await print();
     expect(after.id).toBe(before.id);
     expect(after.text).toContain('Åcme & Söhne');
@@ -187,7 +193,7 @@ describe('the printed copy', () => {
     await edit('shop/contacts.yaml', '960201', '960999');
     const { summary } = await check();
     expect(summary).toMatch(/is out of date\. The backups of Wiki and the contacts changed\.$/u);
-    expect(await runWell(cli, 'status')).toContain(summary);
+    expect(await readUncheckedStatus()).toContain(summary);
   });
 
   it.each([

@@ -67,7 +67,7 @@ it('saves a restore test as a system with dependencies', async () => {
   expect((await status()).systems.find(({ system }) => system === 'wiki')?.depends_on).toEqual(['login', 'shop']);
 });
 
-it('status lists the single points of failure once, worst first, and still exits with 0', async () => {
+it('status lists the single points of failure once, worst first, which hides no missing check', async () => {
   const { cli, status } = await company();
   await addSmallSystem(cli, 'wiki', { backups: { pages: { at: 'sftp://root@srv1.invalid/backups' } } });
   expect((await status()).single_points).toMatchObject([
@@ -76,7 +76,7 @@ it('status lists the single points of failure once, worst first, and still exits
   ]);
   for (const named of [[], ['wiki']])
     expect(await cli.run('status', ...named)).toMatchObject({
-      status: 0,
+      status: 1,
       stdout: expect.stringMatching(/The only known location of backups is .*It has all backups of Wiki/u),
     });
 });
