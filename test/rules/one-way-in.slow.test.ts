@@ -178,19 +178,20 @@ describe('on the way to a program', () => {
       writeFileSync(join(laptop.folder, 'bin', name), `#!/bin/sh\nprintenv ${variable} | client\n`, { mode: 0o755 });
     const server = { ssh: host.address, port: host.port };
     const places: Record<string, unknown> = { here: 'laptop', host: server, root: { ...server, sudo: true } };
-    const front: Record<'params' | 'secrets', Record<string, object>> = { params: {}, secrets: {} };
+    const params: Record<string, object> = {};
+    const secrets: Record<string, object> = {};
     const answers: Record<string, object> = {};
     const steps = Object.entries(routes).map(([name, route]) => {
       const { target, isBlank, ...fields } = route(name);
       const id = name.replaceAll('_', '-');
       if (target !== undefined) places[id] = target;
-      if (isBlank) front.params[name] = { type: 'string', at_step: true };
-      else front.secrets[name] = { sources: ['prompt'] };
+      if (isBlank) params[name] = { type: 'string', at_step: true };
+      else secrets[name] = { sources: ['prompt'] };
       laptop.env[name.toUpperCase()] = markerOf(name);
       answers[name] = { env: name.toUpperCase() };
       return { id, kind: 'run', on: target && id, ...fields, expect: { contains: receiptOf(markerOf(name)) } };
     });
-    writeSystem(join(laptop.folder, 'shop'), { places }, { shop: runbookText('shop', steps, front) });
+    writeSystem(join(laptop.folder, 'shop'), { places, secrets }, { shop: runbookText('shop', steps, { params }) });
     const hostKeys = { [host.name]: { fingerprint: host.fingerprint(), by: 'Kim' } };
     laptop.write('answers', stringify({ secrets: answers, host_keys: hostKeys }));
     laptop.env['HOME'] = lab.home;

@@ -104,10 +104,10 @@ export const SECRET_OPTIONS: Record<string, Row> = {
     return key;
   },
   '--secret-file': ({ run }) =>
-    run('keys create --key pages --people Ada Bob --threshold 2 --unused-key --folder sheets --secret-file secret', 5),
+    run('keys create --key pages --people Ada Bob --threshold 2 --unused-key --folder sheets --secret-file secret'),
   '--new-key-file': async ({ folder, run }) => {
     const people = '--people Ada Bob --threshold 2 --folder sheets';
-    await run(`keys create --key pages ${people} --generate passphrase --new-key-file new-key`, 5);
+    await run(`keys create --key pages ${people} --generate passphrase --new-key-file new-key`);
     return readFileSync(join(folder, 'new-key'), 'utf8').trim();
   },
   '--operator-env': (laptop) => verifyKey(laptop, '--operator ruth --operator-env SECRET'),
@@ -117,7 +117,7 @@ export const SECRET_OPTIONS: Record<string, Row> = {
     onTestFinished(() => store.stop());
     store.refusal = `403 ${marker}`;
     write('secret', `[default]\naws_access_key_id = AKIDEXAMPLE\naws_secret_access_key = ${marker}\n`);
-    await run(`prove s3://pages/ --endpoint ${store.endpoint} --credentials ./secret`, 3);
+    await run(`prove s3://pages/ --endpoint ${store.endpoint} --credentials ./secret`, 4);
     expect(store.requests).not.toEqual([]);
   },
   '--webhook-file': async ({ marker, write, run }) => {

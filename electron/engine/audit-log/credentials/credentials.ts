@@ -11,7 +11,7 @@ import {
 } from '../../../contract/credentials.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Journal, JournalReader } from '../journal/journal.ts';
-import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
+import { refuseShortSecret } from '../../base/secrets/create-redactor.ts';
 import {
   CREDENTIAL_CHANGE_FINISHED,
   CREDENTIAL_CHANGE_STARTED,
@@ -274,12 +274,7 @@ function validateCredential(name: string, bytes: Uint8Array): void {
       `The credential is too large: ${bytes.length} bytes (limit ${MAX_CREDENTIAL_BYTES}).`,
       { hint: 'Check that you specified the correct file. Keys and passwords are much smaller.' },
     );
-  if (bytes.length < MIN_SECRET_BYTES)
-    throw new EngineError(
-      'refused',
-      `The credential is only ${bytes.length} bytes long. At least ${MIN_SECRET_BYTES} bytes are required to mask it in tool output.`,
-      { hint: 'Check that you entered the correct value.' },
-    );
+  refuseShortSecret(name, bytes.length);
 }
 
 function selectStore(setting: CredentialStoreSetting, keyring: KeyringState): Pick<CredentialsView, 'place' | 'why'> {

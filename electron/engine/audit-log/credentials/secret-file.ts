@@ -21,7 +21,7 @@ import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { withFile } from '../../base/files/file-access.ts';
 import { makeOwnedFolder, orphanedFolders } from '../../base/tool/owned-folder.ts';
-import type { SecretHandle } from '../../base/secrets/secret.ts';
+import type { SecretHandle, SecretStore } from '../../base/secrets/secret.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { secretPaths } from '../../base/secrets/secret-paths.ts';
 
@@ -53,6 +53,33 @@ export function writeSecretFile(secret: SecretHandle, fallbackDir: string): Secr
     removeFolder(own);
   };
   return { path, remove };
+}
+
+export interface SecretFiles {
+  /** File paths, keyed by `secret_file:NAME`. */
+  paths: Record<string, string>;
+  remove(): void;
+}
+
+/** Writes those of the named secrets that the store has. */
+export function writeSecretFiles(
+  { secrets, runDir }: { secrets: Pick<SecretStore, 'get'>; runDir: string },
+  names: readonly string[],
+): SecretFiles {
+  const delivered: SecretFile[] = [];
+  const paths: Record<string, string> = {};
+  const remove = (): void => delivered.forEach((file) => file.remove());
+  try {
+    for (const handle of names.flatMap((name) => secrets.get(name) ?? [])) {
+      const file = writeSecretFile(handle, runDir);
+      delivered.push(file);
+      paths[`secret_file:${handle.name}`] = file.path;
+    }
+  } catch (thrown) {
+    remove();
+    throw thrown;
+  }
+  return { paths, remove };
 }
 
 /**

@@ -79,7 +79,7 @@ const IN_LOGS = [
 
 /** Variables, paths and placeholders. */
 const NO_SECRET =
-  /^(?:\\?[<[]|\{\{|`|@option\.|@?(?:~|\.{0,2})\/[a-z.][\w./-]*$|https?:|file:|(?:true|false|yes|no|null|none|\W+)$)/u;
+  /^(?:\\?[<[]|\{\{|`|@option\.|@?(?:~|\.{0,2})\/[a-z.][\w./-]*$|https?:|file:|(?:true|false|yes|no|null|NULL|none|\W+)$)/u;
 
 /** Code that refers to a secret without containing it: a call, an environment lookup, a type or a regex. */
 const PROGRAM_TEXT = /^(?:[a-z_][a-z_.()]*[([]$|process\.env\.|(?:str|string)(?:[,)]|$)|\.[*+])/iu;

@@ -1,5 +1,5 @@
 /** Passes secrets to check commands in temporary files, which exist only while the command runs. */
-import { writeSecretFile, type SecretFile } from '../../audit-log/credentials/secret-file.ts';
+import { writeSecretFiles } from '../../audit-log/credentials/secret-file.ts';
 import { secretFilesIn } from '../../base/shell/template.ts';
 import type { ToolOutcome } from '../../base/tool/tool.ts';
 import { requireSecret } from '../../backups/core/context.ts';
@@ -11,21 +11,14 @@ import type { ProbeContext } from './probe.ts';
  * @throws InconclusiveError `secret-missing` if a secret is not available. The program is not started in that case.
  */
 export async function runWithSecrets(context: ProbeContext, run: ProgramRequest): Promise<ToolOutcome> {
-  const delivered = new Map<string, SecretFile>();
+  const names = [...new Set(run.argv.flatMap(secretFilesIn))];
+  for (const name of names) requireSecret(context, name, 'the check was not run', { secret: name });
+  const { paths, remove } = writeSecretFiles({ secrets: context.secrets, runDir: context.scratchDir }, names);
+  const placed = (word: string): string =>
+    word.replace(/\{\{(secret_file:\w+)\}\}/gu, (whole, name: string) => paths[name] ?? whole);
   try {
-    for (const name of new Set(run.argv.flatMap(secretFilesIn))) {
-      const secret = requireSecret(context, name, 'the check was not run', { secret: name });
-      delivered.set(name, writeSecretFile(secret, context.scratchDir));
-    }
-    return await runProgram(context, { ...run, argv: run.argv.map((word) => placed(word, delivered)) });
+    return await runProgram(context, { ...run, argv: run.argv.map(placed) });
   } finally {
-    for (const file of delivered.values()) file.remove();
+    remove();
   }
-}
-
-function placed(word: string, delivered: ReadonlyMap<string, SecretFile>): string {
-  return [...delivered].reduce(
-    (text, [name, { path }]) => text.replaceAll(`{{secret_file:${name}}}`, () => path),
-    word,
-  );
 }

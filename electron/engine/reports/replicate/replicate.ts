@@ -24,7 +24,6 @@ import { planCopy, type PlannedObject } from './plan.ts';
 import { readReplications, REPLICATION_DONE, REPLICATION_FAILED, REPLICATION_STARTED } from './replications.ts';
 import { mapInParallel, verifyCopy } from './verify-copy.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
-import { secretsToMask } from '../../base/secrets/mask-forms.ts';
 
 /** The default retention is kept short, because a COMPLIANCE lock cannot be removed. */
 const DEFAULT_RETENTION = '1y';
@@ -160,8 +159,6 @@ async function withBucket<T>(
       const opened = await openLockedBucket({ bucket, endpoint, credentials }, found);
       try {
         return await work(opened);
-      } catch (thrown) {
-        throw withoutSecret(thrown, opened);
       } finally {
         opened.close();
       }
@@ -169,14 +166,6 @@ async function withBucket<T>(
   } finally {
     secrets.forgetAll();
   }
-}
-
-/** An error response from the store may echo the secret key. */
-function withoutSecret(thrown: unknown, { facts: { access } }: LockedBucket): unknown {
-  const redactor = createRedactor(secretsToMask('storage_key', [access.credentials?.secretAccessKey ?? '']));
-  const message = errorMessage(thrown);
-  const masked = redactor.text(message);
-  return masked === message ? thrown : new InconclusiveError('not-understood', masked);
 }
 
 interface Copying {

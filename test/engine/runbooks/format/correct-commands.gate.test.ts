@@ -404,6 +404,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       kubectl -n prod create secret generic x --from-literal=password-length=12
       kubectl -n prod create secret generic db --from-file=password=/run/secret/pw
       pg_basebackup --no-password -D /srv/x
+      helm template app /srv/chart --set=existingSecretKey=APP_SECRET
       vault write auth/userpass/users/x password=@/run/pw
       openssl enc -d -aes-256-cbc -pbkdf2 -pass file:/run/pw -in /srv/a -out /srv/b`,
     wrong: `

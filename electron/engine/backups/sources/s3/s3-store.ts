@@ -10,6 +10,8 @@ import { toS3Fault, throwS3Fault } from './s3-faults.ts';
 import { logInToAws } from './s3-login.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type StoreSettings } from '../../../../contract/restore-test.ts';
+import { createRedactor } from '../../../base/secrets/create-redactor.ts';
+import { secretsToMask } from '../../../base/secrets/mask-forms.ts';
 
 const ATTEMPTS = 3;
 const PAGE = 1_000;
@@ -104,6 +106,7 @@ export async function connectS3(
   const client = new sdk.S3Client({ ...(await configuration(access, { url, region, ca }, context)), ...more });
   // Tools with their own S3 client, such as restic, get the same credentials.
   const credentials = access.login === undefined ? access.credentials : await client.config.credentials();
+  maskErrors(client, credentials);
   const keys = access.source === KIT_ENTRY ? ' (with the access keys from the recovery kit)' : '';
   return {
     sdk,
@@ -117,6 +120,18 @@ export async function connectS3(
       region,
     },
   };
+}
+
+/** An error response can echo the credentials, which the caller's redactor may not know. */
+function maskErrors(client: S3Client, credentials: S3Access['credentials']): void {
+  const secrets = secretsToMask('storage_key', [credentials?.secretAccessKey ?? '', credentials?.sessionToken ?? '']);
+  const rethrowMasked = (thrown: unknown): never => {
+    const redactor = createRedactor(secrets);
+    if (thrown instanceof Error)
+      for (const field of ['name', 'message'] as const) Reflect.set(thrown, field, redactor.text(thrown[field]));
+    throw thrown;
+  };
+  client.middlewareStack.add((next) => (request) => next(request).catch(rethrowMasked), { step: 'initialize' });
 }
 
 async function configuration(

@@ -18,7 +18,7 @@ import type { Actor } from '../rules/decide-command.ts';
 import { fetchFromSources } from '../steps/obtain-secrets.ts';
 import { fillArgv, fillEnv, findAssertionSecrets } from '../steps/programs.ts';
 import type { RunContext } from '../steps/run-context.ts';
-import { writeSecretFiles } from '../steps/secret-files.ts';
+import { writeSecretFiles } from '../../../audit-log/credentials/secret-file.ts';
 import { exitCodes } from '../steps/step-result.ts';
 import { inputFor, listCommandTargets, type ReachableTarget } from './command-targets.ts';
 import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';

@@ -22,7 +22,7 @@ import {
   failedAssertions,
   type CapturedValues,
 } from './evaluate-assertions.ts';
-import { writeSecretFiles } from './secret-files.ts';
+import { writeSecretFiles } from '../../../audit-log/credentials/secret-file.ts';
 import { fillArgv, findStepSecrets, findAssertionSecrets, showStages } from './programs.ts';
 import { isSecretMissing } from './obtain-secrets.ts';
 import { storeOutput } from './run-helper.ts';

@@ -14,7 +14,7 @@ import { type StepExecution, type RunContext, processMarker } from './run-contex
 import { captureValues, failedAssertions, evaluateAssertions, pollUntil } from './evaluate-assertions.ts';
 import { diagnoseBackupFault } from '../rules/backup-fault.ts';
 import { fillCwd, fillEnv, fillStages, fillStdin, findStepSecrets, selectPrograms, showStages } from './programs.ts';
-import { writeSecretFiles, type SecretFiles } from './secret-files.ts';
+import { writeSecretFiles, type SecretFiles } from '../../../audit-log/credentials/secret-file.ts';
 import { runForStep } from './confinement.ts';
 import { storeOutput } from './run-helper.ts';
 import { watchSilence } from './watch-silence.ts';

@@ -2,7 +2,7 @@
 import type { Assertion, AssertionResult } from '../../../../contract/assertion.ts';
 import type { StepState } from '../state/state.ts';
 import type { CapturedText } from '../../../base/tool/tool.ts';
-import { writeSecretFiles } from './secret-files.ts';
+import { writeSecretFiles } from '../../../audit-log/credentials/secret-file.ts';
 import type { RunContext } from './run-context.ts';
 import { evaluateAssertions } from './evaluate-assertions.ts';
 import { fillCwd, fillEnv, findAssertionSecrets } from './programs.ts';

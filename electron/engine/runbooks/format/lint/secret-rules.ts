@@ -47,6 +47,8 @@ export const printsSecret: CommandRule = ({ subject, command, used }) => {
     : null;
 };
 
+const SETTING = /^(?:--env=|--from-literal=)?[\w-]+=/u;
+
 export const TEXT_TOOLS: ReadonlySet<string> = new Set([
   'grep',
   'egrep',
@@ -62,8 +64,11 @@ export const TEXT_TOOLS: ReadonlySet<string> = new Set([
 export const plainSecret: CommandRule = (found) => {
   const { program } = found.command;
   if (!isInnermost(found) || TEXT_TOOLS.has(program)) return null;
-  const isSetting = (word: string): boolean => /^[\w-]+=/u.test(word) && !word.includes('{{');
-  const arg = found.used.argv.filter(isSetting).find((word) => findSecrets(`${program} ${word}`).length > 0);
+  const arg = found.used.argv.find((word) => {
+    const name = SETTING.exec(word)?.[0];
+    if (name === undefined || word.includes('{{')) return false;
+    return findSecrets(`${program} ${word}`).some(({ start }) => start === `${program} ${name}`.length);
+  });
   return arg === undefined
     ? null
     : {
