@@ -174,8 +174,9 @@ describe('on the way to a program', () => {
     const lab = new SshLab();
     onTestFinished(() => lab.close());
     const host = await lab.onLoopback([], laptop.inside);
+    const bin = join(laptop.folder, 'bin');
     for (const [name, variable] of Object.entries(STAND_INS))
-      writeFileSync(join(laptop.folder, 'bin', name), `#!/bin/sh\nprintenv ${variable} | client\n`, { mode: 0o755 });
+      writeFileSync(join(bin, name), `#!/bin/sh\nprintenv ${variable} | ${bin}/client\n`, { mode: 0o755 });
     const server = { ssh: host.address, port: host.port };
     const places: Record<string, unknown> = { here: 'laptop', host: server, root: { ...server, sudo: true } };
     const params: Record<string, object> = {};
@@ -183,6 +184,8 @@ describe('on the way to a program', () => {
     const answers: Record<string, object> = {};
     const steps = Object.entries(routes).map(([name, route]) => {
       const { target, isBlank, ...fields } = route(name);
+      // runuser resets PATH, which would lead to this machine's own client.
+      fields.run = fields.run.map((word) => (Object.hasOwn(STAND_INS, word) ? join(bin, word) : word));
       const id = name.replaceAll('_', '-');
       if (target !== undefined) places[id] = target;
       if (isBlank) params[name] = { type: 'string', at_step: true };
