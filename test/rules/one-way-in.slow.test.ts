@@ -1,11 +1,11 @@
 // @needs root, sshd, strace, sqlite3, sudo
 /**
  * The rule "A secret has one way in", with the real command line, sudo and sshd. strace records the arguments of every
- * process. sudo gets its own rules and log in a mount namespace, which also has its own /dev/shm.
+ * process. sudo gets its own rules and log in a mount namespace, which also has its own /dev/shm, and the account kim.
  */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { stringify } from 'yaml';
 import { blackstart } from '../integration/command-line.ts';
@@ -50,10 +50,12 @@ function watchLaptop(marker = markerOf('nothing')): WatchedLaptop {
   const { PATH } = writePrograms(folder);
   for (const name of ['reports', 'printed', 'sudo-log']) mkdirSync(join(folder, name));
   const settings = `logfile=${folder}/sudo-log/log, loglinelen=0, !syslog, !fqdn, secure_path="${PATH}"`;
-  writeFileSync(join(folder, 'sudoers'), `Defaults ${settings}\nroot ALL=(ALL) ALL\n`, { mode: 0o440 });
+  writeFileSync(join(folder, 'sudoers'), `Defaults ${settings}\nroot,kim ALL=(ALL) NOPASSWD: ALL\n`, { mode: 0o440 });
   writeFileSync(join(folder, 'secret'), marker);
-  const mounts = `mount --bind ${folder}/sudoers /etc/sudoers; mount --bind ${memory} /dev/shm; exec "$@"`;
-  const trace = `strace -f --seccomp-bpf -qq -e trace=execve -e signal=none -s 1000000 -A -o ${folder}/arguments/all`;
+  writeFileSync(join(folder, 'passwd'), `${readFileSync('/etc/passwd', 'utf8')}kim:*:42420:42420::/:/bin/sh\n`);
+  const binds = [`${folder}/sudoers /etc/sudoers`, `${folder}/passwd /etc/passwd`, `${memory} /dev/shm`];
+  const mounts = `${binds.map((paths) => `mount --bind ${paths}; `).join('')}exec "$@"`;
+  const trace = `strace -f -qq -e trace=execve -e signal=none -s 1000000 -A -o ${folder}/arguments/all`;
   const inside = ['unshare', '--mount', 'sh', '-ec', mounts, 'sh', ...trace.split(' ')];
   const argvOf = (line: string): string[] => [...line.split(' '), ...laptop.unlock];
   const laptop: WatchedLaptop = {
@@ -174,10 +176,12 @@ describe('on the way to a program', () => {
     const lab = new SshLab();
     onTestFinished(() => lab.close());
     const host = await lab.onLoopback([], laptop.inside);
+    for (const path of [lab.folder, lab.home, dirname(lab.identity)]) chmodSync(path, 0o755);
+    chmodSync(host.home, 0o777);
     const bin = join(laptop.folder, 'bin');
     for (const [name, variable] of Object.entries(STAND_INS))
       writeFileSync(join(bin, name), `#!/bin/sh\nprintenv ${variable} | ${bin}/client\n`, { mode: 0o755 });
-    const server = { ssh: host.address, port: host.port };
+    const server = { ssh: `kim@${host.address}`, port: host.port };
     const places: Record<string, unknown> = { here: 'laptop', host: server, root: { ...server, sudo: true } };
     const params: Record<string, object> = {};
     const secrets: Record<string, object> = {};
@@ -201,6 +205,7 @@ describe('on the way to a program', () => {
     await laptop.call('people enroll Kim --role operator --passphrase-env VAULT');
     await laptop.call('runbook add shop --link --sign --by Kim');
     await laptop.run('recover shop --operator Kim --incident-start now --answers answers --proceed-not-ready Test');
+    expect(readFileSync(join(laptop.folder, 'sudo-log/log'), 'utf8')).toMatch(/kim : .*USER=root/u);
     expect(readdirSync(laptop.memory).filter((name) => /\.\d+$/u.test(name))).toEqual([]);
     return laptop.findLeaks(markersOf(Object.keys(routes)), REPORTS, [host.home]);
   }
