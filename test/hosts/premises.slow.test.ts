@@ -6,7 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { type Fault, wrapPrograms } from '../support/faulty-programs.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
@@ -49,6 +49,28 @@ function recover(
   execFileSync('cp', ['-a', join(lab.folder, 'before'), cli.folder]);
   programs.reset(fault);
   return run('recover', systems, '--to', target.url, '--incident-start', incidentStart, ...answering(answers));
+}
+
+/** Starts from a copy of that laptop. */
+async function recoverElsewhere(target: Host, answers: string) {
+  const other = commandFolder({ ...lab.env, ...OPERATOR_ENV, RESTIC_PASSWORD: PASSWORD });
+  onTestFinished(() => other.remove());
+  execFileSync('cp', ['-aT', join(lab.folder, 'before'), other.folder]);
+  const options = [
+    '--incident-start',
+    incidentStart,
+    '--operator',
+    'Kim',
+    '--answers',
+    other.write('own.yaml', answers),
+  ];
+  const { status, stdout, stderr } = await other.start('recover', '--all', '--to', target.url, ...options, ...UNLOCK);
+  return { status, output: stdout + stderr };
+}
+
+/** Returns the id of each run that has owned the target. */
+async function listOwners(target: Host): Promise<string[]> {
+  return (await target.run('readlink /var/tmp/blackstart-owner.*')).match(/^\S+/gmu) ?? [];
 }
 
 beforeAll(async () => {
@@ -118,6 +140,43 @@ describe('a target that changes while the run waits', { timeout: FIRST_START_MS 
     expect(again.status, again.stdout + again.stderr).toBe(0);
     expect(await empty.run(`${READ_STOCK}; systemctl is-active --quiet counter`)).toBe('correct');
     await empty.destroy();
+  });
+
+  it('is asked for by name by a second laptop, and is then lost to the first', async () => {
+    const target = await lab.startHost(BARE);
+    expect((await recover(target, UNTIL_CUTOVER)).status).toBe(5);
+    const [first = ''] = await listOwners(target);
+    const second = await recoverElsewhere(target, UNTIL_CUTOVER);
+    expect(second.status).toBe(5);
+    expect(second.output).toContain(first);
+    expect(await listOwners(target)).toEqual([first]);
+
+    await recoverElsewhere(target, 'confirmations: { review: {}, fence: {}, overwrite: {} }');
+    const [, taker = 'nobody'] = await listOwners(target);
+    const resumed = await resume(RECOVERY_ANSWERS);
+    expect(resumed.stdout + resumed.stderr).toContain(taker);
+    expect(resumed.status).toBe(1);
+    await target.destroy();
+  });
+
+  it('gets no data if another run takes it while the data is staged', async () => {
+    const target = await lab.startHost(BARE);
+    const takeOver = 'case "$* $PWD" in */srv/*) ln -sn latecomer /var/tmp/blackstart-owner.2 2>/dev/null ;; esac';
+    await target.write('/usr/local/bin/tar', `#!/bin/sh\n${takeOver}\nexec /usr/bin/tar "$@"\n`, '755');
+    const { status, stdout, stderr } = await recover(target, RECOVERY_ANSWERS);
+    expect(stdout + stderr).toContain('latecomer');
+    expect(status).toBe(1);
+    expect(await target.run(READ_STOCK)).toBe('');
+    await target.destroy();
+  });
+
+  it('goes to only one of two runs that start together', async () => {
+    const target = await lab.startHost(BARE);
+    const runs = await Promise.all([recover(target, RECOVERY_ANSWERS), recoverElsewhere(target, RECOVERY_ANSWERS)]);
+    expect(runs.filter(({ status }) => status === 0)).toHaveLength(1);
+    expect(await listOwners(target)).toHaveLength(1);
+    expect(await target.run(READ_STOCK)).toBe('correct');
+    await target.destroy();
   });
 });
 

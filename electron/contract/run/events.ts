@@ -211,7 +211,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
    * `asked` is the command that resolved the target, as JSON. `values` supplies its `{{place.NAME.FIELD}}` variables.
    */
   defineEvent('place.pinned', { name: Id, asked: z.string(), values: z.record(z.string(), z.string()) }),
-  /** A live rebuild begins to change its target. A second entry has the mark by which it recognises the target. */
+  /** A live rebuild begins to change its target. A second entry, with the run's id, follows once it owns the target. */
   defineEvent('target.marked', { scope: z.string(), mark: z.string().nullable() }),
   /** Can also occur outside a run. The key stays trusted on this laptop until another key is accepted for the host. */
   defineEvent('host.accepted', { ...HostKey.shape, by: z.string(), unattended: z.boolean() }),

@@ -42,6 +42,7 @@ export async function checkRebuild(given: CheckRequest): Promise<RebuildCheck> {
   const present = wasEmpty ? [] : (content?.present ?? []).filter((name) => !ofNeighbours.has(name));
   const foreign = wasEmpty || !request.isLive ? [] : (content?.foreign ?? []);
   const inUse = [
+    ...describeRival(request),
     ...(request.isLive && present.length > 0 ? describeUse(request, report, oldSite === null) : []),
     ...(foreign.length > 0 ? [`The target is in use: it has ${listSome(foreign)}.`] : []),
   ].join(' ');
@@ -84,6 +85,9 @@ export async function checkRebuild(given: CheckRequest): Promise<RebuildCheck> {
     is_occupied: content === null || occupied.length > 0,
   };
 }
+
+const describeRival = ({ rival }: CheckRequest): string[] =>
+  rival === undefined ? [] : [`Another run owns the target, and may still be open: ${rival}.`];
 
 /** @param isUnprobed The old site was not probed, because the target has its address. */
 function describeUse({ snapshot, hosts }: CheckRequest, report: TargetReport, isUnprobed: boolean): string[] {

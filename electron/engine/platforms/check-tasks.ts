@@ -29,6 +29,7 @@ import { INSTALL_PACKAGES, isConsented } from '../../contract/package-offer.ts';
 import { listUnreviewedPackages } from '../rebuild/unreviewed-packages.ts';
 import { listNames } from '../snapshots/links/describe-need.ts';
 import { listRevertible } from '../rebuild/revertible.ts';
+import { findOwner, type TargetOwner } from './target-mark.ts';
 import { listBaselineGaps } from './measure-system.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 
@@ -157,7 +158,19 @@ export function forgetEmptyTargets({ runDir }: TaskContext): void {
   for (const name of readdirSync(runDir)) if (name.startsWith(EMPTY_NOTE)) rmSync(join(runDir, name));
 }
 
-async function inspectTarget(context: ContextOf<'check-target'>, isQuick: boolean): Promise<RebuildCheck> {
+/** Returns the target's owner if that is another run. A target that does not answer fails its inspection instead. */
+async function findOtherOwner(context: ContextOf<'check-target'>): Promise<TargetOwner | null> {
+  const owner = context.records && (await findOwner(context));
+  if (owner === null || owner === 'unknown' || owner.run === context.records?.run) return null;
+  forgetEmptyTargets(context);
+  return owner;
+}
+
+async function inspectTarget(
+  context: ContextOf<'check-target'>,
+  isQuick: boolean,
+  owner: TargetOwner | null,
+): Promise<RebuildCheck> {
   const { values, records } = context;
   const restorePoint = readValue(values, 'restore_point_at');
   return checkRebuild({
@@ -171,6 +184,7 @@ async function inspectTarget(context: ContextOf<'check-target'>, isQuick: boolea
       return state === undefined ? null : { ...state, hostKey: undefined };
     },
     wasEmpty: existsSync(emptyNoteOf(context)),
+    rival: owner === null || records?.hasEnded(owner.run) === true ? undefined : owner.text,
     listNeighbourContent: () => records?.listNeighbourContent() ?? [],
     hasTenants: records?.hasTenants(),
     otherSystems: records?.listOtherSystems(),
@@ -184,7 +198,7 @@ async function inspectTarget(context: ContextOf<'check-target'>, isQuick: boolea
  */
 export async function findNewUse(context: ContextOf<'check-target'>, hasPassed: boolean): Promise<string | null> {
   if (findValue(context.values, 'target_occupied') !== 'false') return null;
-  const { findings, is_occupied } = await inspectTarget(context, true);
+  const { findings, is_occupied } = await inspectTarget(context, true, await findOtherOwner(context));
   const uses = findings.filter(({ about, outcome, is_jobs_only }) => {
     if (is_jobs_only === true) return hasPassed && outcome === 'fail';
     return is_occupied && outcome !== 'pass' && (about === 'content' || about === 'login');
@@ -198,7 +212,8 @@ export async function findNewUse(context: ContextOf<'check-target'>, hasPassed: 
 
 export const checkTarget: Runner<'check-target'> = async (context) => {
   const { values, print } = context;
-  const check = await inspectTarget(context, false);
+  const owner = await findOtherOwner(context);
+  const check = await inspectTarget(context, false, owner);
   for (const finding of check.findings) print(`${LABELS[finding.outcome]}: ${describeFinding(finding)}`);
   for (const change of check.elsewhere ?? []) print(`Note: ${change}.`);
   if (check.old_site !== undefined) print(`Old site: ${check.old_site.text}`);
@@ -216,6 +231,7 @@ export const checkTarget: Runner<'check-target'> = async (context) => {
     certificate_warning: describeFindings(check, 'certificate'),
     clock_warning: describeFindings(check, 'clock'),
     target_in_use: check.in_use?.slice(0, NOTICE_CHARACTERS) ?? '',
+    ...(owner !== null && { target_owner: owner.text }),
     old_site_probe: check.old_site?.text.slice(0, NOTICE_CHARACTERS) ?? '',
   };
   const lacking = check.findings.filter(({ about, outcome }) => about === 'provision' && outcome === 'warn');

@@ -28,6 +28,8 @@ export interface CheckRequest extends Pick<
   askServer(database: OutsideDatabase): Promise<Pick<CommandResult, 'ok' | 'stdout' | 'error' | 'hostKey'> | null>;
   /** The same run found the target empty before, so what is there now is its own work. */
   wasEmpty: boolean;
+  /** Another run that owns the target, and may still be open. */
+  rival?: string | undefined;
   /** See `RebuildRecords`. Those runs continue during the inspection, so call it afterwards. */
   listNeighbourContent?(): string[];
   /** Compares only the sizes of the layers. */

@@ -131,6 +131,11 @@ export interface RebuiltServices {
 }
 
 export interface RebuildRecords {
+  /** The run's id and its operator. */
+  run: string;
+  by: string;
+  /** Returns false for a run that is open, or that this laptop does not know. */
+  hasEnded(run: string): boolean;
   /** Returns the periods in which the system's snapshots are suspect. */
   listSuspicions(system: string): readonly Suspicion[];
   isAttack(): boolean;

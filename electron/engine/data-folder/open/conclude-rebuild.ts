@@ -1,4 +1,5 @@
 /** Records the consequences of a live rebuild outside its run: the remaining work, and the new site in the system file. */
+import { nullIfRefused } from '../../../contract/errors.ts';
 import { acceptHostKey } from '../../audit-log/journal/host-keys.ts';
 import { cpSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -138,6 +139,9 @@ export function createRebuildRecords(
   { run, runbook, by }: { run: string; runbook: string; by: string },
 ): RebuildRecords {
   return {
+    run,
+    by,
+    hasEnded: (other) => nullIfRefused(() => folder.runs.stateOf(other).finished) !== null,
     listSuspicions: (system) => folder.suspicions().get(system) ?? [],
     isAttack() {
       const { incident } = folder.runs.stateOf(run).created;

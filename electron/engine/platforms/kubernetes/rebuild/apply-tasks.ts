@@ -4,6 +4,7 @@ import { pluralize } from '../../../../contract/wording.ts';
 import { textAt, listAt } from '../../../base/files/foreign-yaml.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { Runner, TaskResult } from '../../../rebuild/task.ts';
+import { claimTarget, describeTakeover } from '../../target-mark.ts';
 import { readLimits } from './admission.ts';
 import { apply } from './apply.ts';
 import { quietDatabases } from './archiving.ts';
@@ -100,6 +101,10 @@ export const applyConfig: ClusterTask = async (context) => {
     kind: 'Namespace',
     metadata: { name: cluster.namespace },
   };
+  if (isMissing) await applyAndList(context, [namespace]);
+  // Two runs that have started together could not mark a missing namespace.
+  const owner = context.records && (await claimTarget(context, context.records));
+  if (owner !== null && owner.run !== context.records?.run) return { problem: describeTakeover(owner) };
   const others = await withoutExisting(
     context,
     config.filter(({ kind }) => kind !== 'Namespace'),
@@ -108,7 +113,7 @@ export const applyConfig: ClusterTask = async (context) => {
   await keepReplacedObjects(context, [...contentsOf(others), ...releases]);
   // An immutable or cluster-wide object could not get the images' new names later.
   const settled = contentsOf(others.filter(({ namesImages }) => namesImages !== true));
-  await applyAndList(context, [...(isMissing ? [namespace] : []), ...settled, ...releases]);
+  await applyAndList(context, [...settled, ...releases]);
   return {};
 };
 

@@ -5,7 +5,7 @@ import type { ClusterArgs } from '../../../runbooks/system-file/rebuild/declared
 /** The label of the pods that a rebuild creates for itself. Its value says what for. */
 export const TEMPORARY_LABEL = 'blackstart/temporary';
 
-/** Marks the copy of a replaced object. As a label it names the system, and as an annotation the original. */
+/** Keeps an object out of snapshots. On the copy of a replaced one, the label names the system, and the annotation the original. */
 export const KEPT_MARK = 'blackstart/kept';
 
 /** The annotation in which a person states how many records an operator's database has, if no target can query it. */

@@ -1,4 +1,4 @@
-/** Pure rules for a live rebuild's premises: its target was unused, and is still the machine that it has built. */
+/** Pure rules for a live rebuild's premises: its target was unused, and the run still owns it. */
 import { CUTOVER_STEP } from '../../../../contract/cutover.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import { isStepOver } from '../../../../contract/run/final-status.ts';

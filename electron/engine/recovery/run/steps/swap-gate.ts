@@ -15,6 +15,7 @@ import {
   listStagingActions,
 } from '../rules/joint-restores.ts';
 import { areNeedsMet } from '../rules/next-actions.ts';
+import { findTargetCheck } from '../rules/target-premises.ts';
 import { requireStep, type StepState } from '../state/state.ts';
 import { fillOrder } from './fill-order.ts';
 import { fetchFromSources } from './obtain-secrets.ts';
@@ -105,8 +106,19 @@ export class SwapGate {
     this.#known.staged.set(step.plan.path, attempt);
     this.#runner.turn?.noteStaged();
     const blocking = await this.#awaitOthers(step);
-    this.#isOpen = blocking === undefined;
     if (blocking !== undefined) await this.#hold(blocking);
+    await this.#requireOwnTarget();
+    this.#isOpen = true;
+  }
+
+  /** Staging can take hours, in which another run may take over the target. The step then fails when it starts over. */
+  async #requireOwnTarget(): Promise<void> {
+    const { context, execution } = this.#runner;
+    const check = findTargetCheck(context.runState, execution.step);
+    if (check === undefined) return;
+    const { findBreach } = await import('./verify-target.ts');
+    const breach = await findBreach(context, execution, check);
+    if (breach !== null) throw new RestoreHeld(breach.reason);
   }
 
   /**

@@ -29,6 +29,8 @@ type CaptureName =
   | 'renewed_certificates'
   /** The jobs that could renew the others, and have not been run. */
   | 'renewal_jobs'
+  /** The run that owned the target when it was checked. */
+  | 'target_owner'
   | 'jobs_only'
   | 'jobs_only_warning'
   | 'missing_services'
