@@ -10,9 +10,10 @@ import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder } from '../support/command-folder.ts';
 import { typeHere } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
+import { sendWords } from '../support/fill-in.ts';
 import { goTo } from '../support/go-to.ts';
 import { takePictures } from '../support/look.ts';
-import { enterToHide } from '../support/press-once.ts';
+import { enterToHide, pressToShow } from '../support/press-once.ts';
 import { openLab, step } from '../support/run-lab.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 
@@ -23,6 +24,7 @@ it('does not run the next step with the second click of a double click', { timeo
   const flag = join(lab.folder, 'drained');
   await lab.people.enroll({ name: 'Ines', roles: ['operator'], passphrase: PASSPHRASE });
   const steps = [
+    step('assess', 'kind: manual\nconfirm: The queue is stuck.'),
     step('warn', 'kind: manual\nconfirm: The users know.'),
     step('drain', `kind: run\nrun: [touch, ${flag}]\nconfirm_first: true`),
   ];
@@ -32,22 +34,21 @@ it('does not run the next step with the second click of a double click', { timeo
   onTestFinished(() => opened.close());
   const { page } = opened;
   const button = (name: string) => page.getByRole('button', { name });
-  await page
-    .getByRole('button', { name: /^Resume/u })
-    .first()
-    .click();
+  // The first answer resumes the run.
+  await button(NEXT_ACTION.confirmAsDone).click();
+  await page.getByRole('dialog').waitFor();
   await typeHere(page, PASSPHRASE);
   await enterToHide(page, page.getByRole('dialog'));
 
+  await page.getByText('The users know.').first().waitFor();
   await button(NEXT_ACTION.confirmAsDone).click();
-  const next = button(NEXT_ACTION.run(2));
+  const next = button(NEXT_ACTION.run(3));
   await next.hover();
   await page.mouse.down({ clickCount: 2 });
   await page.mouse.up({ clickCount: 2 });
   // The engine answers in order, so it would have started the step before this note's dialog has closed.
-  await page.keyboard.press('n');
-  await typeHere(page, 'Nothing runs yet');
-  await enterToHide(page, page.getByRole('dialog'));
+  await pressToShow(page, 'n', page.getByRole('dialog'));
+  await sendWords(page, page.getByRole('dialog'), page.getByRole('dialog').getByRole('textbox'), 'Nothing runs yet');
   expect([await next.isVisible(), existsSync(flag)]).toEqual([true, false]);
   await next.click();
   await expect.poll(() => existsSync(flag)).toBe(true);
