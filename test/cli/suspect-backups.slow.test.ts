@@ -212,7 +212,8 @@ it('selects the snapshot from before the attack for a rebuild', async () => {
   const recordedReview = async (snapshot: string) => {
     const params = { shop: { snapshot } };
     const request = { ...START, ...start, operator: KIM.name, passphrase: KIM.passphrase, outage_at: at('05:40') };
-    await recordStart(folder, { ...request, params, reviewed: { shop: snapshot } }, { pace: 'step' });
+    const { attacked_defaults: sites } = await prepareIncident(folder, request);
+    await recordStart(folder, { ...request, params, in_place: sites, reviewed: { shop: snapshot } }, { pace: 'step' });
     return findIncident(folder.journal, 'last').plans.get('shop-rebuild')?.reviewed;
   };
   expect([await recordedReview(before.id), await recordedReview(suspect.id)]).toEqual([before.id, undefined]);
