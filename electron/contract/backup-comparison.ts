@@ -13,6 +13,9 @@ export const ComparedEvidence = z.object({
   without_differences: ProbeResult.pick({ outcome: true, summary: true }),
 });
 
+/** The facts of a test that identify its restore point. */
+export const POINT_IDENTITY: readonly string[] = ['path', 'size', 'revision', 'snapshot', 'label'];
+
 /** Recorded as `compared_backups`, so that a restore point keeps its differences after later backups were compared. */
 export const ComparedBackup = z.object({
   system: z.string(),

@@ -41,6 +41,9 @@ export const caveatsOf = (warnings: readonly BackupWarning[]): string[] =>
 /** The `reason` of a test that has found no fault in the listing and the samples. */
 export const AWAITS_REHEARSAL = 'awaits-rehearsal';
 
+/** The `reason` of a test that only fails because a comparison with production has found data missing. */
+export const LACKS_COMPARED_DATA = 'lacks-compared-data';
+
 /** A rehearsal in a sandbox settles the warning with this subject. */
 export const NOT_LOADED_SUBJECT = 'Not loaded';
 

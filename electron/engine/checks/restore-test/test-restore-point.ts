@@ -1,5 +1,6 @@
 /** Runs a restore test on one restore point of a recognised backup. */
-import { factsOf } from '../../../contract/backup-facts.ts';
+import { type BackupFacts, factsOf, LACKS_COMPARED_DATA } from '../../../contract/backup-facts.ts';
+import { backupFailed } from '../../backups/core/fault.ts';
 import type {
   RestoreTest,
   RestorePointChoice,
@@ -35,6 +36,8 @@ export interface RestoreTestRequest
   isTimed?: boolean | undefined;
   /** Returns warnings that a test of this backup alone cannot find. */
   warnOf?: ((copy: DatedRestorePoint) => string[]) | undefined;
+  /** Returns what the tested backup is already known to lack. */
+  lossOf?: ((evidence: BackupFacts) => string | undefined) | undefined;
   onProgress?: ((progress: RestoreTestProgress) => void) | undefined;
   scope?: BackupContext['scope'];
   witnesses?: BackupContext['witnesses'];
@@ -85,6 +88,14 @@ export async function testRestorePoint(
   const verb = factsOf(result.evidence).streamed === true ? 'Read' : 'Restored';
   const summary = amount === '' || (parts.length === 0 && outcome !== 'pass') ? result.summary : `${verb} ${amount}.`;
   const tree = { name: copy.name, title, outcome, summary, parts };
+  const loss = isVerified(outcome) ? request.lossOf?.(result.evidence) : undefined;
+  if (loss !== undefined) {
+    const failed = backupFailed('incomplete', `${copy.name}: ${loss}`, {
+      ...result.evidence,
+      reason: LACKS_COMPARED_DATA,
+    });
+    return { ...result, ...failed, tree: { ...tree, outcome: 'fail', summary: loss } };
+  }
   const warnings = listWarnings(request, copy);
   if (warnings.length === 0 || !isVerified(outcome)) return { ...result, tree };
   return { ...result, outcome: 'warn', summary: [result.summary, ...warnings].join(' '), tree };

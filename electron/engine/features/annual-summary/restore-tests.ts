@@ -9,6 +9,7 @@ import type { RecordedTest } from '../../../contract/annual-summary.ts';
 import { isRestoredLevel } from '../../backups/core/levels.ts';
 import { RESTORE_TEST_STARTED } from '../../checks/restore-test/read-restore-tests.ts';
 import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
+import { findComparedLoss, readComparedPoints } from '../../recovery/point-selection/point-findings.ts';
 import { readUntestedNights } from '../nightly/untested-nights.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
@@ -88,11 +89,18 @@ export function listRestoreTests(sources: SummarySources): RecordedTest[] {
       by: AUTOMATED,
       is_check: true,
     }) as const;
+  const compared = readComparedPoints(journal);
+  const withLoss = (evidence: Evidence = {}, system?: string) => {
+    if (compared.length === 0) return {};
+    const loss = findComparedLoss(compared, evidence, system ?? factsOf(evidence).judged_for);
+    return loss === undefined ? {} : ({ result: 'failed', detail: loss } as const);
+  };
   const checked = selectRestoreChecks(checks, sources).map((one): RecordedTest => ({
     ...aboutCheck(one),
     at: one.wall,
     ...judge(one.outcome, factsOf(one.evidence).level, one.evidence),
     detail: one.summary,
+    ...withLoss(one.evidence, systemOf(sources, one.runbook)),
     reference: `entry ${one.seq}`,
     check_entry: one.seq,
     ...(isExampleCheck(one, sources) ? { not_counted: 'example' } : {}),
@@ -108,7 +116,8 @@ export function listRestoreTests(sources: SummarySources): RecordedTest[] {
   const findOwners = createOwnerFinder(sources, checks);
   const proven = starts.map((one) => {
     const owners = one.proof === undefined || one.runbook !== null ? [] : findOwners(one.proof);
-    return ofRestoreTest(one, [...(runbooksOf.get(one.at) ?? []), ...owners], repeated.has(one), sources);
+    const test = ofRestoreTest(one, [...(runbooksOf.get(one.at) ?? []), ...owners], repeated.has(one), sources);
+    return { ...test, ...withLoss(one.proof?.evidence) };
   });
   return [...proven, ...checked, ...untested];
 }

@@ -38,6 +38,7 @@ import {
   matchesRestorePoint,
   readRestoreTestMarks,
 } from '../../recovery/point-selection/test-results.ts';
+import { findComparedLoss, readComparedPoints } from '../../recovery/point-selection/point-findings.ts';
 import { findRecoverableAt } from '../../recovery/point-selection/recoverable-at.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
@@ -182,7 +183,7 @@ async function runNightly(folder: DataFolder, given: NightlyRunRequest, reads: S
       folder.options.clock,
       markSuspect(
         folder,
-        items.map((item) => withSandboxResult(folder, item)),
+        items.map((item) => withLaterResults(folder, item)),
       ),
     ),
     not_included: [...skipped, ...new Set(loose)],
@@ -277,15 +278,18 @@ export function emptyNightlyResult(clock: Clock, why: string): NightlyResult {
   };
 }
 
-/** The rehearsal may have loaded a dump that did not fit on this laptop. */
-function withSandboxResult({ library, readiness }: DataFolder, item: NightlyItem): NightlyItem {
-  if (item.copy !== 'newest' || item.outcome !== 'warn') return item;
+/** The comparison may have found data missing, and the rehearsal may have loaded a dump that did not fit on this laptop. */
+function withLaterResults({ library, readiness, journal }: DataFolder, item: NightlyItem): NightlyItem {
+  if (item.copy !== 'newest' || !isVerified(item.outcome)) return item;
   const runbook = library.runbooks().find(({ front }) => front.id === item.runbook);
   if (runbook === undefined) return item;
   const check = readiness.view(runbook).checks.find(({ id }) => id === item.check);
-  const isSame = check?.evidence['is_restored_in_sandbox'] === true && check.evidence['made_at'] === item.made_at;
-  if (!isSame || check.outcome !== 'pass') return item;
-  return { ...item, outcome: 'pass', summary: check.summary, brief: 'verified in the sandbox' };
+  if (check === undefined || (check.evidence['made_at'] ?? null) !== item.made_at) return item;
+  const loss = findComparedLoss(readComparedPoints(journal), check.evidence, runbook.front.system);
+  if (loss !== undefined) return { ...item, outcome: 'fail', summary: loss, brief: 'FAILED (incomplete)' };
+  const isLoaded =
+    item.outcome === 'warn' && check.evidence['is_restored_in_sandbox'] === true && check.outcome === 'pass';
+  return isLoaded ? { ...item, outcome: 'pass', summary: check.summary, brief: 'verified in the sandbox' } : item;
 }
 
 /** This runs last, because the signs may be found in a backup that is tested after the others of its host. */

@@ -53,6 +53,7 @@ export type RestorePointsRequest = Pick<
   | 'isBesideData'
   | 'hasReference'
   | 'warnOf'
+  | 'lossOf'
 > & {
   runbook?: string | undefined;
   /** The test looks for further data, so the checks of a system that restores only some of the backup do not apply. */

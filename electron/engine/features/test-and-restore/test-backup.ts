@@ -7,6 +7,7 @@ import type { Inventory } from '../../restore/consistency/inventory.ts';
 import type { VerifiedSystem } from '../../checks/restore-test/verified-system.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
+import { findComparedLoss, readComparedPoints } from '../../recovery/point-selection/point-findings.ts';
 import { testAuditorPick, type AuditorPick, type PickRequest } from '../nightly/auditor-pick.ts';
 import { findOwnBackup } from '../nightly/own-backups.ts';
 import { testRestorePointByCheck, testWithKeptChecks, type RestorePointsRequest } from '../nightly/test-by-check.ts';
@@ -41,6 +42,9 @@ async function testChosenRestorePoint(
   { words, copy, ...given }: BackupTestRequest,
 ): Promise<AuditorPick> {
   const request: typeof given = { ...given, warnOf: (tested) => warnOfSuspicion(folder, given, tested) };
+  // A caller with its own reference compares the backup with production itself.
+  if (given.hasReference !== true)
+    request.lossOf = (evidence) => findComparedLoss(readComparedPoints(folder.journal), evidence, evidence.judged_for);
   if (words !== undefined) return testAuditorPick(folder, { ...request, words });
   const { time } = request;
   const name = time === undefined ? copy : (await folder.proofs.selectForTime({ ...request, copy }, time)).name;

@@ -1,7 +1,7 @@
 /** Derives the findings about one restore point from its restore test and its comparisons with production. */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { ComparedBackup, ComparedEvidence } from '../../../contract/backup-comparison.ts';
+import { ComparedBackup, ComparedEvidence, POINT_IDENTITY } from '../../../contract/backup-comparison.ts';
 import { factsOf, findOldestPart, caveatsOf, warnOfData } from '../../../contract/backup-facts.ts';
 import type { ProbeOf } from '../../../contract/check.ts';
 import { type Finding, mergeFindings } from '../../../contract/findings.ts';
@@ -175,6 +175,22 @@ export function findKnownLoss(known: KnownResults, use: PointUse, copy: DatedRes
   // The tests have replayed the archive to another time, so they have seen other data.
   if (use.replayedTo !== null) return [];
   return listLosses({ findings: findingsOf(copy, FAULTS_OF_DATA.has(mark?.fault) ? mark : null) });
+}
+
+/**
+ * Returns what a comparison with production has found missing in the restore point of a test, or undefined.
+ * @param system Without it, the comparisons of every system count.
+ */
+export function findComparedLoss(compared: readonly ComparedPoint[], evidence: Evidence, system?: string) {
+  // With a WAL archive, each test replays the same base backup to another time.
+  if (evidence['path'] === undefined || evidence['newest_s'] !== undefined) return undefined;
+  const isSame = ({ evidence: other }: RestoreTestMark): boolean =>
+    other['path'] !== undefined &&
+    POINT_IDENTITY.every(
+      (name) => other[name] === undefined || evidence[name] === undefined || other[name] === evidence[name],
+    );
+  const own = compared.filter((one) => (system ?? one.system) === one.system && isSame(one.mark));
+  return summarizeLosses(listLosses({ findings: own.flatMap(({ findings }) => findings) }));
 }
 
 const MAX_LOSS_LENGTH = 1000;

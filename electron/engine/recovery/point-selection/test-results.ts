@@ -14,7 +14,7 @@ import { isRecord } from '../../base/files/plain-data.ts';
 import { isRestoredLevel } from '../../backups/core/levels.ts';
 import { afterAccepting, CHANGES_ACCEPTED } from '../../checks/readiness/accepted-changes.ts';
 import { findRecoverableAt } from './recoverable-at.ts';
-import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
+import { factsOf, findOldestPart, LACKS_COMPARED_DATA } from '../../../contract/backup-facts.ts';
 import { afterSandboxRestores, SANDBOX_RESTORED, SandboxRestore } from '../../checks/readiness/sandbox-restores.ts';
 import { RestoreSize } from '../../../contract/restore-size.ts';
 
@@ -167,6 +167,8 @@ function ofCheck({ data, wall: at }: JournalEvent, restores: readonly SandboxRes
 function ofRestoreTest(proof: RestoreTest | undefined): RestoreTestMark | null {
   // A recovery to an earlier time says nothing about the latest data, or about the rest of the archive.
   if (proof === undefined || proof.outcome === 'unknown' || 'target_time' in proof.evidence) return null;
+  // The comparison has its own result, which a person can accept.
+  if (proof.evidence['reason'] === LACKS_COMPARED_DATA) return null;
   const { id, outcome, summary, evidence, copy, backup, comparison, runbook, ended_at: at } = proof;
   const newest = findLatestEntry(proof);
   // The latest row may be in a dump that is not restored.

@@ -22,7 +22,7 @@ import { countData } from '../../comparison/backups/count-data.ts';
 import { filterOfOthers, type RestoreScope } from '../../backups/core/restore-scope.ts';
 import type { ProductionWitness } from '../../backups/core/production-witness.ts';
 import type { ExcludeRule } from '../../comparison/occasion.ts';
-import type { ComparedBackup } from '../../../contract/backup-comparison.ts';
+import { type ComparedBackup, POINT_IDENTITY } from '../../../contract/backup-comparison.ts';
 
 export type Observer = Pick<BackupContext, 'onOpened' | 'digestsFile' | 'witnesses'>;
 type Steps = Pick<ProbeOf<'snapshot'>, 'restores' | 'excluded'>;
@@ -47,8 +47,6 @@ interface TestedRestore {
   otherDumps: string[];
   notes: ComparisonRow[];
 }
-
-const IDENTITY: ReadonlySet<string> = new Set(['path', 'size', 'revision', 'snapshot', 'label']);
 
 const keyOf = ({ check, into, backup }: Restore): string => JSON.stringify([check, into, backup]);
 
@@ -173,7 +171,9 @@ export class BackupComparer {
     return [...Map.groupBy(opened, ({ check }) => check)].map(([check, steps]) => ({
       system: this.#selected.baseline.system,
       check,
-      identity: Object.fromEntries(Object.entries(steps[0]?.evidence ?? {}).filter(([name]) => IDENTITY.has(name))),
+      identity: Object.fromEntries(
+        Object.entries(steps[0]?.evidence ?? {}).filter(([name]) => POINT_IDENTITY.includes(name)),
+      ),
       differences: all
         .filter(({ data_item: item }) => item === undefined || steps.some(({ items }) => items.includes(item)))
         .map(({ id }) => id),
