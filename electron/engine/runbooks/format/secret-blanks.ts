@@ -17,6 +17,9 @@ const HERE_DOCUMENT = /(<<-? *)(["'\\]?)(\w+)["']?(.*\n)([^]*?)(?=^\t*\3$)/gmu;
 /** The prefix keeps it apart from the command's own variables. */
 const variableOf = (name: string): string => `SECRET_${name.toUpperCase()}`;
 
+/** The parser may have added the shell that reads such a variable. */
+export const readsSecretBlank = (script: string): boolean => script.includes(`"$${variableOf('')}`);
+
 const labelIn = (text = ''): string | undefined => /^<([^<>]+)>/u.exec(text)?.[1];
 
 function isSecretBlank(name: string, param: Param, { source }: FrontMatter): boolean {

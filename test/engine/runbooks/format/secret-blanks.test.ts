@@ -8,7 +8,7 @@ import { ownPrograms } from '../../../../electron/contract/step.ts';
 import { fillTemplate } from '../../../../electron/engine/base/shell/template.ts';
 import { resolveParams } from '../../../../electron/engine/runbooks/format/params.ts';
 import { newDraft, openSaved, saveIn, stepOf, temporaryFolder } from '../../../support/drafts.ts';
-import { loadRunbook } from '../../../support/load-runbook.ts';
+import { lintPaths, loadRunbook } from '../../../support/load-runbook.ts';
 import { runbookText } from '../../../support/system-folder.ts';
 import { isStep } from '../../../../electron/contract/editor/edits.ts';
 
@@ -91,6 +91,9 @@ it('converts the blanks that an earlier import has put into variables', () => {
   const env = { URL: "mill://kim:{{mill_token}}@db/it's", TOKEN: '{{mill_token}}' };
   const path = writeEarlierImport({ type: 'string', required: true }, { run: ['printenv', 'URL', 'TOKEN'], env });
   expect(outputOf(path)).toBe(`mill://kim:${VALUE}@db/it's\n${VALUE}\n`);
+  expect(lintPaths([path], { at: new Date(2026, 10) }).files[0]?.findings.map(({ rule }) => rule)).not.toContain(
+    'shell',
+  );
   const give = () => resolveParams(loadRunbook(path), { mill_token: 'abcdefgh' }, 'live', { builtIns: {} });
   expect(give).toThrow(expect.objectContaining({ code: 'usage' }));
 });

@@ -5,6 +5,7 @@ import { withoutSecretLoader } from '../../../base/shell/placed-command.ts';
 import { TEXT_TOOLS } from './secret-rules.ts';
 import { type ProgramUse, type CommandRule, isInnermost, positionalArguments, optionValues } from './subject.ts';
 import { ENTER_ROOTLESS } from '../../../base/shell/enter-rootless.ts';
+import { readsSecretBlank } from '../secret-blanks.ts';
 
 /** Programs that expand globs themselves, or whose arguments are in another language. */
 const OWN_PATTERNS: ReadonlySet<string> = new Set([
@@ -151,6 +152,7 @@ const entersRootless = ({ args }: ProgramUse['command']): boolean =>
 export const shell: CommandRule = ({ command }) =>
   (isShell(command.program) &&
     !loadsSecret(command) &&
+    !command.args.some(readsSecretBlank) &&
     !entersRootless(command) &&
     (inlineShellScript(command.program, command.args) !== null ||
       (positionalArguments(command.args).length === 0 &&
