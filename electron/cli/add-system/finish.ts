@@ -242,7 +242,7 @@ function findStepAfterAdding(
   const unsigned = signed ? [] : systems.flatMap((one) => one.sign_paths);
   const steps: NextStep[] = [
     ...systems.filter(hasStopped).map(({ system, rehearsal }) => ({
-      why: `To see why the rehearsal of ${systemName(system)} stopped`,
+      why: `To see why the rehearsal of ${systemName(system)} did not pass`,
       commands: [['status', rehearsal?.run ?? '']],
     })),
     {
