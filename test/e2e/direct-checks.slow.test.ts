@@ -81,8 +81,20 @@ it(
     await settings.opened.close();
 
     await old.destroy();
-    const { steps } = await laptop.rebuildOn(await lab.startHost(IMAGE));
-    expect(steps.filter(({ state }) => state === 'failed').map(({ id }) => id)).toEqual(['health-check']);
+    const fresh = await lab.startHost(IMAGE);
+    const answers = laptop.write('answers.yaml', 'confirmations: { review: {}, fence: {} }\n');
+    const start = [
+      '--incident-start',
+      'now',
+      '--operator',
+      'Kim',
+      '--answers',
+      answers,
+      '--proceed-not-ready',
+      'A test',
+    ];
+    const { stdout, stderr } = await laptop.run('recover', 'tram', '--to', fresh.url, ...start);
+    expect(stdout + stderr).toMatch(/1 of \d health checks failed/u);
 
     const { page, look, button } = await launch();
     await page.locator('[data-primary]').waitFor(SLOW);
