@@ -33,7 +33,7 @@ afterAll(() => {
 
 it.each(Object.keys(SIGNED_FILES))('%s verifies only where its signer is known', async (name) => {
   const path = atlas.at(name);
-  const verify = async ({ cli }: Atlas, ...options: string[]): Promise<number> =>
+  const verify = async ({ cli }: Atlas, ...options: string[]): Promise<number | null> =>
     (await cli.run('report', 'verify', path, ...options)).status;
   expect({
     own: await verify(atlas),

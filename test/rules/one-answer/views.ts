@@ -38,7 +38,7 @@ function ofResult(result: RunResult | undefined, shown = `${result}`): Answer {
 }
 
 export function ofStatus({ status, stdout, stderr }: CommandResult): Answer {
-  return ofResult((['passed', 'failed'] as const)[status], `status ${status}\n${stdout}${stderr}`);
+  return ofResult((['passed', 'failed'] as const)[status ?? -1], `status ${status}\n${stdout}${stderr}`);
 }
 
 /** Reads the first headline of a text, such as "Recovery not verified". */
