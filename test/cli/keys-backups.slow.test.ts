@@ -115,7 +115,11 @@ describe('without --backups', () => {
     await escrow('backup-set', 'right', '--backups', 'nas');
     rmSync(at('nas'), { recursive: true });
     const done = await verifyByDefault();
-    expect(done).toMatchObject({ status: 1, level: 'L3', proofs: [{ verdict: 'cannot-tell' }] });
+    expect(done).toMatchObject({
+      status: 1,
+      level: 'L3',
+      proofs: [{ verdict: 'cannot-tell' }, { verdict: 'cannot-tell' }],
+    });
     expect(await verify()).toMatchObject({ status: 1 });
     expect(await toDo()).toContain('The last ceremony did not verify the key');
   });

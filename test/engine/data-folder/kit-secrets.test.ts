@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { addressBeforeMove, createKitSecrets } from '../../../electron/engine/data-folder/open/kit-secrets.ts';
-import { saveLocatedCopies } from '../../../electron/engine/detection/recognise/backup-locations.ts';
+import { saveLocatedCopies } from '../../../electron/engine/detection/recognise/located-copies.ts';
 import { KIT_PATHS } from '../../../electron/engine/runbooks/kit/kit-layout.ts';
 
 const USUAL = 'sftp:restic@nas:/srv/restic/shop';

@@ -9,7 +9,7 @@ import { kitRoot } from '../../base/files/kit-folder.ts';
 import type { Keychain, KeychainResult, KitSecrets } from '../../base/secrets/keychain.ts';
 import { findSecretFile, findStorageFile, type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { KIT_PATHS, storeOf } from '../../runbooks/kit/kit-layout.ts';
-import { readLocatedCopies } from '../../detection/recognise/backup-locations.ts';
+import { readLocatedCopies } from '../../detection/recognise/located-copies.ts';
 import { decryptWithKey, findIdentity, readSnapshotCredential } from '../../snapshots/store/key.ts';
 import {
   createCredentials,

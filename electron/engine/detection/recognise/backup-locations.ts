@@ -1,43 +1,17 @@
 /** Lists where a backup is looked for: the locations in its system file, then the copies that this laptop has located. */
-import { basename, isAbsolute, join, posix } from 'node:path';
-import { z } from 'zod';
-import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
-import { isFolder, tryReadText } from '../../base/files/file-access.ts';
+import { basename, isAbsolute, posix } from 'node:path';
+import { isFolder } from '../../base/files/file-access.ts';
 import { findMoved, isRepositoryFolder } from '../../base/files/find-moved.ts';
-import { parseJson } from '../../base/platform/attempt.ts';
-import { toSlashes } from '../../base/platform/paths.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { hasBackupName } from '../../backups/names/extensions.ts';
 import { isPattern } from '../../backups/names/series.ts';
+import { fullAddress, type LocatedCopy, readLocatedCopies } from './located-copies.ts';
 import { type NamedBackup, sourcesOf } from './recognise-named.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
-const LocatedCopy = z.object({
-  /** The usual address and the series of the backup. */
-  of: z.string(),
-  stanza: z.string().nullable(),
-  at: z.string(),
-  wal: z.string().nullable(),
-  is_in_kit: z.boolean(),
-  /** The kit was packed on this laptop, so a check must not take its copy for the backup. */
-  is_packed_here: z.boolean().optional(),
-});
-export type LocatedCopy = z.infer<typeof LocatedCopy>;
-
 export type Laptop = Pick<BackupContext, 'dataDir' | 'resolve'>;
 
-const FILE = 'backup-locations.json';
 const NO_STORE = { endpoint: undefined, region: undefined, credentials: undefined, ca: undefined };
-
-export const readLocatedCopies = (dataDir: string): LocatedCopy[] =>
-  z.array(LocatedCopy).safeParse(parseJson(tryReadText(join(dataDir, FILE)) ?? '')).data ?? [];
-
-export function saveLocatedCopies(dataDir: string, copies: readonly LocatedCopy[]): void {
-  withDiskErrors('saving the backup locations', () => writeFileDurably(join(dataDir, FILE), JSON.stringify(copies)));
-}
-
-export const fullAddress = (at: string, laptop: Pick<Laptop, 'resolve'>): string =>
-  (isRemoteLocation(at) ? at : posix.normalize(toSlashes(laptop.resolve(at)))).replace(/\/$/u, '');
 
 /** Lists the locations that are tried in turn. A located copy comes last, because no backup job keeps it current. */
 export function locationsOf(backup: NamedBackup, laptop: Laptop): NamedBackup[] {

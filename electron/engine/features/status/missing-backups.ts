@@ -4,7 +4,7 @@ import { type Absence, findAbsence, type Mount } from '../../base/files/mount-ta
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
 import { type FilledRunbook, isUrl } from './filled-runbook.ts';
 import { sealedFolderOf } from '../../backups/sources/kit/copy-index.ts';
-import { fullAddress, type LocatedCopy } from '../../detection/recognise/backup-locations.ts';
+import { fullAddress, type LocatedCopy } from '../../detection/recognise/located-copies.ts';
 import { siteOfBackup } from '../../runbooks/system-file/site-of.ts';
 
 export type MissingBackup = PrerequisiteResult & { path: string };

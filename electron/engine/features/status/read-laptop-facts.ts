@@ -23,7 +23,7 @@ import type { KitStatus } from '../../../contract/kit.ts';
 import { readBackupsInKit, readImportedKit, readSecretsInKits } from '../../data-folder/open/kit-status.ts';
 import { kitRoot } from '../../base/files/kit-folder.ts';
 import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
-import { readLocatedCopies } from '../../detection/recognise/backup-locations.ts';
+import { readLocatedCopies } from '../../detection/recognise/located-copies.ts';
 import { judgeMissingBackups, type MissingBackup } from './missing-backups.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
 import {

@@ -8,7 +8,7 @@ import {
   type LocatedCopy,
   readLocatedCopies,
   saveLocatedCopies,
-} from '../../detection/recognise/backup-locations.ts';
+} from '../../detection/recognise/located-copies.ts';
 import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { findMoved } from '../../base/files/find-moved.ts';

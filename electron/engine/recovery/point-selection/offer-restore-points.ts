@@ -35,13 +35,13 @@ import { mayRunOnTarget } from '../../../contract/target-fetch.ts';
 import {
   atEnteredPath,
   formatLocatedName,
-  fullAddress,
   isPath,
   type Laptop,
   locationsOf,
   nameAtLocation,
   selectableLocationsOf,
 } from '../../detection/recognise/backup-locations.ts';
+import { fullAddress } from '../../detection/recognise/located-copies.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { type ComparedPoint, indexResults } from './point-findings.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
