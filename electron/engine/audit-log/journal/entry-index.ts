@@ -207,7 +207,7 @@ function findRangeAfter(ranges: Ranges, seq: number): number {
 }
 
 /** Increment the number whenever the format or meaning of a file changes between releases. */
-const FORMAT = `blackstart/index/9 ${VERSION}`;
+const FORMAT = `blackstart/index/10 ${VERSION}`;
 /** The first line is the hex SHA-256 of the rest of the file. */
 const CHECKSUM_LINE_BYTES = 65;
 /** A larger file would exceed the maximum string length. */

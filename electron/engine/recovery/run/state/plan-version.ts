@@ -3,7 +3,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { RunState } from './state.ts';
 
 /** Increment it when a run that the last release has started would no longer be executed correctly. */
-export const PLAN_VERSION = 1;
+export const PLAN_VERSION = 2;
 
 export const hasOtherPlanVersion = ({ created }: RunState): boolean => created.plan_version !== PLAN_VERSION;
 
