@@ -1,6 +1,6 @@
 blackstart: 1
 system: tea-shop
-title: Tea shop
+title: Tea Shop
 owner: demo-operator
 targets: { rto: 10m, rpo: 24h }
 secrets:
