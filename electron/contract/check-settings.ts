@@ -1,6 +1,7 @@
 /** The health check of a system that is being added, as a person edits it. */
 import { z } from 'zod';
-import { LoginName, TokenHeader } from './application.ts';
+import { type HealthCheck, type HealthCheckAuth, LoginName, TokenHeader } from './application.ts';
+import { shellCommand } from './quoting.ts';
 import { parseLogin } from './system-answers.ts';
 
 const Text = z.string().trim().max(1000);
@@ -86,4 +87,19 @@ export function describeCheck({ check, url, text, auth, query, command }: CheckS
     case 'command':
       return text === '' ? `${command} must succeed` : `${command} must print "${text}"`;
   }
+}
+
+const withoutSecret = (auth: HealthCheckAuth): CheckSettings['auth'] =>
+  'user' in auth ? { user: auth.user } : { header: auth.header };
+
+export function checkSettingsOf(works: HealthCheck): CheckSettings {
+  if ('http' in works) {
+    const auth = works.auth === undefined ? null : withoutSecret(works.auth);
+    return { ...NO_CHECK, check: 'page', url: works.http, text: works.contains ?? '', auth };
+  }
+  const text = works.expect?.contains ?? '';
+  if ('sql' in works) return { ...NO_CHECK, check: 'query', query: works.sql, text };
+  const [program, flag, script = ''] = works.run;
+  const isScript = program === 'sh' && flag === '-c' && works.run.length === 3;
+  return { ...NO_CHECK, check: 'command', command: isScript ? script : shellCommand(works.run), text };
 }

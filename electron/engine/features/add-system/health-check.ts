@@ -1,12 +1,12 @@
 /** Proposes the health check of a system that is being added, and verifies a page that a person has entered. */
 import { isIP } from 'node:net';
-import { CheckKind, type CheckSettings, NO_CHECK } from '../../../contract/check-settings.ts';
+import { checkSettingsOf, CheckKind, type CheckSettings, NO_CHECK } from '../../../contract/check-settings.ts';
 import { mainCheckOf } from '../../../contract/health-checks.ts';
 import { ADDRESSING } from '../../../contract/databases.ts';
 import { expectsContent, isEchoed } from '../../runbooks/system-file/health-check.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { type LiveSite, type ReadPage, withLiveSite } from '../../snapshots/sources/live-site.ts';
-import { checkSettingsOf, listSqlDatabases } from '../system-plan/health-check/plan-health-check.ts';
+import { listSqlDatabases } from '../system-plan/health-check/plan-health-check.ts';
 import { isInSample, proposeHealthCheck, readErrorPage } from '../system-plan/health-check/propose-health-check.ts';
 import { configText, proposeOrigins } from '../../snapshots/sources/site/site-address.ts';
 import { isInside, type OfferedBackup } from '../system-plan/offer-backups.ts';

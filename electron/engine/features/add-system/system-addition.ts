@@ -42,9 +42,8 @@ import type { Scan } from './scan-production.ts';
 import { describeExports, offerWithImports } from '../system-plan/offer-imports.ts';
 import { listNotes } from './proposal-notes.ts';
 import { describeExternalSource } from '../../snapshots/checks/master-key/external-source.ts';
-import { isSameCheck, NO_CHECK } from '../../../contract/check-settings.ts';
+import { checkSettingsOf, isSameCheck, NO_CHECK } from '../../../contract/check-settings.ts';
 import { NOT_SURVEYED, surveyServer } from '../../snapshots/sources/survey-server.ts';
-import { checkSettingsOf } from '../system-plan/health-check/plan-health-check.ts';
 import {
   canBecomeReady,
   type CheckEvidence,

@@ -1,5 +1,6 @@
 /** Lists a system's health checks with their results on production. */
 import type { CheckListing } from '../../../contract/check-edits.ts';
+import { checkSettingsOf } from '../../../contract/check-settings.ts';
 import {
   isDirectCheck,
   isSafeOnProduction,
@@ -11,7 +12,6 @@ import {
 import { originOf, type ProductionHealth } from '../../../contract/health-results.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { digestOfCheck } from '../../health/check-digest.ts';
-import { checkSettingsOf } from '../system-plan/health-check/plan-health-check.ts';
 
 function expectedTextOf(check: ListedCheck): string | undefined {
   if ('expect' in check) return check.expect?.contains;

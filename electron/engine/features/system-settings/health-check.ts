@@ -9,7 +9,7 @@ import {
   toWorks,
   withMainCheck,
 } from '../../../contract/health-checks.ts';
-import type { CheckSettings } from '../../../contract/check-settings.ts';
+import { checkSettingsOf, type CheckSettings } from '../../../contract/check-settings.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import type { RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -23,7 +23,7 @@ import type { BackupSearch, FoundBackups } from '../add-system/found-backups.ts'
 import { findWeakness } from '../add-system/health-check.ts';
 import { readSnapshotKey } from '../refresh/snapshot-key.ts';
 import { formatItem } from '../system-plan/format-stages.ts';
-import { checkSettingsOf, TOKEN_SECRET, tokenSpecOf } from '../system-plan/health-check/plan-health-check.ts';
+import { TOKEN_SECRET, tokenSpecOf } from '../system-plan/health-check/plan-health-check.ts';
 import { HEALTH_STEPS } from '../system-plan/plan-rebuild.ts';
 import { editSystemFile, readEditedSystem } from '../editing/edit-system.ts';
 import type { StoredSystem } from './stored-system.ts';

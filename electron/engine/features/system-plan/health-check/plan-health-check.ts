@@ -1,9 +1,8 @@
 /** Converts between the health check in a system file and the settings that a person edits. */
 import type { AddSettings } from '../../../../contract/add-system.ts';
 import { mainCheckOf } from '../../../../contract/health-checks.ts';
-import type { HealthCheck, HealthCheckAuth } from '../../../../contract/application.ts';
-import { type CheckSettings, isSameCheck, NO_CHECK } from '../../../../contract/check-settings.ts';
-import { shellCommand } from '../../../../contract/quoting.ts';
+import type { HealthCheck } from '../../../../contract/application.ts';
+import { type CheckSettings, checkSettingsOf, isSameCheck, NO_CHECK } from '../../../../contract/check-settings.ts';
 import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
 import { escapeTemplate } from '../../../base/shell/template.ts';
@@ -20,21 +19,6 @@ export function listSqlDatabases(deployment: Deployment): DataItem[] {
     const server = item.kind === 'database' ? serverOf(deployment, item) : undefined;
     return server !== undefined && engineOfServer(server).sql !== undefined;
   });
-}
-
-const withoutSecret = (auth: HealthCheckAuth): CheckSettings['auth'] =>
-  'user' in auth ? { user: auth.user } : { header: auth.header };
-
-export function checkSettingsOf(works: HealthCheck): CheckSettings {
-  if ('http' in works) {
-    const auth = works.auth === undefined ? null : withoutSecret(works.auth);
-    return { ...NO_CHECK, check: 'page', url: works.http, text: works.contains ?? '', auth };
-  }
-  const text = works.expect?.contains ?? '';
-  if ('sql' in works) return { ...NO_CHECK, check: 'query', query: works.sql, text };
-  const [program, flag, script = ''] = works.run;
-  const isScript = program === 'sh' && flag === '-c' && works.run.length === 3;
-  return { ...NO_CHECK, check: 'command', command: isScript ? script : shellCommand(works.run), text };
 }
 
 export function mainSettingsOf(system: Pick<SystemFile, 'works'> | undefined): CheckSettings {
