@@ -1,4 +1,5 @@
 /** Lint rules for commands that expose, print or extract secrets. */
+import { isSecretName } from '../../../../contract/secret-names.ts';
 import { kubectlVerb, kubectlOperands } from '../commands.ts';
 import { type CommandRule, isInnermost, optionValue } from './subject.ts';
 import { findSecrets } from '../../../base/secrets/find-secrets.ts';
@@ -67,6 +68,8 @@ export const plainSecret: CommandRule = (found) => {
   const arg = found.used.argv.find((word) => {
     const name = SETTING.exec(word)?.[0];
     if (name === undefined || word.includes('{{')) return false;
+    // What a command substitution prints becomes a part of the argument.
+    if (word.startsWith('$(', name.length)) return isSecretName(name.slice(0, -1));
     return findSecrets(`${program} ${word}`).some(({ start }) => start === `${program} ${name}`.length);
   });
   return arg === undefined
