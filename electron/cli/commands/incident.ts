@@ -146,7 +146,10 @@ function closeCommand(): CliCommand {
       'whether the systems are working again; prompted for in a terminal',
       HealthCheckAnswer.options,
     )
-    .timeOption('--recovered-at <time>', 'when the systems were working again, if the recovery has recorded another time')
+    .timeOption(
+      '--recovered-at <time>',
+      'when the systems were working again, if the recovery has recorded another time',
+    )
     .timeOption('--data-as-of <time>', 'time of the restored data, if the recovery did not measure it')
     .repeatableOption('--open <text>', 'remaining work, saved as an action item')
     .example('blackstart incident close last --by "Priya Raman" --recovered yes')

@@ -110,11 +110,7 @@ function judgeRestored(
     setRestored({ ...restored, ...joinCaveats([restored, ofFiles, ...content.gaps, caveatsOfParts(ofParts)]) });
   // After a partial restore on this laptop, a failed query is not evidence of a bad backup.
   if (unproven?.isPartial !== true) {
-    // A system may have an empty folder or cache, and a restore step accepts one.
-    const { isFiles = false, isLoose = false } = FORMATS[node.engine].content;
-    const mayBeEmpty = wording.isCheck === true && (isFiles || isLoose || wording.hasDemands === true);
-    const isEmpty = counts.isEmpty && !counts.isOnlyRoles && !mayBeEmpty;
-    const asserted = isEmpty ? levelFailed('counting', faultNoData(counts.amount)) : judgeAsserted(content, wording);
+    const asserted = judgeEmpty(node, counts, wording) ?? judgeAsserted(content, wording);
     if (asserted !== null) climb.levels.asserted = { ...asserted, ms: content.ms };
     if (wording.isCheck === true) Object.assign(climb.facts, factsOfAnswers(content));
     if (key !== null && asserted?.ok !== false) {
@@ -166,6 +162,15 @@ const DATABASES_SHOWN = 5;
 interface JudgedCounts extends ContentCounts {
   /** True if the dump contains only roles and system databases. Such a dump normally accompanies per-database dumps. */
   isOnlyRoles: boolean;
+}
+
+/** Returns null unless the backup is empty and must not be. */
+function judgeEmpty({ engine }: OpenedNode, counts: JudgedCounts, wording: Wording): LevelResult | null {
+  // A system may have an empty folder or cache, and a restore step accepts one.
+  const { isFiles = false, isLoose = false } = FORMATS[engine].content;
+  const mayBeEmpty = wording.isCheck === true && (isFiles || isLoose || wording.hasDemands === true);
+  if (!counts.isEmpty || counts.isOnlyRoles || mayBeEmpty) return null;
+  return levelFailed('counting', faultNoData(counts.amount));
 }
 
 /** Returns null if there were no queries. */
