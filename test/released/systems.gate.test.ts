@@ -204,7 +204,9 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
     const second = systemsLaptop({ BLACKSTART_DATA: inSystems('second') });
     await second.good('kit', 'setup', 'kit', '--trust', 'kit/signer.vkey');
     const opened = await second.good('kit', 'open', '--shares', 'sheets/typed-1.txt', 'sheets/typed-3.txt', '--json');
-    expect(JSON.parse(opened)).toMatchObject({ opened: { secrets: 1, bad_shares: [] } });
+    // The second secret is the health script of the pantry.
+    const secrets = existsSync(inSystems('kit/secrets/pantry')) ? 2 : 1;
+    expect(JSON.parse(opened)).toMatchObject({ opened: { secrets, bad_shares: [] } });
     expect(await second.good('people', 'list', '--json')).toContain('kim-lee');
     for (const { id } of runbooks)
       expect(JSON.parse(await second.good('runbook', 'show', id, '--json'))).toHaveProperty(

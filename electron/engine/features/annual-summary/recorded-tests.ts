@@ -1,4 +1,5 @@
 /** Normalises all tests recorded on this laptop to one format. */
+import { judgeChecks } from '../../../contract/health-results.ts';
 import { describeVerification, judgeVerification } from '../../../contract/judge-verification.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { describeOperator } from '../../../contract/run/operator.ts';
@@ -44,8 +45,10 @@ function ofRun(view: RunView, { folder, clock, exampleIds, nameOf }: SummarySour
   const operators = report.people.filter(({ part }) => part === 'operator');
   const { tabletop } = view;
   const systems = tabletop?.systems;
-  // A rehearsal that only restored the data has tested the backups, but not the recovery plan.
-  const kind = view.coverage?.scope === 'data' ? 'restore' : 'recovery';
+  // A rehearsal that only restored the data has tested the backups, but not the recovery plan. A failed health
+  // check also leaves only the data, but it is the plan that has failed.
+  const isOnlyData = view.coverage?.scope === 'data' && judgeChecks(view.coverage.health) !== 'failed';
+  const kind = isOnlyData ? 'restore' : 'recovery';
   const what = kind === 'restore' ? 'Data restore of a rehearsal' : RUN_TITLES[view.mode];
   return {
     kind: tabletop === undefined ? kind : 'exercise',

@@ -145,14 +145,15 @@ describe('an incident', () => {
       },
     });
     await confirm(dns.id, 'restore'); // The service is restored, but its run continues.
+    // A rehearsal that has started no application gives only a lower bound, which cannot meet the RTO.
     expect(data.incidents.show(id).members).toMatchObject([
-      { state: 'recovered', met: true },
+      { state: 'recovered', met: null },
       { state: 'ready', lacking: [] },
     ]);
     const shop = await start('shop', { incident: id });
     await confirm(shop.id, 'restore');
     const view = data.incidents.show(id);
-    expect(view.total).toMatchObject({ met: true, recovered: 2, of: 2, forecast_s: null });
+    expect(view.total).toMatchObject({ met: null, recovered: 2, of: 2, forecast_s: null });
     expect(view.total.achieved_s).toBeGreaterThanOrEqual(40 * 60);
     expect(view.critical.map(({ system, measured }) => [system, measured])).toEqual([
       ['sys-dns', true],
