@@ -1,5 +1,5 @@
 // @needs sqlite3
-/** Runs the stage scripts on dumps of other tools. `features/recovery-script/restores.gate.test.ts` loads their output. */
+/** Runs the stage scripts on dumps of other tools. `features/recovery-script/restores.slow.test.ts` loads their output. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
