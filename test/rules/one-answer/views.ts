@@ -195,6 +195,14 @@ export const RECOVERY_VIEWS: readonly View[] = [
     question: 'service',
     read: async (atlas) => ofResult(judgeIncident(await atlas.askWindow('incident.summary', { id: 'last' })).verdict),
   },
+  {
+    name: 'the RTO of the incident',
+    question: 'service',
+    async read(atlas) {
+      const { total } = await atlas.askWindow('incident.view', { id: 'last' });
+      return ofResult(total.met === true ? 'passed' : 'failed', `met: ${total.met}`);
+    },
+  },
   ...systemViews('test'),
 ];
 
