@@ -1,9 +1,9 @@
 /** Builds stored entries from new events, and parses them back. */
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
+import type { Clock } from '../../base/platform/clock.ts';
 import { CLOCK_TOLERANCE_MS } from '../../../contract/run/clock-reading.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { Clock } from '../../base/platform/clock.ts';
 import { canonicalBytes } from './canonical.ts';
 import type { EventData, EventValue, JournalEvent, NewEvent } from './journal.ts';
 import { leafHash } from './merkle.ts';
@@ -52,11 +52,19 @@ export interface ChainPosition {
   leaf: string;
 }
 
-export function buildEntry(
-  said: NewEvent,
-  after: ChainPosition,
-  at: { wall: number; boot: string; up: number },
-): JournalEntry {
+interface EntryTime {
+  wall: number;
+  boot: string;
+  up: number;
+}
+
+export const readEntryTime = (clock: Clock): EntryTime => ({
+  wall: clock.now(),
+  boot: clock.bootId(),
+  up: clock.uptime(),
+});
+
+export function buildEntry(said: NewEvent, after: ChainPosition, at: EntryTime): JournalEntry {
   const event: JournalEvent = {
     v: 1,
     seq: after.seq + 1,
@@ -97,13 +105,14 @@ export function readEntryLabel(bytes: Buffer): Pick<JournalEvent, 'prev' | 'run'
 /**
  * Returns the clock event to journal before the next event, or null. Detects a jump within a boot, or a rollback across
  * boots.
+ * @param at The time of that event. Another reading could be within the tolerance although the stored one is not.
  */
-export function clockChangeEvent(last: JournalEvent | null, clock: Clock): NewEvent | null {
+export function clockChangeEvent(last: JournalEvent | null, at: EntryTime): NewEvent | null {
   if (last === null) return null;
   const lastWall = Date.parse(last.wall);
-  const wallDelta = clock.now() - lastWall;
-  const upDelta = clock.uptime() - last.up;
-  if (last.boot !== clock.bootId()) {
+  const wallDelta = at.wall - lastWall;
+  const upDelta = at.up - last.up;
+  if (last.boot !== at.boot) {
     if (wallDelta >= 0) return null;
     return deviceEvent('clock.rollback', { last_wall: last.wall, behind_ms: -wallDelta });
   }

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { DAY_MS, HOUR_MS } from '../../../contract/wording.ts';
 import { MAX_CLOCK_SKEW_MS, type WrongClock } from '../../../contract/wrong-clock.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import { clockChangeEvent, deviceEvent } from './event.ts';
+import { clockChangeEvent, deviceEvent, readEntryTime } from './event.ts';
 import type { Journal, JournalEvent, JournalReader } from './journal.ts';
 
 type Log = Pick<JournalReader, 'events'>;
@@ -170,7 +170,7 @@ export function judgeClock(log: Log, clock: Clock): ClockStatus {
   const recorded = replay(log);
   const { last, history } = recorded;
   // A change is only recorded with the next entry.
-  const pending = clockChangeEvent(last, clock);
+  const pending = clockChangeEvent(last, readEntryTime(clock));
   const position = { seq: (last?.seq ?? 0) + 1, wall: new Date(clock.now()).toISOString(), boot: clock.bootId() };
   const { doubt, corrected } = pending === null ? history : afterChange(log, history, { ...pending, ...position });
   if (doubt === null) return { wrong: null, corrected };

@@ -12,7 +12,7 @@ import { EntryTable, type EntryRow } from './database.ts';
 import { EntryIndex } from './entry-index.ts';
 import { makeRunKey } from './device-key.ts';
 import { toDiskError, syncFolder, withDiskErrors } from '../../base/files/durable-file.ts';
-import { buildEntry, clockChangeEvent, parseEntry, type JournalEntry, deviceEvent } from './event.ts';
+import { buildEntry, clockChangeEvent, parseEntry, type JournalEntry, deviceEvent, readEntryTime } from './event.ts';
 import { DeviceKeyHolder } from './device-key-holder.ts';
 import type { BlobStore, EventFilter, Journal, JournalEvent, NewEvent } from './journal.ts';
 import type { DeviceIdentity } from './device-identity.ts';
@@ -316,8 +316,8 @@ class RecordJournal implements Journal {
   }
 
   #build(events: readonly NewEvent[]): JournalEntry[] {
-    const clock = clockChangeEvent(this.#chain.last, this.#clock);
-    const at = { wall: this.#clock.now(), boot: this.#clock.bootId(), up: this.#clock.uptime() };
+    const at = readEntryTime(this.#clock);
+    const clock = clockChangeEvent(this.#chain.last, at);
     const entries: JournalEntry[] = [];
     for (const said of clock === null ? events : [clock, ...events]) {
       const before = entries.at(-1);

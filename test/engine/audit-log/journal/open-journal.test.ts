@@ -165,6 +165,15 @@ describe('appending', () => {
 });
 
 describe('the clocks', () => {
+  it('are read once for an entry, so a drift cannot pass the tolerance without its event', () => {
+    const journal = open();
+    const first = journal.append(said(1));
+    let wall = Date.parse(first.wall) + 1970;
+    clock.now = () => (wall += 20);
+    const second = journal.append(said(2));
+    expect([second.seq - first.seq, Date.parse(second.wall) - Date.parse(first.wall)]).toEqual([1, 1990]);
+  });
+
   it('log a wall clock change before the next event', () => {
     const journal = open();
     clock.pass(10_000);
