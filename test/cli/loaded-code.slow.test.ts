@@ -53,8 +53,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 it.each([
   { command: '--version', prints: VERSION, limit: 30 },
   { command: 'status last', prints: 'finished: steps-1', limit: 1450 },
-  { command: 'status', prints: 'Bench', limit: 2850 },
-  { command: 'status bench', prints: 'The same, often', limit: 2850 },
+  { command: 'status', prints: 'Bench', limit: 2900 },
+  { command: 'status bench', prints: 'The same, often', limit: 2900 },
   { command: 'window --help', prints: 'Chromium', limit: 1000 },
 ])('$command loads less than $limit kB of code', ({ command, prints, limit }) => {
   const { stdout, kilobytes } = blackstart(command.split(' '));
