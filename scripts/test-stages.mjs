@@ -32,11 +32,11 @@ export const STAGES = {
   basic: { selects: inTier('fast'), namesOthers: true, mayLeaveOut: true, isBrief: true },
   gate: GATE,
   slow: { selects: inTier('slow'), packages: EVERY_PACKAGE },
-  /** One host journey, one window journey and four other files. A test of the packages would take too long. */
+  /** A slice takes up to about five minutes. A test of the packages would take too long. */
   slice: {
     selects: (file) => file.tier === 'slow' && needsNoPackage(file),
     packages: packagesFor(),
-    shards: 64,
+    shards: 48,
     isSliced: true,
   },
   all: { checks: ALL_CHECKS, selects: () => true, packages: EVERY_PACKAGE, shards: 16 },
