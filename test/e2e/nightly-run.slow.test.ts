@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { HEALTH_TEXTS } from '../../electron/contract/health-table.ts';
 import { CLOSING, OPEN_WORK } from '../../renderer/src/screens/completion/close/texts.ts';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
@@ -110,7 +111,7 @@ async function resume(opened: LaunchedConsole): Promise<void> {
   await enterToShow(page, dialog);
   await look(opened, 'looked');
   await sendDialog(opened);
-  await expectPrimary(opened, NEXT_ACTION.tryAgain);
+  await expectPrimary(opened, HEALTH_TEXTS.retry);
 }
 
 async function tellBossAndAddRole(opened: LaunchedConsole): Promise<void> {
@@ -138,7 +139,7 @@ async function tellBossAndAddRole(opened: LaunchedConsole): Promise<void> {
   expect(await wholePage(page)).not.toContain(ROLE_PASSWORD);
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'detached' });
-  await pressEnter(page, NEXT_ACTION.tryAgain);
+  await pressEnter(page, HEALTH_TEXTS.retry);
   await expectPrimary(opened, END.close);
   await look(opened, 'end');
 }
