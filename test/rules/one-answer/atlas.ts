@@ -43,6 +43,7 @@ const RESTORES = [
   { id: 'site', kind: 'restore', backup: 'site', on: 'site' },
   { id: 'places', kind: 'restore', backup: 'places', on: 'places' },
 ];
+const READ_PAGE = { run: ['cat', '{{page}}'], expect: { contains: 'open' } };
 const HEALTH_CHECK = { id: 'works', kind: 'check', check: 'works', restores_service: true };
 
 export interface AtlasOptions {
@@ -50,6 +51,8 @@ export interface AtlasOptions {
   restores?: readonly object[];
   /** Production has been read, so backups are compared with it. */
   isMeasured?: boolean;
+  /** Replaces the health check, which is a command. */
+  healthCheck?: object;
 }
 
 export class Atlas {
@@ -91,7 +94,7 @@ export class Atlas {
   }
 
   /** Adds the system, tests the sound backups of its first night, and keeps that state for `reset`. */
-  async add({ restores = RESTORES, isMeasured = false }: AtlasOptions): Promise<void> {
+  async add({ restores = RESTORES, isMeasured = false, healthCheck = READ_PAGE }: AtlasOptions): Promise<void> {
     this.shell(FIRST_NIGHT);
     const fields = {
       system: 'atlas',
@@ -106,7 +109,7 @@ export class Atlas {
       },
       ...(isMeasured && { snapshot: { compose: 'atlas', on: 'server' } }),
       values: { page: this.at('page.txt') },
-      works: { run: ['cat', '{{page}}'], expect: { contains: 'open' }, once: true },
+      works: { ...healthCheck, once: true },
       rehearsal: { works: 'same', values: { page: this.at('sandbox-page.txt') } },
     };
     const runbook = runbookText('atlas', [...restores, HEALTH_CHECK], { system: 'atlas' });

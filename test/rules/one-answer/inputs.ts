@@ -53,6 +53,12 @@ export const INPUTS: Readonly<Record<string, Input>> = {
   'a failed health check is overridden': { night: SITE_IS_DOWN, answer: 'override', atBest: FAILED_CHECK },
   'a failed health check is skipped': { night: SITE_IS_DOWN, answer: 'skip', atBest: FAILED_CHECK },
   'a failed health check is completed manually': { night: SITE_IS_DOWN, answer: 'done', atBest: FAILED_CHECK },
+  'a failed query is overridden': {
+    healthCheck: { sql: 'SELECT max(id) FROM places', on: 'places', expect: { max: 200 } },
+    night: `sqlite3 places.db 'INSERT INTO places VALUES (201, 1.5)'; ${SOUND}`,
+    answer: 'override',
+    atBest: FAILED_CHECK,
+  },
   'the time of the data is only stated': {
     night: SOUND,
     restores: NO_RESTORE,

@@ -23,7 +23,7 @@ useCheapScryptStandIn();
 
 const WORST_FIRST: readonly Grade[] = ['failed', 'inconclusive', 'passed'];
 const RECOVER = ['recover', 'atlas', '--incident-start', 'now', '--proceed-not-ready', 'No other backup exists'];
-const BY = { by: 'Kim', reason: 'We must go on' };
+const BY = { by: 'Kim', reason: 'Customers are waiting' };
 
 function expectTrue({ atBest }: Input, name: string, question: Question, { grade, shown }: Answer): void {
   const best = atBest[question];

@@ -104,10 +104,12 @@ function auditViews(question: Question, kind: 'restore' | 'recovery', folder: st
       async read(atlas) {
         await atlas.mustRun('report', 'pack', '-o', `${kind}-${Date.now()}.zip`);
         const pack = atlas.shell(`ls ${kind}-*.zip | tail -n 1`).trim();
-        const paths = [...(await unzip(atlas.at(pack))).keys()].filter((path) => path.startsWith(folder));
-        const isNamed = (result: RunResult) =>
-          paths.some((path) => path.includes(nameResult(result).replace(' ', '-')));
-        return ofResult(worstResult(RunResult.options.filter(isNamed)));
+        const pages = [...(await unzip(atlas.at(pack)))].filter(([path]) => path.startsWith(folder));
+        const namedAs = (result: RunResult) =>
+          pages.filter(([path]) => path.includes(nameResult(result).replace(' ', '-')));
+        const flattering = namedAs('failed').find(([, page]) => /can be restored|was restored</u.test(String(page)));
+        if (flattering !== undefined) return { grade: 'passed', shown: flattering[0] };
+        return ofResult(worstResult(RunResult.options.filter((result) => namedAs(result).length > 0)));
       },
     },
   ];

@@ -9,7 +9,7 @@ import type { RecordedTest } from '../../../contract/annual-summary.ts';
 import { isRestoredLevel } from '../../backups/core/levels.ts';
 import { RESTORE_TEST_STARTED } from '../../checks/restore-test/read-restore-tests.ts';
 import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
-import { findComparedLoss, readComparedPoints } from '../../recovery/point-selection/point-findings.ts';
+import { readComparedPoints, withComparedLoss } from '../../recovery/point-selection/point-findings.ts';
 import { readUntestedNights } from '../nightly/untested-nights.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { sourcesOf } from '../../detection/recognise/recognise-named.ts';
@@ -57,16 +57,16 @@ function judge(
 /** Uses start events, so cancelled restore tests are listed too. */
 export function listRestoreTests(sources: SummarySources): RecordedTest[] {
   const { journal, proofs: all } = sources.folder;
-  const proofs = new Map(all.list().map((proof) => [proof.id, proof]));
+  const compared = readComparedPoints(journal);
+  const proofs = new Map(all.list().map((proof) => [proof.id, withComparedLoss(compared, proof)]));
   const starts = [...journal.events({ types: [RESTORE_TEST_STARTED] })].map(({ data, wall }): Started => {
     const started = RestoreTestStarted.parse(data);
     return { ...started, wall, proof: proofs.get(started.id) };
   });
-  const checks = [...journal.events({ types: ['check.result'] })].map(({ data, wall, seq }): Checked => ({
-    ...CheckRecorded.parse(data),
-    wall,
-    seq,
-  }));
+  const checks = [...journal.events({ types: ['check.result'] })].map(({ data, wall, seq }): Checked => {
+    const check = CheckRecorded.parse(data);
+    return { ...withComparedLoss(compared, check, systemOf(sources, check.runbook)), wall, seq };
+  });
   // The first restore test of a backup predates its runbook.
   const uses = starts.flatMap(({ at, runbook }) => (runbook === null ? [] : [{ at, runbook }]));
   const patternOf = new Map<string, string>();
@@ -89,18 +89,11 @@ export function listRestoreTests(sources: SummarySources): RecordedTest[] {
       by: AUTOMATED,
       is_check: true,
     }) as const;
-  const compared = readComparedPoints(journal);
-  const withLoss = (evidence: Evidence = {}, system?: string) => {
-    if (compared.length === 0) return {};
-    const loss = findComparedLoss(compared, evidence, system ?? factsOf(evidence).judged_for);
-    return loss === undefined ? {} : ({ result: 'failed', detail: loss } as const);
-  };
   const checked = selectRestoreChecks(checks, sources).map((one): RecordedTest => ({
     ...aboutCheck(one),
     at: one.wall,
     ...judge(one.outcome, factsOf(one.evidence).level, one.evidence),
     detail: one.summary,
-    ...withLoss(one.evidence, systemOf(sources, one.runbook)),
     reference: `entry ${one.seq}`,
     check_entry: one.seq,
     ...(isExampleCheck(one, sources) ? { not_counted: 'example' } : {}),
@@ -116,8 +109,7 @@ export function listRestoreTests(sources: SummarySources): RecordedTest[] {
   const findOwners = createOwnerFinder(sources, checks);
   const proven = starts.map((one) => {
     const owners = one.proof === undefined || one.runbook !== null ? [] : findOwners(one.proof);
-    const test = ofRestoreTest(one, [...(runbooksOf.get(one.at) ?? []), ...owners], repeated.has(one), sources);
-    return { ...test, ...withLoss(one.proof?.evidence) };
+    return ofRestoreTest(one, [...(runbooksOf.get(one.at) ?? []), ...owners], repeated.has(one), sources);
   });
   return [...proven, ...checked, ...untested];
 }

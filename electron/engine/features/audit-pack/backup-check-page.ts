@@ -28,14 +28,16 @@ export function backupCheckPaper(journal: JournalReader, test: RecordedTest, ent
   const result = CheckRecorded.safeParse(event?.data).data;
   const facts = result && readFacts(journal, result.evidence);
   if (result === undefined || facts === undefined) return null;
-  const { outcome, summary, runbook, check } = result;
+  const { runbook, check } = result;
+  // A later comparison may have failed the restore point.
+  const outcome = test.result === 'failed' ? 'fail' : result.outcome;
   const title = `A backup of ${test.system} ${describeResult(test, facts)}${outcome === 'warn' ? ', with a warning' : ''}`;
   const levels = (facts.rungs ?? []).map((one) => [nameLevel(one, facts), one.detail, markOf(one)]);
   const source = ['Check', `${check} of runbook ${runbook}; audit log entry ${entry}`] as const;
   const tone = outcome === 'fail' ? 'bad' : 'care';
   const body = [
     sheetHeader(title, `${test.title}. Tested by ${test.by}, ${formatUtcDateTime(test.at)}.`),
-    outcome === 'pass' ? h('p', summary) : h('p.finding', { class: tone }, summary),
+    outcome === 'pass' ? h('p', test.detail) : h('p.finding', { class: tone }, test.detail),
     ...(levels.length === 0
       ? []
       : [section('Verification levels', [renderTable(['Level', 'Details', 'Result'], levels)])]),

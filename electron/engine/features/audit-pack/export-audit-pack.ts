@@ -74,15 +74,15 @@ function createReportAdder(
   files: PackFiles,
   sign: (paper: Paper) => string,
 ): (evidence: Evidence) => Included {
-  const { reports, escrow } = folder;
+  const { reports, escrow, journal } = folder;
   const runbooks = folder.library.runbooks();
   const library = { runbooks: () => runbooks };
   const render = (report: EvidenceReport): string | Included => {
     switch (report.kind) {
       case 'restore-test':
-        return sign(restoreTestPaper({ library }, report.proof));
+        return sign(restoreTestPaper({ library, journal }, report.proof));
       case 'backup-check': {
-        const paper = backupCheckPaper(folder.journal, report.test, report.entry);
+        const paper = backupCheckPaper(journal, report.test, report.entry);
         return paper === null ? LOST : sign(paper);
       }
       case 'incident':

@@ -38,7 +38,7 @@ import {
   matchesRestorePoint,
   readRestoreTestMarks,
 } from '../../recovery/point-selection/test-results.ts';
-import { findComparedLoss, readComparedPoints } from '../../recovery/point-selection/point-findings.ts';
+import { readComparedPoints, withComparedLoss } from '../../recovery/point-selection/point-findings.ts';
 import { findRecoverableAt } from '../../recovery/point-selection/recoverable-at.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
@@ -285,8 +285,9 @@ function withLaterResults({ library, readiness, journal }: DataFolder, item: Nig
   if (runbook === undefined) return item;
   const check = readiness.view(runbook).checks.find(({ id }) => id === item.check);
   if (check === undefined || (check.evidence['made_at'] ?? null) !== item.made_at) return item;
-  const loss = findComparedLoss(readComparedPoints(journal), check.evidence, runbook.front.system);
-  if (loss !== undefined) return { ...item, outcome: 'fail', summary: loss, brief: 'FAILED (incomplete)' };
+  const tested = { outcome: item.outcome, summary: item.summary, evidence: check.evidence };
+  const { outcome, summary } = withComparedLoss(readComparedPoints(journal), tested, runbook.front.system);
+  if (outcome === 'fail') return { ...item, outcome, summary, brief: 'FAILED (incomplete)' };
   const isLoaded =
     item.outcome === 'warn' && check.evidence['is_restored_in_sandbox'] === true && check.outcome === 'pass';
   return isLoaded ? { ...item, outcome: 'pass', summary: check.summary, brief: 'verified in the sandbox' } : item;

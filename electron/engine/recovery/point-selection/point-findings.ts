@@ -193,6 +193,17 @@ export function findComparedLoss(compared: readonly ComparedPoint[], evidence: E
   return summarizeLosses(listLosses({ findings: own.flatMap(({ findings }) => findings) }));
 }
 
+/** Returns the result of a restore test as it counts now: a later comparison may have failed its restore point. */
+export function withComparedLoss<Result extends { outcome: string; summary: string; evidence: Evidence }>(
+  compared: readonly ComparedPoint[],
+  result: Result,
+  system?: string,
+): Result {
+  if (compared.length === 0) return result;
+  const loss = findComparedLoss(compared, result.evidence, system ?? factsOf(result.evidence).judged_for);
+  return loss === undefined ? result : { ...result, outcome: 'fail', summary: loss };
+}
+
 const MAX_LOSS_LENGTH = 1000;
 
 /** Returns undefined if there is no loss. */

@@ -26,6 +26,8 @@ import { describeLeftOut } from '../../../contract/comparison.ts';
 import { describeRecovery } from '../../databases/postgres/replay/recovery-target.ts';
 import { formatCount } from '../../comparison/previous/change.ts';
 import { RESULT_WORDS } from '../../../contract/results.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { readComparedPoints, withComparedLoss } from '../../recovery/point-selection/point-findings.ts';
 
 /** Maximum rows for checks and tables combined, so that the report fits on one page. */
 const MAX_ROWS = 10;
@@ -45,9 +47,11 @@ const DENSE_CSS =
 
 interface PageSources {
   library: { runbooks(): Runbook[] };
+  journal: JournalReader;
 }
 
-export function restoreTestPaper({ library }: PageSources, proof: RestoreTest): Paper {
+export function restoreTestPaper({ library, journal }: PageSources, tested: RestoreTest): Paper {
+  const proof = withComparedLoss(readComparedPoints(journal), tested);
   const runbook =
     proof.runbook === null ? undefined : library.runbooks().find(({ front }) => front.id === proof.runbook);
   const target = optionalSeconds(runbook?.front.targets?.rto);

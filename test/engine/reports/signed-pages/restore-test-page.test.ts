@@ -13,7 +13,7 @@ const here = commandFolder();
 const auditor = commandFolder();
 const journal = openJournal({ dataDir: here.data, clock: systemClock() });
 const pageOf = (changed: Partial<RestoreTest> = {}): string =>
-  signPaper(journal, restoreTestPaper({ library: { runbooks: () => [] } }, { ...SHOP_PROOF, ...changed }));
+  signPaper(journal, restoreTestPaper({ library: { runbooks: () => [] }, journal }, { ...SHOP_PROOF, ...changed }));
 const verify = async (page: string) => here.run('report', 'verify', here.write('page.html', page));
 afterAll(() => {
   journal.close();
@@ -64,7 +64,7 @@ test('a backup that was only read is not called restored', () => {
 test('the restore time alone does not meet the RTO', () => {
   const runbook = smallRunbook();
   const library = { runbooks: () => [runbook] };
-  const page = signPaper(journal, restoreTestPaper({ library }, { ...SHOP_PROOF, runbook: runbook.front.id }));
+  const page = signPaper(journal, restoreTestPaper({ library, journal }, { ...SHOP_PROOF, runbook: runbook.front.id }));
   expect(page).toContain('Data only; RTO 4 h');
 });
 
