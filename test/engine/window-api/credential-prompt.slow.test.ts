@@ -1,9 +1,12 @@
 /** A locked credential file leads to a prompt, and never lowers a result. The OS keyring is a stand-in. */
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { rmSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { z } from 'zod';
 import type { EngineEvent } from '../../../electron/contract/methods.ts';
 import { ReadinessReport } from '../../../electron/contract/readiness.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
@@ -110,6 +113,19 @@ it('nothing waits for the prompt of a window that has closed, or of the start fo
   await startChecks();
   disconnect();
   await checksEnded();
+});
+
+it('a locked login of the first location does not lead to a warning about the second', async () => {
+  const store = createServer((_, response) => response.writeHead(503).end()).listen(0, '127.0.0.1');
+  onTestFinished(() => void store.close());
+  await once(store, 'listening');
+  const { port } = z.object({ port: z.number() }).parse(store.address());
+  const place = `at: s3://wiki/plain\nendpoint: http://127.0.0.1:${port}\nregion: eu\nor_at: { at: plain }`;
+  const path = here.write('mirror.runbook.md', nightlyRunbook({ place }).replaceAll('wiki', 'mirror'));
+  onTestFinished(() => rmSync(path));
+  expect(ReadinessReport.parse((await run('ready', 'mirror-restore', '--json')).json())).toMatchObject({
+    checks: [{ outcome: 'unknown', evidence: { store_lock: expect.any(String) } }],
+  });
 });
 
 it('a fault that needs no credential is still recorded', async () => {

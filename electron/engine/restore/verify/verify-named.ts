@@ -25,7 +25,8 @@ export async function testNamedBackup(named: NamedBackup, given: BackupContext, 
     testSource(source, context, prove).catch((thrown: unknown) => verdictFromError(thrown, context.signal));
   const [source, ...others] = locationsOf(named, context);
   const first = source === undefined ? NO_SOURCE : await proveAt(source);
-  if (!gaveNoCopy(first)) return first;
+  // Another location could only give a warning, and a locked credential store must not lower the result.
+  if (!gaveNoCopy(first) || findStoreLock(first, context.keychain) !== null) return first;
   let { summary } = first;
   for (const other of others) {
     const next = await proveAt(other);
