@@ -6,6 +6,7 @@ import { roundedDuration } from '../contract/incident-times.ts';
 import { withParts } from '../engine/audit-log/action-items/runbook-parts.ts';
 import { describeInvalidRunbooks, describeMissingPaths } from '../contract/unloaded-words.ts';
 import { formatDuration, pluralize, systemName } from '../contract/wording.ts';
+import { EngineError } from '../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
 import type { SystemsReader } from '../engine/data-folder/open/systems-reader.ts';
 import { loadHome } from '../engine/features/status/collect-home.ts';
@@ -198,7 +199,12 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
   const { terminal } = output;
   const home = await loadHome(folder, Date.now(), validRunbooksOf(named));
   const [system] = home.systems;
-  if (system === undefined) throw named.entries[0]?.error ?? new Error(`system ${named.id} has no runbooks`);
+  if (system === undefined) {
+    const cause = named.entries[0]?.error;
+    throw new EngineError('bad', `System ${named.id} cannot be loaded. ${cause?.message ?? ''}`.trim(), {
+      hint: 'To check your files, run: blackstart runbook lint',
+    });
+  }
   const ids = withParts(validRunbooksOf(named)).map(({ front }) => front.id);
   const open = home.open_runs.filter(({ runbook }) => ids.includes(runbook.id));
   const runbooks = named.entries.map(({ id, path, runbook, error }) => ({

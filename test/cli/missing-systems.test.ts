@@ -19,6 +19,10 @@ it('names the missing folders, and keeps their systems in the kit', async () => 
   }
   await pack(laptop, at('kit'));
 
+  laptop.write('blog/restore.runbook.md', runbook.replaceAll('wiki', 'blog').replace('kind: manual', 'kind: magic'));
+  expect((await laptop.run('status', 'blog')).status).toBe(1);
+  laptop.write('blog/restore.runbook.md', runbook.replaceAll('wiki', 'blog'));
+
   renameSync(at('wiki'), at('unmounted-wiki'));
   expect((await laptop.run('status', '--json')).json()).toMatchObject({
     systems: [{ system: 'blog' }],

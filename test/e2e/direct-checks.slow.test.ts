@@ -7,7 +7,7 @@ import { HEALTH_TEXTS } from '../../electron/contract/health-table.ts';
 import { SETTINGS } from '../../renderer/src/screens/add-system/texts.ts';
 import { HEALTH } from '../../renderer/src/screens/health/texts.ts';
 import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
-import { ACTIONS } from '../../renderer/src/screens/run/texts.ts';
+import { ACTIONS, NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { CHECKS, EDIT } from '../../renderer/src/screens/system/settings/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { keepAnsweringCredentialPrompt } from '../support/credential-prompt.ts';
@@ -107,7 +107,7 @@ it(
     const passphrase = page.getByRole('dialog').getByLabel(TEXTS.passphrase);
     await passphrase.fill(PASSPHRASE);
     await enterToHide(page, passphrase);
-    await pressEnter(page, 'Continue stage');
+    await pressEnter(page, NEXT_ACTION.startLine(true));
     const confirm = page.getByRole('button', { name: HANDOVER.confirm });
     await confirm.waitFor(SLOW);
     await look('cutover');

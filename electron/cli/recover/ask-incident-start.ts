@@ -16,7 +16,8 @@ export function adoptIncidentStart({ folder, questions, request }: StartDraft): 
   const isOwn = joined.members.some(({ system }) => selected.some((one) => one.system === system));
   if (!isOwn && (request.outage_at ?? request.incident) === undefined) return;
   request.outage_at = findGivenStart(joined, request, Date.now());
-  const [was, given] = [joined.outage_at, request.outage_at].map((at) => formatOnBothClocks(Date.parse(at)));
+  const was = formatOnBothClocks(Date.parse(joined.outage_at));
+  const given = formatOnBothClocks(Date.parse(request.outage_at));
   const change = was === given ? '' : ` You gave ${given} instead.`;
   questions.say(`This recovery joins the incident that started at ${was}.${change}`);
 }

@@ -2,7 +2,7 @@
 import type { Runbook } from '../../../contract/runbook.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
-import type { LibraryEntry } from '../../runbooks/format/library.ts';
+import { type LibraryEntry, systemOfEntry } from '../../runbooks/format/library.ts';
 
 export interface NamedSystem {
   id: string;
@@ -11,14 +11,9 @@ export interface NamedSystem {
   entries: LibraryEntry[];
 }
 
-/** An invalid runbook has no parsed front matter, so its system is read from the text. */
-function systemOf({ runbook, bytes }: LibraryEntry): string | undefined {
-  return runbook?.front.system ?? /^system:[ \t]*['"]?([\w-]+)/mu.exec(Buffer.from(bytes).toString('utf8'))?.[1];
-}
-
 /** The user's own system replaces a built-in example of the same name. */
 export function listSystems(entries: readonly LibraryEntry[]): NamedSystem[] {
-  return [...Map.groupBy(entries, systemOf)].flatMap(([id, all]) => {
+  return [...Map.groupBy(entries, systemOfEntry)].flatMap(([id, all]) => {
     const own = all.filter((entry) => !isExample(entry));
     return id === undefined ? [] : [{ id, isExample: own.length === 0, entries: own.length === 0 ? all : own }];
   });

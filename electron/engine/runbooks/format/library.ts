@@ -74,13 +74,18 @@ export function listUnloaded(entries: readonly LibraryEntry[]): UnloadedRunbooks
   return { missing_paths, invalid_runbooks: unloaded.length - missing_paths.length };
 }
 
-/** Returns the systems that invalid runbooks name. Their front matter may not be valid YAML, so it is only searched. */
+/** The front matter of an invalid runbook may not be valid YAML, so it is only searched. */
+export function systemOfEntry({ runbook, bytes }: LibraryEntry): string | undefined {
+  if (runbook !== null) return runbook.front.system;
+  const decoded = decodeText(bytes);
+  return decoded.ok ? /^system:[ \t]*["']?([\w-]+)/mu.exec(decoded.text)?.[1] : undefined;
+}
+
+/** Returns the systems that invalid runbooks name. */
 export function listInvalidSystems(entries: readonly LibraryEntry[]): string[] {
-  return entries.flatMap(({ runbook, findings, bytes }) => {
-    if (runbook !== null || !findings.some(({ severity }) => severity === 'error')) return [];
-    const decoded = decodeText(bytes);
-    return (decoded.ok ? /^system: *["']?([\w-]+)/mu.exec(decoded.text)?.[1] : undefined) ?? [];
-  });
+  return entries
+    .filter(({ runbook, findings }) => runbook === null && findings.some(({ severity }) => severity === 'error'))
+    .flatMap((entry) => systemOfEntry(entry) ?? []);
 }
 
 /** Returns the file's runbook followed by its partial runbooks, or an empty array if the file is invalid. */
