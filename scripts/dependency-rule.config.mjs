@@ -26,7 +26,6 @@ const LAYERS = [
   ['sandbox', ''],
   ['rebuild', ''],
   ['health', ''],
-  ['script-writer', ''],
   ['platforms', ''],
   ['recovery', 'prepare run/state incident comms point-selection tabletop run/rules run/steps run/ad-hoc run/manager'],
   ['reports', 'signed-pages run-report imported-runs replicate'],
@@ -34,7 +33,7 @@ const LAYERS = [
   ['features', 'server-login test-targets start-incident rehearsal'],
   [
     'features',
-    'coverage health-checks refresh servers system-plan status recovery-script recovery-plan nightly demo annual-summary audit-pack',
+    'coverage health-checks refresh servers system-plan status recovery-plan nightly demo annual-summary audit-pack',
   ],
   ['features', 'keys test-and-restore editing after-incident'],
   ['features', 'lost-server catch-up add-system system-settings kit nightly-server'],

@@ -52,6 +52,7 @@ export const NEEDS = {
   ssh: need('ssh', 'openssh-client'),
   ssss: need('ssss-split', 'ssss'),
   strace: need('strace'),
+  exfat: need('mount.exfat-fuse', 'exfat-fuse exfatprogs'),
   sudo: need('sudo'),
   xxd: need('xxd'),
   zbar: need('zbarimg', 'zbar-tools'),

@@ -43,6 +43,7 @@ export const ErrorReason = z.enum([
   'wrong-passphrase', // of a person, or of the credential file
   'wrong-shares', // the key shares do not open the kit
   'other-signer', // the kit's signer is not the one on the share sheets
+  'other-files', // the folder for a kit has files that are not part of one
   'start-refused', // a live run lacks an operator, a signature or readiness
   'target-in-use', // a restore would overwrite data
   'attacked-target', // after an attack, no target was selected

@@ -29,6 +29,7 @@ export const KIT_METHODS = {
       by: Name,
       kept_at: z.string().max(200),
       backups: z.strictObject({ add: z.array(z.string()), drop: z.array(z.string()) }),
+      accepts_other_files: z.boolean().optional(),
     }),
     result: z.object({ packed: PackedKit, fingerprint: z.string() }),
   },

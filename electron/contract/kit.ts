@@ -207,7 +207,7 @@ export const PackedKit = z.object({
 export type PackedKit = z.infer<typeof PackedKit>;
 
 export const KitChange = z.object({
-  kind: z.enum(['systems', 'snapshots', 'steps', 'credentials', 'key-shares', 'drive']),
+  kind: z.enum(['systems', 'snapshots', 'credentials', 'key-shares', 'drive']),
   /** The systems in the kit that it concerns. */
   systems: z.array(z.string()).optional(),
   /** Such as "shop has a newer snapshot". */

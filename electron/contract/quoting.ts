@@ -14,7 +14,7 @@ const QUOTINGS = {
   /** Does not change the text. If the value is empty, the argument that contains it is omitted. */
   optional: (text: string) => text,
 } as const;
-export type Quoting = keyof typeof QUOTINGS;
+type Quoting = keyof typeof QUOTINGS;
 
 export const isQuoting = (word: string): word is Quoting => Object.hasOwn(QUOTINGS, word);
 

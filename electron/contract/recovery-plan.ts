@@ -3,7 +3,7 @@ import { z } from 'zod';
 
 export const PlanChange = z.object({
   topic: z.enum([
-    ...(['added', 'removed', 'steps', 'backups', 'secrets', 'objectives', 'scope', 'checks'] as const),
+    ...(['added', 'removed', 'backups', 'secrets', 'objectives', 'scope', 'checks'] as const),
     ...(['keys', 'contacts', 'order', 'kit', 'fingerprint', 'age'] as const),
   ]),
   /** The system's id, or null for a topic that covers the whole plan. */

@@ -45,7 +45,7 @@ export const StagedVeleroClaim = z.object({
 export type StagedVeleroClaim = z.infer<typeof StagedVeleroClaim>;
 
 export type VeleroListing = Pick<StagedVeleroClaim, 'backup' | 'started' | 'completed'> & { claims: VeleroClaim[] };
-export type ClaimName = Pick<VeleroClaim, 'namespace' | 'name'>;
+type ClaimName = Pick<VeleroClaim, 'namespace' | 'name'>;
 
 /** Returns the value of `only` with which a `restore` step leaves the claim to Velero. */
 export const veleroPathOf = ({ namespace, name }: ClaimName): string => `${PREFIX}${namespace}/${name}`;

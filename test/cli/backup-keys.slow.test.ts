@@ -19,7 +19,6 @@ const file = (name: string, ending: string, print: string): EncryptedBackup => (
 const borg = (name: string, mode: string, after = '', before = ''): EncryptedBackup => ({
   name: `Borg with ${name}`,
   at: 'nas',
-  restorePoint: 'monday',
   make: `${before}
     export BORG_PASSPHRASE="$(cat passphrase)"; borg init -e ${mode} nas; (cd source; borg create ../nas::monday .)
     ${after}`,
@@ -46,11 +45,11 @@ it.each<EncryptedBackup>([
     name: 'age with a passphrase',
     at: 'nas/shop.tgz.age',
     make: `${ARCHIVE} > plain; cat passphrase passphrase | script -qec 'age -p -o nas/shop.tgz.age plain' /dev/null`,
-    restorePoint: null,
+    needsOperator: true,
   },
-  NESTED,
+  { ...NESTED, needsOperator: true },
   file('gpg with a passphrase', 'tar.gz.gpg', `${ARCHIVE} | ${GPG} --no-symkey-cache -c`),
-  GPG_KEY,
+  { ...GPG_KEY, needsOperator: true },
   file(
     'gpg with an unprotected key',
     'tar.gz.gpg',
@@ -61,30 +60,28 @@ it.each<EncryptedBackup>([
     name: 'zip',
     at: 'nas/shop.zip',
     make: 'cd source; zip -r -P "$(cat ../passphrase)" ../nas/shop.zip .',
-    restorePoint: null,
+    needsOperator: true,
   },
   {
     name: '7z',
     at: 'nas/shop.7z',
     make: 'cd source; 7zz a -mhe -p"$(cat ../passphrase)" ../nas/shop.7z .',
-    restorePoint: null,
+    needsOperator: true,
   },
   {
     name: 'restic',
     at: 'nas',
     make: 'restic -r nas -p passphrase init; cd source; restic -r ../nas -p ../passphrase backup .',
-    restorePoint: 'latest',
   },
   {
     name: 'Duplicity',
     at: 'nas',
     make: 'PASSPHRASE="$(cat passphrase)" duplicity source file://nas; gpgconf --kill all',
-    restorePoint: 'now',
   },
   borg('a passphrase', 'repokey'),
   BORG_KEY_FILE,
   borg('an unprotected key file', 'keyfile', 'borg key export nas key; rm passphrase', NO_PASSPHRASE),
-  borg('a paper key', 'keyfile', 'borg key export --paper nas key'),
+  { ...borg('a paper key', 'keyfile', 'borg key export --paper nas key'), needsOperator: true },
   borg('an export of the key that it stores', 'repokey', 'borg key export nas key'),
 ])('opens $name', { timeout: 240_000 }, (backup) => new EncryptedShop(backup).expectToOpenEverywhere());
 

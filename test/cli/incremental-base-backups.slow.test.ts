@@ -5,7 +5,6 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { DAY_MS, iso } from '../../electron/contract/wording.ts';
-import { PHYSICAL_BACKUP_SCRIPT } from '../../electron/engine/databases/postgres/physical-backup.ts';
 import { listKitBackups } from '../../electron/engine/runbooks/kit/kit-contents.ts';
 import { ArchivingServer } from '../support/archiving-server.ts';
 import { commandFolder } from '../support/command-folder.ts';
@@ -66,12 +65,6 @@ it('restores the latest increment with its predecessors, also with the printed c
   expect(restore, restore.summary).toMatchObject({ outcome: 'pass', copy: { name: DAYS[2] } });
   rmSync(target, { recursive: true });
   expect(server.queryPrinted(restore.commands.join('\n'), 'postgres', 'SELECT count(*) FROM orders')).toBe('300');
-}, 300_000);
-
-it("is combined by the kit's recovery script", () => {
-  server.run('mkdir', '-p', 'by-script/data');
-  server.run('bash', '-c', PHYSICAL_BACKUP_SCRIPT.text, 'bash', 'unpack_base_backup', `plain/${DAYS[2]}`, 'by-script');
-  expect(server.queryPrinted('pg_ctl -D by-script/data start', 'postgres', 'SELECT count(*) FROM orders')).toBe('300');
 }, 300_000);
 
 it('is copied into a kit with its predecessors', async () => {

@@ -25,7 +25,7 @@ import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { keyFingerprint } from '../../electron/engine/audit-log/journal/hash-to-words.ts';
 import { recordNewSite } from '../../electron/engine/recovery/incident/new-sites.ts';
 import { openFolder } from '../support/till.ts';
-import { finishScript, RUN_STEP, runScript } from '../support/recovery-script.ts';
+import { followReadme } from '../support/stock-commands.ts';
 
 useCheapScryptStandIn();
 
@@ -141,7 +141,7 @@ it('says which backups are only on this laptop', async () => {
 });
 
 it('copies the latest backups with their time, and none in plain text', async () => {
-  // The kit's script learns from this test that the backup is incremental.
+  // The README learns from this test that the backup is incremental.
   await runWell(first, 'prove', `${nas}/chain/shop-*.tar`, '--no-save');
   expect(backupGaps(await pack(first, drive, '--with-backups'))).toEqual([]);
   expect(await lackingSystems()).toEqual([]);
@@ -155,45 +155,14 @@ it('copies the latest backups with their time, and none in plain text', async ()
   expect(copyOf('remote')?.made_at).toBe('2026-03-04T05:06:07.000Z');
 });
 
-it("is restored by the kit's script, which resumes, and leaves nothing behind", async () => {
-  onTestFinished(() => void shell('find . -mindepth 1 -delete', live));
-  let asked = 0;
-  const answers = {
-    COPY_OF_: 'kit',
-    BACKUP_CHAIN: (output: string) =>
-      output
-        .match(/\/var\/tmp\/\S+\.tar$/gmu)
-        ?.slice(-2)
-        .join() ?? '',
-    // The format of the encrypted backups and the repositories is unknown without a restore test.
-    'Have you done this?': 'skip',
-    FOLDER: (output: string) => output.match(/^(?:shop-[a-z]+|\S+COPY_OF_PLAIN)$/gmu)?.at(-1) ?? '',
-    [RUN_STEP]: () => (++asked === 2 ? 'quit' : 'yes'),
-  };
-  const operator = { args: ['shop-restore'], answers };
-  expect((await runScript(drive, operator)).output).toContain('The recovery is not complete.');
-  const { output, home } = await finishScript(drive, operator);
-  expect(output).not.toContain('Restore dated');
-  for (const name of ['dated', 'chain', 'plain', 'remote'])
-    expect(readFileSync(join(live, name, 'orders.txt'), 'utf8')).toContain(ORDER);
-  expect(existsSync(join(live, 'chain/later.txt'))).toBe(true);
-  const read = (shown: string): string =>
-    existsSync(/\/var\/tmp\/\S+Z\.tar/u.exec(shown)?.[0] ?? '') ? 'yes' : 'quit';
-  await finishScript(drive, { args: ['--backups'], answers: { 'Use these backups': read } });
-  expect(filesWith(home, ORDER)).toEqual([]);
-  await runWell(first, 'kit', 'verify', drive);
-}, 120_000);
-
-it.each([
-  ['rebuild/backups.txt', 'These files are corrupt'],
-  ['MANIFEST', 'Run its files as root anyway?'],
-])('makes the script stop before it asks for the key, if %s was changed', async (name, question) => {
-  const original = readFileSync(join(drive, name), 'utf8');
-  onTestFinished(() => writeFileSync(join(drive, name), original));
-  writeFileSync(join(drive, name), original.replace('2', '3'));
-  const { prompts } = await runScript(drive, { args: ['shop-restore'], answers: {} });
-  expect(prompts.at(-1)).toContain(question);
-  expect(prompts).not.toContain('Key');
+it("is restored by the README's commands, from each store and from the drive", () => {
+  const work = followReadme(drive, { typed: SAMPLE_KEY, path: PATH });
+  const restored = (name: string): string[] => globSync(`${work}/shop/${name}/restored/**/{orders.txt,*.sql}`);
+  // The remote store has had no restore test.
+  for (const name of [...NAMES.filter((one) => one !== 'remote'), ...NAMES.map((one) => `${one}-on-drive`)])
+    expect.soft(readFileSync(restored(name)[0] ?? '/dev/null', 'utf8'), name).toContain(ORDER);
+  for (const name of ['chain', 'chain-on-drive'])
+    expect(existsSync(`${work}/shop/${name}/restored/later.txt`)).toBe(true);
 });
 
 it('replaces old and corrupt copies, but no copy with a corrupt or missing backup', async () => {
@@ -203,20 +172,17 @@ it('replaces old and corrupt copies, but no copy with a corrupt or missing backu
   shell('head -c 1200 chain/shop-2026-03-01.tar >chain/shop-2026-03-03.tar', nas);
   renameSync(join(nas, 'borg'), join(nas, 'gone'));
   expect(backupGaps(await pack(first, drive))).toEqual([
-    expect.stringMatching(/backup chain .* keeps the backup of 2026-03-0[12]/u),
-    expect.stringMatching(/backup borg .* keeps the backup/u),
+    expect.stringMatching(/backup “chain” .* keeps the backup of 2026-03-0[12]/u),
+    expect.stringMatching(/backup “borg” .* keeps the backup/u),
   ]);
   expect(globSync('*', { cwd: dirname(locationOf('dated')) })).toEqual(['shop-2026-03-02T02%3a00%3a00Z.tar']);
   expect(readFileSync(locationOf('plain'))).toEqual(unchanged);
 });
 
-it('keeps a copy that is newer than the latest backup, also after an interrupted pack', async () => {
+it('keeps a copy that is newer than the latest backup', async () => {
   const before = copyOf('dated');
-  // An interrupted pack leaves an index that names the backup that it was about to copy.
-  const index = join(drive, KIT_PATHS.contents);
-  writeFileSync(index, readFileSync(index, 'utf8').replaceAll('2026-03-02T02', '2026-03-09T02'));
   rmSync(join(nas, 'dated/shop-2026-03-02T02:00:00Z.tar'));
-  expect(backupGaps(await pack(first, drive))[0]).toMatch(/dated .* older than .* keeps the backup of 2026-03-02/u);
+  expect(backupGaps(await pack(first, drive))[0]).toMatch(/dated” .* older than .* keeps the backup of 2026-03-02/u);
   expect(copyOf('dated')).toEqual(before);
 });
 
@@ -255,9 +221,9 @@ it.runIf(mayMount)('refuses an update without room for the old and the new copy'
 
   backUp(2);
   const refusal = errorOf(await laptop.run('kit', 'pack', kit, '--no-program', '--json'));
-  expect(refusal.message).toMatch(/requires at least 9\.\d+ M/u);
+  expect(refusal.message).toMatch(/requires at least 1[78]\.\d+ M/u);
   expect(await runWell(laptop, 'kit', 'verify', kit)).toContain('Kit 2 is valid');
-  disk.leaveFree(12_000_000);
+  disk.leaveFree(20_000_000);
   await pack(laptop, kit);
   expect(listKitBackups(kit).map(({ made_at }) => made_at.slice(0, 10))).toEqual(['2026-03-02', '2026-03-02']);
 });

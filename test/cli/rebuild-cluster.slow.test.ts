@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
@@ -37,7 +37,6 @@ import { sampleObject } from '../support/kubernetes-snapshots.ts';
 import { rebuildFiles } from '../support/rebuild-files.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SAMPLE_KEY, SAMPLE_RECIPIENT } from '../support/snapshots.ts';
-import { flatSteps, stepsIn } from '../support/printed-steps.ts';
 
 const ANYWAY = ['--incident-start', 'now', '--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
 const ANSWERS = { confirmations: { fence: {}, cutover: {} }, secrets: { snapshot_key: { env: 'KEY' } } };
@@ -177,22 +176,6 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     await folder.close();
     const store = new SnapshotStore(cli.data);
     store.recordAccepted(system, store.latest(system)?.id ?? '');
-  }
-
-  async function expectPrintedPodToBeAdmitted(): Promise<void> {
-    const steps = stepsIn(books(), cli.data);
-    for (const { name, bytes } of await steps.files(SAMPLE_KEY))
-      if (name.startsWith('shop-restore/')) cli.write(basename(name), Buffer.from(bytes).toString());
-    const printed = steps.procedures.flatMap(flatSteps).flatMap(({ commands }) => commands);
-    const dryRun = printed.find((line) => line.endsWith('--dry-run=server')) ?? expect.fail('no dry run');
-    // Only a kit encrypts the files, so they are read as they are.
-    const line = `cd ${cli.folder}; . ./functions.sh; objects() { cat "$1.json.age"; }; ${dryRun} --output=jsonpath={..runAsUser}`;
-    await limit('shop', { pods: '9', 'limits.memory': '1Gi' });
-    expect(await inShell(line)).toBe('0');
-    await dr.kubectl(['label', 'namespace/shop', 'pod-security.kubernetes.io/enforce=restricted']);
-    await expect.poll(() => inShell(line)).toBe('1000');
-    await dr.kubectl(['label', 'namespace/shop', 'pod-security.kubernetes.io/enforce-']);
-    await inShop('delete', 'quota/team');
   }
 
   beforeAll(async () => {
@@ -341,7 +324,6 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     expect(await inWeb('cat /app/uploads/invoice.txt')).toBe(ATTACHMENT);
     expect(await inShop('get', 'pods,jobs')).not.toMatch(/worker|reminders|blackstart/u);
     expect(lab.mail.messages).toHaveLength(mails);
-    await expectPrintedPodToBeAdmitted();
 
     expect(await cli.run('normal', 'release', '--all', '--yes')).toMatchObject({ status: 0 });
     expect(await inShop('get', 'ingresses,secrets', '--output=json')).not.toContain('blackstart-held');

@@ -107,13 +107,6 @@ it('carries every layer to a second laptop, whose retention keeps the shared one
   expect(layers.filter(({ path }) => !existsSync(path)).map(({ name }) => name)).toEqual(['nginx']);
 });
 
-it('has commands for every step of the merge', () => {
-  expect(readFileSync(join(kit, 'recover-office.invalid.sh'), 'utf8')).toMatch(
-    /require_key_login.*merge_software.*merge_settings/su,
-  );
-  expect(readFileSync(join(kit, 'recovery-plan.html'), 'utf8')).not.toContain('has no commands');
-});
-
 it('reports a layer that the kit or the laptop has lost', async () => {
   expect(await first.run('kit', 'verify', kit, ...TRUST)).toMatchObject({ status: 0 });
   for (const folder of [kit, first.data]) rmSync(layersIn(folder).at(-1)?.path ?? '');

@@ -2,7 +2,7 @@
 /** Adds, rehearses and rebuilds a server that has uutils, sudo-rs and an sshd that prints mixed case. */
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { startCommand } from '../../electron/engine/features/recovery-script/script/site-scripts.ts';
+import { startCommand } from '../../electron/engine/features/recovery-plan/scripts-section.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host, HostOptions } from '../support/hosts/host.ts';
 import { type Laptop, laptopFor, troubleOf } from '../support/hosts/laptop.ts';

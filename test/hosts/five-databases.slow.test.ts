@@ -1,7 +1,7 @@
 // @needs hosts, postgres, mariadb, redis, sqlite3, conda, docker, age, skopeo
-/** One project with a real database of each engine is rebuilt by a run, and again by the kit's script. */
+/** One project with a real database of each engine is rebuilt. */
 import { statSync, truncateSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { delimiter } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
 import { FIRST_START_MS, startHostLab } from '../support/hosts/host-lab.ts';
@@ -22,7 +22,6 @@ import { isLongRun } from '../support/property-seed.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SAMPLE_KEY } from '../support/snapshots.ts';
-import { lastListed, runScript } from '../support/recovery-script.ts';
 
 useCheapScryptStandIn();
 
@@ -60,35 +59,24 @@ it(
     expect.soft(await laptop.status(), added.stdout + added.stderr).toMatchObject({ verdict });
     await old.destroy();
 
-    const kit = join(lab.folder, 'kit');
-    await laptop.run('kit', 'pack', kit, '--no-program');
-    const [byRun, byPlan] = await Promise.all([
-      lab.startHost({ engine: 'docker' }),
-      lab.startHost({ engine: 'docker' }),
-    ]);
-    const answers = { SERVER: byPlan.url, ADDRESS: byPlan.address, BACKUP_: lastListed };
-    const [run, printed] = await Promise.all([
-      laptop.rebuildOn(byRun),
-      runScript(kit, { answers, env: { SSH_OPTIONS: `-F ${lab.sshConfig}` } }),
-    ]);
-    expect.soft(printed.isDone, printed.output).toBe(true);
+    const empty = await lab.startHost({ engine: 'docker' });
+    const run = await laptop.rebuildOn(empty);
     expect(run.state, troubleOf(run)).toBe('succeeded');
     expect.soft(run.coverage?.comparison).toMatchObject({ has_baseline: true, not_ready: [], at_risk: [] });
-    for (const host of [byRun, byPlan]) await expectItems(host, 1);
-    await byPlan.destroy();
-    await addItem(byRun, 'compass');
+    await expectItems(empty, 1);
+    await addItem(empty, 'compass');
 
     for (const dump of dumps) truncateSync(dump, Math.floor(statSync(dump).size * 0.7));
     const failed = await laptop.rebuildOn(
-      byRun,
+      empty,
       '--proceed-not-ready=A test',
       '--acknowledge-unsigned=A test',
       '--answers',
       laptop.write('overwrite.yaml', OVERWRITE),
     );
     expect.soft(troubleOf(failed)).toMatch(/^restore-[\w-]+: failed .*truncated/mu);
-    await byRun.run('docker start $(docker ps --all --quiet)');
-    await expectItems(byRun, 2);
-    for (const folder of [laptop.data, kit]) expect(filesWith(folder, DEPOT_PASSWORD)).toEqual([]);
+    await empty.run('docker start $(docker ps --all --quiet)');
+    await expectItems(empty, 2);
+    expect(filesWith(laptop.data, DEPOT_PASSWORD)).toEqual([]);
   },
 );

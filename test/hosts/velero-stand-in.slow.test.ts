@@ -1,6 +1,5 @@
 // @needs hosts, age, ssss, shellcheck
 /** Restores claims on real clusters through a stand-in for Velero: in a sandbox, in a rebuild, in place and from paper. */
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
 import {
@@ -14,12 +13,10 @@ import { type Cluster, enforceNetworkPolicy, startCluster } from '../support/hos
 import { type Laptop, laptopFor, troubleOf } from '../support/hosts/laptop.ts';
 import { installHelmShop } from '../support/hosts/projects/helm-shop.ts';
 import { ATTACHMENT } from '../support/hosts/projects/project.ts';
-import { shellCheck } from '../support/printed-steps.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { SAMPLE_KEY } from '../support/snapshots.ts';
 import { startRegistry } from '../support/hosts/registry.ts';
-import { runScript } from '../support/recovery-script.ts';
 
 useCheapScryptStandIn();
 
@@ -77,27 +74,6 @@ it('is not verified until a sandbox has restored it', SLOW, async () => {
   const { stdout, stderr } = await rehearse();
   const status = await laptop.status();
   expect(status, stdout + stderr + JSON.stringify(status.prerequisites)).toMatchObject({ verdict: 'ready' });
-});
-
-it.runIf(isLongRun)("rebuilds with the kit's script", SLOW, async () => {
-  const kit = join(lab.folder, 'kit');
-  await laptop.run('kit', 'pack', kit, '--no-program');
-  expect.soft(shellCheck(join(kit, 'rebuild'))).toBe('');
-  const { isDone, output } = await runScript(kit, {
-    env: dr.env,
-    answers: {
-      PUSH_OPTION: '--dest-tls-verify=false',
-      CONTEXT: 'dr',
-      REGISTRY: registry,
-      ADDRESS: dr.host.address,
-      STORAGE_CLASS: 'disk',
-      INGRESS_CLASS: 'traefik',
-      VELERO_BACKUP: earlier.name,
-    },
-  });
-  expect(isDone, output).toBe(true);
-  expect(await readUploads('shop')).toBe(ATTACHMENT);
-  await dr.kubectl(['delete', 'namespace/shop', '--wait=false']);
 });
 
 it('rebuilds an earlier restore point, in another namespace and class', SLOW, async () => {

@@ -9,7 +9,6 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } 
 import { z } from 'zod';
 import { takeLock } from '../../scripts/lock.mjs';
 import { flipped } from '../support/damage.ts';
-import { flatSteps, shellCheck, stepsIn, writeStepFiles } from '../support/printed-steps.ts';
 import { readRecorded, releasesWith, unpackHome } from './archives.ts';
 import { missingIn, readShown } from './shipped.ts';
 import { readLatestBaseline, readSnapshotContents } from './snapshot-contents.ts';
@@ -52,20 +51,12 @@ const SUBJECTS = {
 /** These fields are sentences or ages, so only their types must stay. */
 const FREE_FIELDS = new Set(['because', 'answer', 'fix', 'label', 'place', 'contents', 'before', 'after', 'lost_s']);
 
-/** A corrected command rightly outdates the printed plan, so that does not count as a difference. */
-function withoutChangedSteps(plan: z.infer<typeof PlanStatus>): object {
-  const areOnlySteps = plan.changes.length > 0 && plan.changes.every(({ topic }) => topic === 'steps');
-  return areOnlySteps ? { ...plan, state: 'current', changes: [] } : plan;
-}
-
 /** Fields of a system that its verdict has replaced. They were computed on output, and never stored. */
 const REPLACED_FIELDS = new Set(['recoverable', 'state', 'why', 'takes_s']);
 const WithReplacedFields = z.looseObject({ recoverable: z.string() });
 
 function comparable(document: string): unknown {
   return JSON.parse(document, (key, value: unknown) => {
-    const plan = PlanStatus.safeParse(value).data;
-    if (plan !== undefined) return withoutChangedSteps(plan);
     const system = WithReplacedFields.safeParse(value).data;
     if (system !== undefined)
       return Object.fromEntries(Object.entries(system).filter(([name]) => !REPLACED_FIELDS.has(name)));
@@ -157,14 +148,6 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
     expect(JSON.parse(shown)).toMatchObject({ signature: { state: 'signed' } });
     expect(missingIn(then, now)).toEqual([]);
     expect(now.steps).toMatchObject(then.steps);
-  });
-
-  it.each(systems)('the printed steps of %s have no gap, and their scripts pass ShellCheck', async (system) => {
-    const steps = stepsIn(inSystems('systems', system), inSystems('data'));
-    expect(steps.procedures.flatMap(flatSteps).filter(({ isGap }) => isGap)).toEqual([]);
-    const kit = inSystems('scripts', system);
-    await writeStepFiles(kit, system, steps, readFileSync(inSystems('key.txt'), 'utf8'));
-    expect(shellCheck(kit)).toBe('');
   });
 
   it.runIf(RELEASES_WITH_CURRENT_KEYS.includes(release)).each(Object.entries(SUBJECTS))(

@@ -1,14 +1,11 @@
 /** One small backup for each format and kind of key, and every way in which Blackstart opens it. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
 import { expect, onTestFinished } from 'vitest';
-import { printedStep } from '../../electron/engine/script-writer/printed-step.ts';
-import { secretPath } from '../../electron/engine/runbooks/kit/kit-layout.ts';
-import { encryptTo } from '../../electron/engine/snapshots/store/key.ts';
-import { flatSteps, followSteps, stepsIn, writeStepFiles } from './printed-steps.ts';
 import { RestoreBench } from './restore-step.ts';
+import { saveSnapshotRecipient } from '../../electron/engine/snapshots/store/key.ts';
 import { SAMPLE_KEY, SAMPLE_RECIPIENT } from './snapshots.ts';
+import { followReadme } from './stock-commands.ts';
 
 export interface EncryptedBackup {
   name: string;
@@ -16,8 +13,8 @@ export interface EncryptedBackup {
   make: string;
   at: string;
   only?: string;
-  /** What the kit's operator selects, or null if the kit's command prompts on a terminal. */
-  restorePoint?: string | null;
+  /** The stock commands prompt on a terminal, or leave a part of the backup to the operator. */
+  needsOperator?: true;
 }
 
 export const ARCHIVE = 'tar -cz -C source .';
@@ -67,35 +64,21 @@ export class EncryptedShop extends RestoreBench {
   }
 
   async expectToOpenEverywhere(): Promise<void> {
-    const { at, restorePoint = '' } = this.#backup;
+    const { at, needsOperator } = this.#backup;
     const proved = await this.cli.run('prove', this.at(at), ...this.keyOptions, '--no-save');
     expect(proved.stdout, proved.stderr).toContain('Verified');
     this.describe();
     const run = await this.run('live');
     expect(run.status, run.why).toBe(0);
-    this.#takeRestoredFile();
-    if (restorePoint === null) return;
-    await this.#followKit(restorePoint);
-    this.#takeRestoredFile();
-  }
-
-  #takeRestoredFile(): void {
     expect(readFileSync(this.at('live/invoice.txt'), 'utf8')).toBe('paid\n');
-    rmSync(this.at('live/invoice.txt'));
+    if (needsOperator !== true) await this.#followKit();
   }
 
-  async #followKit(restorePoint: string): Promise<void> {
-    const steps = stepsIn(this.runbooks, this.cli.data);
-    await writeStepFiles(this.at('kit'), 'shop', steps);
-    for (const [name, file] of Object.entries(this.#files)) {
-      const path = this.at(`kit/${secretPath('shop', name)}`);
-      mkdirSync(dirname(path), { recursive: true });
-      writeFileSync(path, await encryptTo(SAMPLE_RECIPIENT, readFileSync(this.at(file))));
-    }
-    const variables = `KIT=${this.at('kit')} RAM=$PWD KEY=${this.cli.write('kit.key', SAMPLE_KEY)}`;
-    const setUp = printedStep('', { commands: ['set -o pipefail', "trap 'gpgconf --kill all' EXIT", variables] });
-    const operator = { folder: this.cli.folder, values: { BACKUP_FILES: restorePoint } };
-    const { isDone, output } = await followSteps([setUp, ...flatSteps(steps.procedures[0])], operator);
-    expect(isDone, output).toBe(true);
+  async #followKit(): Promise<void> {
+    saveSnapshotRecipient(this.cli.data, SAMPLE_RECIPIENT);
+    const packed = await this.cli.run('kit', 'pack', 'kit', '--no-program', '--runbooks', this.runbooks);
+    expect(packed.status, packed.stderr).toBe(0);
+    const work = followReadme(this.at('kit'), { typed: SAMPLE_KEY });
+    expect(readFileSync(`${work}/shop/files/restored/invoice.txt`, 'utf8')).toBe('paid\n');
   }
 }

@@ -105,6 +105,27 @@ export function mountFailingDisk(): FailingDisk {
   };
 }
 
+/** A real exFAT file system, as on a USB drive. It is mounted through FUSE, because the kernel may lack its driver. */
+export function mountExfatDrive(megabytes: number): Pick<FailingDisk, 'path' | 'remove'> {
+  const folder = mkdtempSync(join(tmpdir(), 'bs-exfat-'));
+  const image = join(folder, 'image');
+  const path = join(folder, 'drive');
+  writeFileSync(image, '');
+  truncateSync(image, megabytes * 1024 * 1024);
+  mkdirSync(path);
+  execFileSync('mkfs.exfat', [image], { stdio: 'pipe' });
+  const device = execFileSync('losetup', ['--find', '--show', image], { encoding: 'utf8' }).trim();
+  execFileSync('mount.exfat-fuse', [device, path], { stdio: 'ignore' });
+  return {
+    path,
+    remove() {
+      execFileSync('umount', ['-l', path]);
+      execFileSync('losetup', ['--detach', device]);
+      rmSync(folder, { recursive: true });
+    },
+  };
+}
+
 /** An overlay has its own device number, so it counts as another disk. Unlike a disk image, it needs no loop device. */
 export function mountUsbDriveStandIn(): Pick<FailingDisk, 'path' | 'remove'> {
   const folder = mkdtempSync(join(tmpdir(), 'bs-drive-'));

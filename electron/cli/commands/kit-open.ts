@@ -20,11 +20,18 @@ export interface OpenOptions {
   by?: string;
   /** The shares, if they have already been read. */
   brought?: OpenRequest['brought'];
+  /** The recovery follows at once, so no next steps are printed. */
+  isRecovering?: boolean;
 }
 
 export const SHARES_OPTION = [
   '--shares <file...>',
   'share sheet photos or share files that open the kit, or a folder of them; - to type the shares',
+] as const;
+
+export const SECRET_FILE_OPTION = [
+  '--secret-file <file>',
+  'the snapshot key itself, instead of shares; - reads standard input',
 ] as const;
 
 /** After one of these errors, the prompt is repeated. */
@@ -34,7 +41,7 @@ export function kitOpenCommand(): CliCommand {
   return new CliCommand('open')
     .description('open the imported kit with key shares, so that its snapshots and secrets can be used')
     .option(...SHARES_OPTION)
-    .option('--secret-file <file>', 'the snapshot key itself, instead of shares; - reads standard input')
+    .option(...SECRET_FILE_OPTION)
     .option(...BY_OPTION)
     .example('blackstart kit open --shares sheet-1.jpg sheet-3.jpg sheet-4.jpg')
     .handle(async (session, options: OpenOptions) => {
@@ -105,7 +112,11 @@ export async function readShares(
   return { shares: await readOrTypeShares(session, named, scheme, printed) };
 }
 
-async function open(session: Session, { by }: OpenOptions, brought: OpenRequest['brought']): Promise<OpenedKit> {
+async function open(
+  session: Session,
+  { by, isRecovering }: OpenOptions,
+  brought: OpenRequest['brought'],
+): Promise<OpenedKit> {
   const { terminal } = session;
   const opened = await openKit(await session.signing(), { by: actorName(by), brought });
   if (opened.is_signer_on_sheets !== undefined)
@@ -113,6 +124,9 @@ async function open(session: Session, { by }: OpenOptions, brought: OpenRequest[
   for (const fault of opened.bad_shares) terminal.line(terminal.paint('amber', `! ${fault}`));
   terminal.line(
     `${terminal.paint('green', 'Opened')} kit ${opened.number}: ${joinWithAnd(opened.systems) || 'no systems'}, with ${pluralize(opened.secrets, 'secret', 'secrets')}. Its key is in the credential store.`,
+  );
+  if (isRecovering === true) return opened;
+  terminal.line(
     `To test the backups on this laptop, run: ${session.command(['prove', '--all'])}`,
     `A live recovery needs an operator. To add yourself, run: ${session.command(['people', 'enroll', 'YOUR NAME', '--role', 'operator'])}`,
     `To recover, run: ${session.command(['recover'])}`,

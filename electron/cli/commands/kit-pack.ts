@@ -1,11 +1,13 @@
 /** `kit pack` writes and signs a complete recovery kit. */
 import { isWrittenInKit } from '../../engine/base/files/kit-folder.ts';
+import { EngineError } from '../../contract/errors.ts';
 import type { PackedKit } from '../../contract/kit.ts';
 import { formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { findWindowContext, findWindowProblem } from '../../engine/data-folder/installation/find-window.ts';
 import { packKit } from '../../engine/features/kit/pack-kit.ts';
 import { keyFingerprint } from '../../engine/audit-log/journal/hash-to-words.ts';
 import { CliCommand } from '../cli-command.ts';
+import { agrees } from '../consent.ts';
 import { actorName } from '../keys-input.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';
@@ -19,6 +21,7 @@ interface PackOptions {
   withoutBackups?: string[] | true;
   keptAt?: string;
   by?: string;
+  yes?: boolean;
 }
 
 const namedOrAll = (systems: string[] | true = []): string[] | 'all' => (systems === true ? 'all' : systems);
@@ -30,13 +33,14 @@ export function kitPackCommand(): CliCommand {
     .option('--no-program', 'do not include Blackstart itself')
     .option(
       '--with-backups [system...]',
-      'include the latest backups in this and later packs, encrypted unless they are in a runbook folder (default: of all systems)',
+      'include the latest backups, encrypted, in this and later packs (default: of all systems)',
     )
     .option(
       '--without-backups [system...]',
       'stop including the backups, and delete them from the kit (default: of all systems)',
     )
     .option('--kept-at <text>', 'where the drive is kept, for the recovery plan (default: as last time)')
+    .option('-y, --yes', 'use a folder that has other files, which become part of the kit without encryption')
     .option(...BY_OPTION)
     .example('blackstart kit pack /media/usb/kit --kept-at "Safe, room 2.14"')
     .example('blackstart kit pack /media/usb/kit --with-backups shop')
@@ -45,9 +49,16 @@ export function kitPackCommand(): CliCommand {
       const to = session.path(named);
       const request = { to, by: actorName(options.by), withProgram: options.program, keptAt: options.keptAt };
       const withBackups = { add: namedOrAll(options.withBackups), drop: namedOrAll(options.withoutBackups) };
-      const packed = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
-        packKit(folder, { ...request, withBackups, signal, onProgress: createProgressPrinter(session.terminal) }),
-      );
+      const onProgress = createProgressPrinter(session.terminal);
+      const pack = (acceptsOtherFiles = options.yes): Promise<PackedKit> =>
+        interruptible(['SIGINT', 'SIGTERM'], (signal) =>
+          packKit(folder, { ...request, withBackups, acceptsOtherFiles, signal, onProgress }),
+        );
+      const packed = await pack().catch(async (thrown: unknown) => {
+        const isQuestion = thrown instanceof EngineError && thrown.reason === 'other-files';
+        if (!isQuestion || !(await agrees(session, {}, `${thrown.message} Use this folder?`))) throw thrown;
+        return pack(true);
+      });
       session.terminal.document(packed);
       printContents(session, packed);
       printGaps(session, packed);
@@ -74,7 +85,7 @@ function printContents({ terminal, io }: Session, { program, systems, runbooks, 
   terminal.line(`People: ${people.join(', ') || 'none'}.`);
   if (opened_by !== null) terminal.line(`Opened by ${describeKitKey(opened_by)}.`);
   terminal.line(
-    `Runbooks (of their folders, only the backups and images are encrypted): ${runbooks.packed.join(', ') || 'none'}.`,
+    `Runbooks (in clear; the other files in their folders are encrypted): ${runbooks.packed.join(', ') || 'none'}.`,
   );
 }
 

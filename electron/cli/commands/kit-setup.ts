@@ -28,7 +28,7 @@ import { type KitLabel, SIGNER_MISMATCH } from '../../contract/kit-import.ts';
 import { checkNamedSigner, matchSigner, readKitLabel, wrongSigner } from '../../engine/features/kit/kit-signer.ts';
 import { findKitFolder } from '../../engine/runbooks/kit/find-kit-folder.ts';
 
-interface Options extends OpenOptions {
+export interface SetupOptions extends OpenOptions {
   trust: string[];
   install?: boolean;
 }
@@ -44,19 +44,11 @@ export function kitSetupCommand(): CliCommand {
     .option(...SHARES_OPTION)
     .option('--install', 'also install Blackstart from the kit; set automatically by the kit’s install script')
     .example('blackstart kit setup /media/usb/kit')
-    .handle(async (session, named: string, options: Options) => {
+    .handle(async (session, named: string, options: SetupOptions) => {
       const folder = findKitFolder(requireFolder(session.path(named)));
-      const trust = options.trust.map((text) => readVerifierKey(session, text));
-      const { signer, opened_by } = readKitLabel(session.writer(), folder, trust);
-      const { shares } = options;
-      const brought = shares === undefined ? null : await readShares(session, shares, opened_by);
+      const brought = await readNamedShares(session, folder, options.shares);
       try {
-        checkNamedSigner(session.dataDir, folder, trust, bytesOf(brought));
-        if (signer !== null) {
-          await confirmSigner(session, signer, bytesOf(brought));
-          addTrustedKey(session.dataDir, parseVerifier(signer.vkey));
-        }
-        const { problem } = await setUp(session, folder, { ...options, trust, brought });
+        const { problem } = await setUp(session, folder, { ...options, brought });
         return problem === null ? EXIT.good : EXIT.bad;
       } finally {
         for (const bytes of bytesOf(brought)) bytes.fill(0);
@@ -64,16 +56,34 @@ export function kitSetupCommand(): CliCommand {
     });
 }
 
-async function setUp(session: Session, folder: string, options: Options): Promise<InstalledKit> {
+/** The caller must zero them. */
+export async function readNamedShares(session: Session, folder: string, named: readonly string[] | undefined) {
+  return named === undefined ? null : readShares(session, named, readKitLabel(session.writer(), folder).opened_by);
+}
+
+/** Has the signer confirmed, and imports the kit with its people and database servers. */
+export async function importFromDrive(session: Session, folder: string, options: SetupOptions): Promise<KitSetup> {
+  const by = options.by ?? accountName();
+  const trust = options.trust.map((text) => readVerifierKey(session, text));
+  const sheets = bytesOf(options.brought ?? null);
+  const { signer } = readKitLabel(session.writer(), folder, trust);
+  checkNamedSigner(session.dataDir, folder, trust, sheets);
+  if (signer !== null) {
+    await confirmSigner(session, signer, sheets);
+    addTrustedKey(session.dataDir, parseVerifier(signer.vkey));
+  }
+  const setup = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
+    setUpKit(session.writer(), { folder, by, trust, signal, onProgress: createProgressPrinter(session.terminal) }),
+  );
+  printImported(session, setup.kit);
+  printSetup(session, setup);
+  return setup;
+}
+
+async function setUp(session: Session, folder: string, options: SetupOptions): Promise<InstalledKit> {
   const { terminal } = session;
   const by = options.by ?? accountName();
-  const { trust } = options;
-  const setup = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
-    setUpKit(session.writer(), { folder, by, trust, signal, onProgress: createProgressPrinter(terminal) }),
-  );
-  const { kit, people, servers } = setup;
-  printImported(session, kit);
-  printSetup(session, setup);
+  const { kit, people, servers } = await importFromDrive(session, folder, options);
   const { program, launcher } =
     options.install === true
       ? await install(session, by)

@@ -1,5 +1,5 @@
 import type { KitOverview, KitRow, KitRowState } from '../../contract/kit.ts';
-import { loadKitStatus } from '../../engine/features/recovery-plan/load-kit-status.ts';
+import { readKitStatus } from '../../engine/data-folder/open/kit-status.ts';
 import { pinTools } from '../../engine/runbooks/kit/pins.ts';
 import { withToolbox } from '../../engine/checks/readiness/readiness.ts';
 import { toolEnvironment } from '../../engine/base/tool/environment.ts';
@@ -13,6 +13,7 @@ import { CliCommand } from '../cli-command.ts';
 import { kitFetchCommand } from './kit-fetch.ts';
 import { kitOpenCommand } from './kit-open.ts';
 import { kitPackCommand } from './kit-pack.ts';
+import { kitRecoverCommand } from './kit-recover.ts';
 import { printKitStatus } from '../print-kit-status.ts';
 
 export function kitCommand(): CliCommand {
@@ -27,6 +28,7 @@ export function kitCommand(): CliCommand {
     .addCommand(kitImportCommand())
     .addCommand(kitSetupCommand())
     .addCommand(kitOpenCommand())
+    .addCommand(kitRecoverCommand())
     .addCommand(kitFetchCommand())
     .addCommand(kitProgramCommand())
     .addCommand(kitUpdateCommand())
@@ -39,9 +41,9 @@ function statusCommand(): CliCommand {
       'show the age of the kit, and what this laptop has for a recovery; exits with 1 if a blocking check has not passed',
     )
     .example('blackstart kit status --json')
-    .handle(async ({ terminal, reader, command, folderOptions }) => {
+    .handle(({ terminal, reader, command, folderOptions }) => {
       const folder = reader();
-      const board = { ...folder.kit(), status: await loadKitStatus(folder, folderOptions.clock.now()) };
+      const board = { ...folder.kit(), status: readKitStatus(folder, folderOptions.clock.now()) };
       if (terminal.json) terminal.document({ kit: board });
       else {
         printKitOverview(terminal, board);

@@ -27,7 +27,7 @@ import { CORRECT_DNS, listRunsToAsk } from '../../contract/dns-correction.ts';
 
 interface Options {
   answers?: string;
-  operator?: string;
+  operator?: string | undefined;
   jsonLines?: boolean;
   verbose?: boolean;
   retry?: boolean;
@@ -167,7 +167,7 @@ function warnOfOtherSystems(session: Session, { incidents }: DataFolder, id: str
     ]);
 }
 
-async function resumeIncident(
+export async function resumeIncident(
   session: Session,
   folder: DataFolder,
   { id, operator, members }: IncidentView,

@@ -6,7 +6,7 @@ import { chooseFrom } from '../run-in-terminal/choose-from.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import { askPassphrase } from '../run-in-terminal/terminal-prompt.ts';
 import type { Session } from '../session.ts';
-import { tryOnOwnerlessFile } from '../../engine/data-folder/open/one-passphrase.ts';
+import { setUpOperator, tryOnOwnerlessFile } from '../../engine/data-folder/open/one-passphrase.ts';
 
 const HOW_TO_ENROLL = 'To add yourself, run: blackstart people enroll "YOUR NAME" --role operator';
 
@@ -16,7 +16,10 @@ export async function askLiveOperator(
   folder: DataFolder,
   named: string | undefined,
 ): Promise<{ operator: string; passphrase: string }> {
-  if (folder.people.list().length === 0) return enrollFirstOperator(questions, folder, named);
+  if (folder.people.list().length === 0) {
+    questions.say('Nobody is registered on this laptop yet, so you are added as its first operator.');
+    return enrollOperator(questions, folder, named);
+  }
   const operator = named ?? (await askOperatorName(questions, folder));
   return { operator, passphrase: await passphraseOf(questions, folder, operator) };
 }
@@ -25,10 +28,21 @@ export function askResumingOperator({ io }: Session, folder: DataFolder, named: 
   return failIfCancelled(() => askLiveOperator(new Questions(io), folder, named));
 }
 
-async function enrollFirstOperator(questions: Questions, { people }: DataFolder, named: string | undefined) {
-  questions.say('Nobody is registered on this laptop yet, so you are added as its first operator.');
-  for (;;) {
-    const name = named ?? (await questions.line('Your name: '));
+/** On a laptop that is set up from a kit, the operator may be new. Their passphrase also protects the key of the kit. */
+export async function askOperatorOfKit(questions: Questions, folder: DataFolder, named: string | undefined) {
+  const name = named ?? (await questions.line('Your name: '));
+  const known = folder.people.findNamed(name);
+  const who =
+    known === null
+      ? await enrollOperator(questions, folder, name)
+      : { operator: known.id, passphrase: await passphraseOf(questions, folder, known.id) };
+  await setUpOperator(folder, { name: who.operator, passphrase: who.passphrase });
+  return who;
+}
+
+async function enrollOperator(questions: Questions, { people }: DataFolder, named: string | undefined) {
+  for (let given = named; ; given = undefined) {
+    const name = given ?? (await questions.line('Your name: '));
     const passphrase = await questions.hidden('New personal passphrase: ');
     if ((await questions.hidden('Confirm new passphrase: ')) !== passphrase) {
       questions.say('The passphrases do not match.');

@@ -24,12 +24,6 @@ import { findPlannedTargets } from './earlier-start.ts';
 import { listNames, readTargets, type RecoverOptions } from './read-request.ts';
 import { StartDraft } from './start-draft.ts';
 
-export interface Prepared {
-  options: RecoverOptions;
-  /** The operator's, if it has been entered. */
-  passphrase?: string | undefined;
-}
-
 /** Provisioning costs money and can replace machines, so it never starts unasked. */
 async function isWanted(draft: StartDraft, due: readonly DueScript[], options: RecoverOptions, isAttended: boolean) {
   const { folder, questions } = draft;
@@ -53,7 +47,8 @@ async function isWanted(draft: StartDraft, due: readonly DueScript[], options: R
 
 async function askBeforeProvisioning(draft: StartDraft, isAttended: boolean): Promise<void> {
   const { questions, folder, request } = draft;
-  Object.assign(request, await askLiveOperator(questions, folder, request.operator));
+  if (request.passphrase === undefined)
+    Object.assign(request, await askLiveOperator(questions, folder, request.operator));
   if (isAttended && findIncidentFor(folder, request) === undefined)
     request.outage_at ??= await askIncidentStartTime(questions);
   await askWhyUnsigned(draft);
@@ -86,13 +81,14 @@ export async function provisionFirst(
   names: readonly string[],
   options: RecoverOptions,
   { isAttended }: { isAttended: boolean },
-): Promise<Prepared> {
+): Promise<RecoverOptions> {
   const systems = listNames(folder, names, options);
-  const start: IncidentStart = { ...readStartFields(options), is_attack: options.attack, systems, mode: 'live' };
+  const { attack: is_attack, passphrase } = options;
+  const start: IncidentStart = { ...readStartFields(options), is_attack, passphrase, systems, mode: 'live' };
   const selected = selectSystems(folder, start);
   const due = listDueScripts(selected);
   const draft = new StartDraft(session, folder, start, selected.length > 1);
-  if (!(await isWanted(draft, due, options, isAttended))) return { options };
+  if (!(await isWanted(draft, due, options, isAttended))) return options;
   const given = readTargets(folder, selected, options.to ?? []);
   const isInteractive = isInteractiveSession(session);
   if (isInteractive && due.length > 0) await failIfCancelled(() => askBeforeProvisioning(draft, isAttended));
@@ -110,13 +106,11 @@ export async function provisionFirst(
   const all = listProvisioned(selected, targets, given);
   requireTargets(due, [...all.keys()]);
   return {
+    ...options,
+    to: [...all].map(([site, address]) => `${site}=${address}`),
+    incidentStart: outage_at,
+    operator: request.operator,
     passphrase: request.passphrase,
-    options: {
-      ...options,
-      to: [...all].map(([site, address]) => `${site}=${address}`),
-      incidentStart: outage_at,
-      operator: request.operator,
-      acknowledgeUnsigned: request.acknowledge_unsigned,
-    },
+    acknowledgeUnsigned: request.acknowledge_unsigned,
   };
 }

@@ -21,6 +21,10 @@ export interface RecoverOptions extends RunOptions {
   provision?: boolean;
   identity?: string;
   sshPasswordEnv?: string;
+  /** The names are all systems of a server or cluster, so the operator is asked for its replacement. */
+  isWholeSite?: boolean;
+  /** The operator's, if it has been entered. */
+  passphrase?: string | undefined;
 }
 
 export const IN_PLACE = 'in-place';
@@ -30,8 +34,8 @@ type Values = Record<string, string>;
 type PlannedTargets = ReadonlyMap<string, string>;
 type Sited = { system: string; site: string | null };
 
-export const isForSeveral = (names: readonly string[], { all }: RecoverOptions): boolean =>
-  all === true || names.length > 1;
+export const isForSeveral = (names: readonly string[], { all, isWholeSite }: RecoverOptions): boolean =>
+  all === true || isWholeSite === true || names.length > 1;
 
 /** @throws EngineError `usage` or `not-found` */
 export async function readRequest(

@@ -64,10 +64,10 @@ export async function recoverSystems(
       return search.found;
     });
   const names = await askFailovers(session, folder, named, { ...given, isAttended });
-  const { options, passphrase } = await provisionFirst(session, folder, names, given, { isAttended });
+  const options = await provisionFirst(session, folder, names, given, { isAttended });
   const isSeveral = isForSeveral(names, options);
   const request = await readRequest(session, folder, names, options);
-  const draft = new StartDraft(session, folder, { ...request, locations, passphrase }, isSeveral);
+  const draft = new StartDraft(session, folder, { ...request, locations, passphrase: options.passphrase }, isSeveral);
   const systems = selectSystems(folder, draft.request).map(({ system }) => system);
   // Another attempt for one system also starts those that wait for it.
   const others = listJointSystems(folder, systems);

@@ -1,4 +1,4 @@
-/** The texts before a command, which the window, the terminal and the recovery script share. */
+/** The texts before a command, which the window and the terminal share. */
 
 export const NOT_READ_ONLY = 'This command is not known to be read-only.';
 

@@ -14,7 +14,6 @@ import type { TargetBehaviour } from '../base/shell/target-behaviour.ts';
 import type { Measuring } from './measuring.ts';
 import type { ServerEngine } from './server-engine.ts';
 import type { LoadTarget, ReplacedData } from './core/load-target.ts';
-import type { ManualStaging } from './core/manual-staging.ts';
 
 export interface DatabaseEngine<T = DatabaseTarget> {
   id: DatabaseId;
@@ -37,8 +36,6 @@ export interface DatabaseEngine<T = DatabaseTarget> {
   /** Tells the operator how to undo `load`. The text follows "For TARGET," and ends with any command. */
   describePutBack(replaced: ReplacedData): string;
   loading: Loading<T>;
-  /** How the printed steps stage a backup for `load` without Blackstart. */
-  staging: ManualStaging;
   /** How production, a rebuilt system and a restored backup are measured, so that they can be compared. */
   measuring: Measuring;
 

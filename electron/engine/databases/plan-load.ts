@@ -6,12 +6,7 @@ import type { StepAction } from '../../contract/step.ts';
 import { intoFolder } from './folder/load.ts';
 import type { LoadTarget } from './core/load-target.ts';
 import { engineOf } from './registry.ts';
-import { FOLDER_STAGING } from './folder/staging.ts';
-import type { ManualStaging } from './core/manual-staging.ts';
 
 /** Pure function. Anything that is unknown until the backup is opened is expressed with templates and `only_if`. */
 export const planLoad = (target: LoadTarget): StepAction[] =>
   target.into === 'folder' ? intoFolder(target) : engineOf(target.into).load(target);
-
-export const manualStagingOf = (into: LoadTarget['into']): ManualStaging =>
-  into === 'folder' ? FOLDER_STAGING : engineOf(into).staging;

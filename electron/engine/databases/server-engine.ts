@@ -206,6 +206,8 @@ export interface PackagedServer {
   withSettings(server: DatabaseServer, files: readonly SettingsFile[]): SettingsFile[];
   /** Returns the files of a whole server. Production's settings stay, but nothing is archived. */
   withoutArchiving?(server: DatabaseServer, files: readonly SettingsFile[]): SettingsFile[];
+  /** The formats that `fromDumps` loads. */
+  dumpFormats: readonly string[];
   /** A repeatable script that creates an empty data directory. Its arguments are the folder, product and major version. */
   initialise: string;
   /**

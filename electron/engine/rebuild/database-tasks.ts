@@ -29,7 +29,7 @@ export const serverOfTask = ({ args, snapshot, system }: ServerContext): Databas
   findServer(snapshot(), system, args.place);
 
 /** An operator or a cloud provider does not let anyone turn archiving off. */
-export function isManagedServer(context: ServerContext): boolean {
+function isManagedServer(context: ServerContext): boolean {
   const place = context.system.places?.[context.args.place];
   const isBesideCluster = isOnCluster(context.settings) && typeof place === 'object' && 'host' in place;
   return isBesideCluster || serverOfTask(context)?.placement === 'operator';
@@ -118,7 +118,7 @@ export const createAccounts: Runner<'database-accounts'> = async (context) => {
 };
 
 /** Returns a warning if the snapshot lacks the settings of a server that the rebuild creates. */
-export function describeUnreadSettings(context: ServerContext): string | null {
+function describeUnreadSettings(context: ServerContext): string | null {
   const server = serverOfTask(context);
   if (server === undefined || server.placement !== undefined) return null;
   if (context.snapshot().database_settings?.some((read) => read.server === server.id) === true) return null;

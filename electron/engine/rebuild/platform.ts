@@ -86,8 +86,7 @@ export interface Inspected extends Pick<CheckRequest, 'hasTenants'> {
   settings: SnapshotSettings;
   store: SnapshotStore;
   facts: HostFacts;
-  /** Absent on paper. */
-  isLive?: boolean;
+  isLive: boolean;
   system?: TaskContext['system'];
 }
 

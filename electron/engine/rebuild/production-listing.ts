@@ -1,4 +1,4 @@
-/** Finds what a baseline knows about the files of a restore's target. A run and the printed steps both use it. */
+/** Finds what a baseline knows about the files of a restore's target. */
 import type { DataItem, Deployment } from '../../contract/snapshot.ts';
 import type { SystemFile } from '../../contract/system.ts';
 import type { Baseline } from '../comparison/baseline.ts';

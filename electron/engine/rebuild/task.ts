@@ -92,7 +92,7 @@ export interface TaskContext<Args = unknown> {
    * @param restoredKeys The SHA-256 of each key file in the restored data.
    */
   recordSecrets?: (restoredKeys: ReadonlyMap<string, string>) => Promise<boolean>;
-  /** Absent on paper and in a cluster. */
+  /** Absent in a cluster. */
   services?: RebuiltServices;
   /** Absent outside a run. */
   serving?: ServerHost & { incident: string | null };

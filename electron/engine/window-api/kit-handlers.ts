@@ -7,7 +7,6 @@ import { keyFingerprint } from '../audit-log/journal/hash-to-words.ts';
 import { verifyPackedKit } from '../runbooks/kit/verify-kit.ts';
 import { viewPackedKit } from '../features/kit/view-kit.ts';
 import { addTrustedKey, readTrustedKeys } from '../data-folder/open/trusted-keys.ts';
-import { canPackProgram } from '../data-folder/installation/pack-program.ts';
 import { packKit } from '../features/kit/pack-kit.ts';
 import { bytesOf, openKit, setUpKit } from '../features/kit/set-up-kit.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
@@ -58,12 +57,11 @@ export function kitHandlers(folders: RealAndDemoFolders, say: EventPublisher, ta
         verifyPackedKit(journal, folder, verifiers, { ...watch, clock: options.clock }),
       );
     },
-    'kit.pack': async ({ to, by, kept_at: keptAt, backups: withBackups }) => {
-      const withProgram = canPackProgram(real.options.env);
+    'kit.pack': async ({ to, by, kept_at: keptAt, backups: withBackups, accepts_other_files: acceptsOtherFiles }) => {
       const { collect, snapshots, backups, programs, sign } = KIT_STAGES;
       const stages = [collect, snapshots, backups, programs, sign];
       const packed = await copy('Packing the kit', stages, (watch) =>
-        packKit(real, { to, by, keptAt, withProgram, withBackups, ...watch }),
+        packKit(real, { to, by, keptAt, withProgram: true, withBackups, acceptsOtherFiles, ...watch }),
       );
       return { packed, fingerprint: keyFingerprint(packed.signer) };
     },

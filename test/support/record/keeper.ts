@@ -2,7 +2,7 @@
  * Runs workloads that must survive a power loss: `keeper.ts WORK DISK [ARGUMENT…]`. The data folder is `DISK/data`. It
  * prints `begin` when setup is complete, and `ack` whenever a user would be told that something was saved.
  */
-import { cpSync, mkdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { openCredentialFile } from '../../../electron/engine/audit-log/credentials/credential-file.ts';
 import { openDataFolder } from '../../../electron/engine/data-folder/open/open-data-folder.ts';
@@ -13,6 +13,7 @@ import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { writeReport } from '../../../electron/engine/reports/run-report/write-report.ts';
 import { chooseRecoveryKey } from '../../../electron/engine/features/keys/choose-recovery-key.ts';
 import { editSystem } from '../../../electron/engine/features/editing/edit-system.ts';
+import { packKit } from '../../../electron/engine/features/kit/pack-kit.ts';
 import { draftShares } from '../../../electron/engine/features/keys/shares-draft.ts';
 import { SheetReadBack } from '../../../electron/engine/keys/register/read-back.ts';
 import { savePlan } from '../../../electron/engine/features/system-plan/save-plan.ts';
@@ -37,7 +38,8 @@ const folder = openDataFolder({
     AWS_ACCESS_KEY_ID: 'AKIDOFNOBODY',
     AWS_SECRET_ACCESS_KEY: 'of-no-value',
     HOME: '/nonexistent',
-    PATH: process.env['PATH'],
+    // Without a PATH, a kit gets no stock programs, which would only make the trace longer.
+    PATH: work === 'pack' ? '/nonexistent' : process.env['PATH'],
   },
 });
 
@@ -199,9 +201,23 @@ async function makeEscrow([key = '', at = '']: string[]): Promise<void> {
   }
 }
 
+/** Arguments: `SYSTEM_FOLDER BACKUP…`. Packs `DISK/kit`, and updates it after each further backup has been made. */
+async function packKits([system = '', ...backups]: string[]): Promise<void> {
+  await folder.credentials.vault.unlock(Buffer.from(OPERATOR.passphrase));
+  folder.credentials.use('vault', 'engine');
+  await addSigned(system);
+  const request = { to: join(disk, 'kit'), by, withProgram: false, signal: new AbortController().signal };
+  for (const [index, backup] of backups.entries()) {
+    renameSync(`${backup}.later`, backup);
+    await packKit(folder, { ...request, withBackups: { add: 'all', drop: [] } });
+    say(index === 0 ? 'begin' : 'ack');
+  }
+}
+
 const WORK = new Map([
   ['credentials', changeCredentials],
   ['kits', importKits],
+  ['pack', packKits],
   ['runbooks', addRunbooks],
   ['report', signReport],
   ['bucket', copyToBucket],

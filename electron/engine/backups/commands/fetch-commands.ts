@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { StockCommand, StockCommandInputs } from './stock-command.ts';
 import { isRepositoryAddress } from '../../../contract/repository-address.ts';
 
-export function awsCommand({ endpoint, region, ca }: StockCommandInputs['source']): string[] {
+function awsCommand({ endpoint, region, ca }: StockCommandInputs['source']): string[] {
   return [
     'aws',
     ...(endpoint === undefined ? [] : [`--endpoint-url=${endpoint}`]),
@@ -37,7 +37,7 @@ export function fetchCommands(
 }
 
 /** Returns the port and path for scp and sftp. In a URL, they would decode a `+` or `%` in a file name. */
-export function sshArguments(address: string): string[] {
+function sshArguments(address: string): string[] {
   const [, user, host = '', port, path = ''] =
     /^sftp:\/\/(?:([^/:]*)(?::[^/]*)?@)?(\[[^/]*\]|[^/:]+)(?::([^/]+))?(.*)$/su.exec(address) ?? [];
   const remote = `${user === undefined ? '' : `${user}@`}${host}:${path.replace(/^\/~(?:\/|$)/u, '')}`;

@@ -26,7 +26,7 @@ export function throughLayer<T extends PrintedInput>(
   return through(input, ['age', '--decrypt', ...(hasAgeIdentity(cipher) ? ['-i', keyFile] : [])]);
 }
 
-export const hasAgeIdentity = (cipher: KnownAnswer | undefined): boolean =>
+const hasAgeIdentity = (cipher: KnownAnswer | undefined): boolean =>
   cipher?.kind === 'age' && cipher.identity === 'identity';
 
 function opensslCommand(

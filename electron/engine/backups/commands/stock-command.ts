@@ -62,17 +62,17 @@ export function withPlainFile(
 export const copyFolder = (from: string, to: string): PrintedProgram => ({ run: ['cp', '-a', `${from}/.`, to] });
 
 /** Formats a command as one POSIX shell line. */
-export const formatStockCommand = (command: StockCommand): string => formatQuoted(command, shellWord);
-
-export function formatQuoted(command: StockCommand, quote: (word: string) => string): string {
+export function formatStockCommand(command: StockCommand): string {
   if ('comment' in command) return `# ${command.comment}`;
   if ('variables' in command)
-    return ['export', ...Object.entries(command.variables).map(([name, value]) => `${name}=${quote(value)}`)].join(' ');
+    return ['export', ...Object.entries(command.variables).map(([name, value]) => `${name}=${shellWord(value)}`)].join(
+      ' ',
+    );
   const { run = [], pipe = [run], stdin, stdout, cwd } = command;
-  const stages = pipe.map((argv) => argv.map(quote).join(' '));
-  if (stdin !== undefined) stages[0] += ` < ${quote(stdin.file)}`;
-  const line = `${stages.join(' | ')}${stdout === undefined ? '' : ` > ${quote(stdout)}`}`;
-  return cwd === undefined ? line : `(cd ${quote(cwd)} && ${line})`;
+  const stages = pipe.map((argv) => argv.map(shellWord).join(' '));
+  if (stdin !== undefined) stages[0] += ` < ${shellWord(stdin.file)}`;
+  const line = `${stages.join(' | ')}${stdout === undefined ? '' : ` > ${shellWord(stdout)}`}`;
+  return cwd === undefined ? line : `(cd ${shellWord(cwd)} && ${line})`;
 }
 
 /** Describes how the database client reads a dump. */

@@ -5,6 +5,8 @@ import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { PROGRAM_FOLDER } from '../../base/platform/app-layout.ts';
 import type { Program } from '../../base/platform/chosen-program.ts';
 
+export const INSTALL_SCRIPT = /^install-[a-z]+\.(?:sh|cmd)$/u;
+
 /**
  * The script unpacks Blackstart to a temporary folder and runs setup from there, because USB drives are often mounted
  * noexec.

@@ -1,58 +1,43 @@
 /** Adds Blackstart itself, the registered people and the public device key to a kit folder. */
-import { existsSync, mkdirSync, renameSync, rmSync, readFileSync } from 'node:fs';
-import { join, basename } from 'node:path';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { writeFileDurably } from '../../base/files/durable-file.ts';
-import { namesInFolder } from '../../base/files/file-access.ts';
+import { commandLineOf } from '../../base/platform/chosen-program.ts';
+import { findInstallation } from '../../base/tool/installation.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import { readPeople } from '../../audit-log/people/people.ts';
 import { formatPeopleFile, PEOPLE_FILE } from '../../audit-log/people/people-file.ts';
 import { VERSION } from '../../base/platform/version.ts';
-import { archivePath, THIS_SYSTEM } from './find-kit-program.ts';
+import { archivePath } from './find-kit-program.ts';
 import { findElectronFolder, findWindowContext, type WindowContext } from './find-window.ts';
 import { installScript } from './first-install.ts';
 import { partsOfInstallation, resourcesInArchive, writeProgramArchive } from './program-archive.ts';
 import { type ToolSource, listLibraries } from './stock-tools.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 
-const isPackable = ({ installation }: WindowContext): boolean =>
-  installation.kind !== 'checkout' && existsSync(join(installation.root, 'node_modules', 'better-sqlite3'));
-
-export const canPackProgram = (env: Parameters<typeof findWindowContext>[0]): boolean =>
-  isPackable(findWindowContext(env));
-
-/** @throws EngineError `refused` in a checkout */
-export function requirePackableProgram(place: WindowContext): void {
-  if (!isPackable(place))
-    throw new EngineError('refused', 'Only an installed copy of Blackstart can be added to a recovery kit.', {
-      hint: 'Install it from a package or with "npm install -g", or add --no-program.',
+/** @throws EngineError `refused` in a checkout that has not been built */
+export function requirePackableProgram(): void {
+  const { root } = findInstallation();
+  if (!existsSync(commandLineOf({ root })) || !existsSync(join(root, 'node_modules', 'better-sqlite3')))
+    throw new EngineError('refused', 'This copy of Blackstart is not complete, so it cannot be added to a kit.', {
+      hint: 'In a checkout, run "npm run build". Otherwise, install it again, or add --no-program.',
     });
 }
 
-/**
- * Replaces any existing build for this platform.
- * @returns The paths inside the kit.
- */
+/** @returns The paths inside the kit. */
 export async function packProgram(
   folder: string,
-  place: WindowContext,
+  { env, nodePath }: { env: WindowContext['env']; nodePath: string },
   source: ToolSource,
 ): Promise<{ archive: string; script: string }> {
-  const { installation } = place;
+  // In the window, the running executable is Electron.
+  const installation = findInstallation(nodePath);
   const archive = archivePath(VERSION);
-  const programs = join(folder, 'program');
-  const partial = join(folder, `${archive}.part`);
-  mkdirSync(programs, { recursive: true });
-  try {
-    const runtime = await makeNodePortable(installation.node, source);
-    const parts = partsOfInstallation(installation, findElectronFolder(place), runtime);
-    await writeProgramArchive(parts, partial, source.signal);
-    for (const name of namesInFolder(programs))
-      if (name.endsWith(`-${THIS_SYSTEM}.tar.gz`)) rmSync(join(programs, name));
-    renameSync(partial, join(folder, archive));
-  } finally {
-    rmSync(partial, { force: true });
-  }
+  mkdirSync(dirname(join(folder, archive)), { recursive: true });
+  const runtime = await makeNodePortable(installation.node, source);
+  const parts = partsOfInstallation(installation, findElectronFolder(findWindowContext(env)), runtime);
+  await writeProgramArchive(parts, join(folder, archive), source.signal);
   const { name, text } = installScript(process.platform, archive, resourcesInArchive(installation));
   writeFileDurably(join(folder, name), text, 0o755);
   return { archive, script: name };

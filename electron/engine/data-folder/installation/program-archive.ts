@@ -16,6 +16,7 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { extract, pack, type Pack } from 'tar-stream';
+import { z } from 'zod';
 import { appLayout, PROGRAM_FOLDER } from '../../base/platform/app-layout.ts';
 import type { Program } from '../../base/platform/chosen-program.ts';
 import { writeMember } from '../../backups/servers/write-member.ts';
@@ -26,6 +27,22 @@ type Part = readonly [from: string | Buffer, to: string];
 
 export function resourcesInArchive({ kind }: Pick<Installation, 'kind'>): string {
   return kind === 'app' ? appLayout(process.platform).resources : 'resources';
+}
+
+const Names = z.record(z.string(), z.string()).default({});
+const Package = z.object({ files: z.array(z.string()).default([]), dependencies: Names, optionalDependencies: Names });
+
+const readPackage = (folder: string) => Package.parse(JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')));
+
+/** Returns the parts of a checkout that an installation from npm has. A native module's binary is an optional package. */
+function listPackagedPaths(root: string): string[] {
+  const { files, dependencies } = readPackage(root);
+  const modules = Object.keys(dependencies).flatMap((name) => [
+    name,
+    ...Object.keys(readPackage(join(root, 'node_modules', name)).optionalDependencies),
+  ]);
+  const paths = ['package.json', 'LICENSE', ...files, ...modules.map((name) => `node_modules/${name}`)];
+  return paths.filter((path) => existsSync(join(root, path)));
 }
 
 /**
@@ -51,8 +68,9 @@ export function partsOfInstallation(
         : [join(root, '../..'), '.'],
       ...replaced,
     ];
+  const own = kind === 'checkout' ? listPackagedPaths(root) : ['.'];
   return [
-    [root, `${resources}/${PROGRAM_FOLDER}`],
+    ...own.map((path): Part => [join(root, path), posix.join(resources, PROGRAM_FOLDER, path)]),
     [node, nodeInArchive],
     ...replaced,
     ...(electron === null ? [] : [[electron, `${resources}/electron`] as const]),

@@ -5,7 +5,7 @@
  *     tools/linux-x64/bin/NAME     a launcher
  *     tools/linux-x64/lib/NAME/    the program, its libraries and the loader
  */
-import { chmodSync, copyFileSync, cpSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, cpSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { readAt, withFile } from '../../base/files/file-access.ts';
@@ -31,7 +31,7 @@ const ELF = Buffer.from('\x7fELF', 'latin1');
 const run = (argv: string[], { env, dataDir, signal }: ToolSource) =>
   runQuietly(argv, { env, cwd: dataDir, signal, marker: 'kit/pack', timeoutMs: 60_000 });
 
-/** Replaces the kit's stock programs for this platform. Only a copy that has been started successfully is packed. */
+/** Adds the stock programs for this platform. Only a copy that has been started successfully is packed. */
 export async function packStockTools(
   kit: string,
   programs: readonly string[],
@@ -47,7 +47,6 @@ export async function packStockTools(
     }
     const target = join(kit, STOCK_TOOLS_PATH);
     withDiskErrors('copying the stock programs', () => {
-      rmSync(target, { recursive: true, force: true });
       for (const program of result.packed) copyProgram(program, staged, target);
     });
     return result;

@@ -2,13 +2,14 @@
 import { hash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import type { KitChange, KitStatus } from '../../../contract/kit.ts';
-import type { Runbook } from '../../../contract/runbook.ts';
 import { formatAgo, joinWithAnd } from '../../../contract/wording.ts';
 import { activeKitName, kitRoot } from '../../base/files/kit-folder.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { CREDENTIAL_CHANGE_FINISHED } from '../../audit-log/credentials/credentials-state.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
+import type { LibraryEntry } from '../../runbooks/format/library.ts';
 import { awaitsDecryption } from '../../runbooks/kit/encrypted-files.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import {
@@ -36,15 +37,10 @@ const SHARE_EVENTS = ['enrolled', 'custody', 'custodian-revoked', 'lost', 'destr
   (name) => `escrow.${name}`,
 );
 
-/** What the kit is compared with. */
-export interface CurrentSystems {
-  /** The user's own runbooks. */
-  runbooks: readonly Runbook[];
-  digestSteps(system: string): string;
-}
+export type KitSources = Folder & { library: { list(): LibraryEntry[] } };
 
-export function readKitStatus(folder: Folder, current: CurrentSystems, now: number): KitStatus {
-  return { packed: readPackedKit(folder, current, now), imported: readImportedKit(folder, now) };
+export function readKitStatus(folder: KitSources, now: number): KitStatus {
+  return { packed: readPackedKit(folder, now), imported: readImportedKit(folder, now) };
 }
 
 const describeMissing = (missing: readonly string[]): string =>
@@ -94,7 +90,7 @@ function listRebuiltSince(journal: Folder['journal'], systems: readonly string[]
   return describe('systems', rebuilt, (names) => `it has the site and secrets of ${names} from before the rebuild`);
 }
 
-function readPackedKit(folder: Folder, current: CurrentSystems, now: number): KitStatus['packed'] {
+function readPackedKit(folder: KitSources, now: number): KitStatus['packed'] {
   const last = readLastPacked(folder.journal);
   if (last === null) return null;
   const { number, kept_at, lacks_key_shares, wall: made_at, seq } = last;
@@ -102,7 +98,7 @@ function readPackedKit(folder: Folder, current: CurrentSystems, now: number): Ki
   const changes: KitChange[] =
     sources === undefined
       ? [{ kind: 'systems', text: 'the record of its contents is missing' }]
-      : [...listSystemChanges(folder, sources, current), ...listSecretChanges(folder, sources, seq)];
+      : [...listSystemChanges(folder, sources), ...listSecretChanges(folder, sources, seq)];
   if (readVerification(folder.journal, last)?.problem != null)
     changes.unshift({ kind: 'drive', text: 'the drive failed its verification' });
   const missing = sources?.missing ?? [];
@@ -179,8 +175,8 @@ function describe(kind: KitChange['kind'], names: readonly string[], text: (name
   return names.length === 0 ? [] : [{ kind, text: text(joinWithAnd([...new Set(names)])) }];
 }
 
-function listSystemChanges({ dataDir }: Folder, { systems }: PackedSources, current: CurrentSystems): KitChange[] {
-  const { runbooks } = current;
+function listSystemChanges({ dataDir, library }: KitSources, { systems }: PackedSources): KitChange[] {
+  const runbooks = ownRunbooksIn(library.list());
   const catalog = new SnapshotCatalog(dataDir);
   const packed = new Set(systems.flatMap((one) => one.runbooks));
   const present = systems.filter(({ system }) => runbooks.some(({ front }) => front.system === system));
@@ -191,10 +187,6 @@ function listSystemChanges({ dataDir }: Folder, { systems }: PackedSources, curr
   const removed = systems.filter((one) => !present.includes(one));
   const edited = present.filter(({ files }) => files.some(hasChanged));
   const refreshed = present.filter(({ system, snapshot }) => (catalog.latestId(system) ?? '') > (snapshot ?? ''));
-  // The steps also change with a first restore test, and if the packed snapshot becomes suspect.
-  const revised = present
-    .filter((one) => !edited.includes(one) && !refreshed.includes(one))
-    .filter(({ system, steps }) => steps !== null && steps !== current.digestSteps(system));
   const extended = present.filter(({ system }) =>
     runbooks.some(({ front }) => front.system === system && !packed.has(front.id)),
   );
@@ -209,7 +201,6 @@ function listSystemChanges({ dataDir }: Folder, { systems }: PackedSources, curr
     ...about('systems', removed, (names) => `it still has ${names}`),
     ...about('systems', edited, (names) => `the files of ${names} changed`),
     ...about('snapshots', refreshed, (names) => `it lacks the latest snapshot of ${names}`),
-    ...about('steps', revised, (names) => `the recovery steps of ${names} changed`),
   ];
 }
 

@@ -10,16 +10,6 @@ import { connectMongoDb, READ_SESSION, mongoScript } from './connect.ts';
 import { MONGODB_MEASURING } from './measuring.ts';
 import { parseMongoDb } from './parse.ts';
 import { PRINT_STATE, PREPARE, prepareMongoDb } from './prepare.ts';
-import type { ManualStaging } from '../core/manual-staging.ts';
-
-const MONGODB_STAGING: ManualStaging = {
-  script: scriptFile(new URL('./stage.sh', import.meta.url)),
-  facts: ['form', 'databases'],
-  formats: { mongodump: [] },
-  clients: ['sh'],
-  programs: [],
-  summary: String.raw`s/.*[^0-9]([0-9]+) document.s. restored successfully\. ([0-9]+) document.*/\1 restored, \2 failed/p`,
-};
 
 const server: ServerEngine<DatabaseTarget<'mongodb'>> = {
   detect: {
@@ -75,7 +65,6 @@ export const mongodb = {
   load: intoMongoDb,
   describePutBack,
   measuring: MONGODB_MEASURING,
-  staging: MONGODB_STAGING,
   loading: {
     loadsTwice: true,
     onlyAdds: ({ database }) => database === undefined,

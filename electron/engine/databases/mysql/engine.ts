@@ -13,7 +13,6 @@ import { configureMysql, NEEDS_RESTART } from './configure.ts';
 import { describePutBack, intoMysql } from './load.ts';
 import { MYSQL_QUOTES, connectMysql, READ_SESSION } from './connect.ts';
 import { MYSQL_MEASURING } from './measuring.ts';
-import { MYSQL_STAGING } from './staging.ts';
 
 const clientOf = (target: DatabaseTarget<'mysql'>): string[] => [
   mysqlProgram(target),
@@ -92,7 +91,6 @@ export const mysql = {
   load: intoMysql,
   describePutBack,
   measuring: MYSQL_MEASURING,
-  staging: MYSQL_STAGING,
   loading: {
     loadsTwice: true,
     outline: 'mysql',

@@ -2,6 +2,20 @@
 # The functions that `PackagedServer.fromDumps` documents.
 # shellcheck disable=SC2016 # The dollar signs are for awk.
 
+# Runs an awk program on the dump. The body of a routine can contain any text, so it is no statement.
+read_dump() {
+  awk '
+    { head = substr($0, 1, 300); sub(/\r$/, "", head) }
+    head ~ /^DELIMITER / { in_routine = head != "DELIMITER ;" }
+    { statement = in_routine ? "" : head }
+    toupper(statement) ~ /^USE .*;$/ {
+      database = substr(statement, 5, length(statement) - 5)
+      gsub(/^`|`$/, "", database)
+      gsub(/``/, "`", database)
+    }
+    '"$1"
+}
+
 list_absent() {
   [ -x /usr/sbin/mysqld ] || [ -x /usr/sbin/mariadbd ] || return 0
   find /etc/systemd/system -path '*.wants/*' \( -name 'mysql*' -o -name 'mariadb*' \) | grep -q . || return 0
@@ -27,7 +41,7 @@ run_definitions() {
 
 # The accounts are rows of the database mysql. They only take effect in list_accounts, because they may lock root out.
 outline_dump() {
-  unpack "$1" | NAME=$2 BACKUP=/dev/stdin read_dump '
+  unpack "$1" | NAME=$2 read_dump '
     BEGIN { database = ENVIRON["NAME"] }
     NR < 10 && match(statement, /^-- Host: .*Database: /) { database = substr(statement, RLENGTH + 1) }
     statement ~ /^CREATE TABLE / { tables[database]++; has_started = 1 }

@@ -1,5 +1,4 @@
 /** A MariaDB or MySQL server that is installed from a package. */
-import { READ_DUMP } from './staging.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { PackagedServer } from '../server-engine.ts';
 import { textOfSettings, keptLines, replaceSettings } from '../core/settings-files.ts';
@@ -33,7 +32,8 @@ export const PACKAGED_MYSQL: PackagedServer = {
     return replaceSettings(files, own, { path, lines: ['[mysqld]', ...kept, `port = ${port}`] });
   },
   initialise: scriptFile(new URL('./initialise.sh', import.meta.url)),
-  fromDumps: [READ_DUMP, scriptFile(new URL('./from-dumps.sh', import.meta.url))].join('\n'),
+  dumpFormats: ['mysqldump'],
+  fromDumps: scriptFile(new URL('./from-dumps.sh', import.meta.url)),
   standIn: scriptFile(new URL('./stand-in.sh', import.meta.url)),
   // The package around a server's core only adds the unit and the data directory.
   replacesPackage(name, all) {

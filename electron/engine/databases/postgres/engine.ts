@@ -15,7 +15,6 @@ import { postgresStateQuery, preparePostgres } from './prepare.ts';
 import { describePutBack, intoPostgres } from './load.ts';
 import { connectPostgres, READ_SESSION } from './connect.ts';
 import { POSTGRES_MEASURING } from './measuring.ts';
-import { POSTGRES_STAGING } from './staging.ts';
 
 const server: ServerEngine<DatabaseTarget<'postgres'>> = {
   detect: {
@@ -82,7 +81,6 @@ export const postgres = {
   load: intoPostgres,
   describePutBack,
   measuring: POSTGRES_MEASURING,
-  staging: POSTGRES_STAGING,
   loading: {
     outline: 'postgres',
     passwordFile: '.pgpass',

@@ -3,7 +3,6 @@ import { posix } from 'node:path';
 import { shellWord, shellCommand } from '../../../contract/quoting.ts';
 import type { DatabaseServer } from '../../../contract/snapshot.ts';
 import { seedStandby } from './standby.ts';
-import { READ_SQL } from './staging.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { PackagedServer } from '../server-engine.ts';
 import { textOfSettings, keptLines, replaceSettings } from '../core/settings-files.ts';
@@ -70,7 +69,8 @@ export const PACKAGED_POSTGRES: PackagedServer = {
   },
   initialise: scriptFile(new URL('./initialise.sh', import.meta.url)),
   seedStandby,
-  fromDumps: [READ_SQL, scriptFile(new URL('./from-dumps.sh', import.meta.url))].join('\n'),
+  dumpFormats: ['postgres-plain', 'postgres-custom', 'postgres-dumpall'],
+  fromDumps: scriptFile(new URL('./from-dumps.sh', import.meta.url)),
   standIn: scriptFile(new URL('./stand-in.sh', import.meta.url)),
   replacesPackage: (name) => POSTGRES_PACKAGE.test(name),
 };

@@ -7,7 +7,6 @@ import { parseRedis } from './parse.ts';
 import { statedFacts } from './stated-facts.ts';
 import { REDIS_MEASURING } from './measuring.ts';
 import { REDIS_LOGIN, connectRedis } from './connect.ts';
-import type { ManualStaging } from '../core/manual-staging.ts';
 import type { StepAction } from '../../../contract/step.ts';
 import { type LoadTarget, type ReplacedData, stagedFile, keptName, script } from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
@@ -34,15 +33,6 @@ function intoRedis(target: LoadTarget): StepAction[] {
 
 const describePutBack = ({ kept }: ReplacedData): string =>
   `stop the server, copy ${kept} over its snapshot (usually dump.rdb), and start it with appendonly off. If that was on, then run: CONFIG SET appendonly yes`;
-
-/** How the printed steps stage a snapshot. */
-const REDIS_STAGING: ManualStaging = {
-  script: scriptFile(new URL('./stage.sh', import.meta.url)),
-  facts: [],
-  formats: { redis: ['rdb'] },
-  clients: [],
-  programs: [],
-};
 
 const server: ServerEngine<DatabaseTarget<'redis'>> = {
   detect: {
@@ -99,7 +89,6 @@ export const redis = {
   load: intoRedis,
   describePutBack,
   measuring: REDIS_MEASURING,
-  staging: REDIS_STAGING,
   loading: { describeInput: () => ({ data: 'the snapshot', others: [] }) },
   server,
 } satisfies DatabaseEngine<DatabaseTarget<'redis'>>;

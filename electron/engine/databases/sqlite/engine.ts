@@ -7,15 +7,6 @@ import { programOf, withQuotedValues } from '../../base/shell/placed-command.ts'
 import { type TargetBehaviour, MACHINE_ANSWERS, TEMPORARY_FOLDER } from '../../base/shell/target-behaviour.ts';
 import type { FileMeasuring } from '../measuring.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
-import type { ManualStaging } from '../core/manual-staging.ts';
-
-const SQLITE_STAGING: ManualStaging = {
-  script: scriptFile(new URL('./stage.sh', import.meta.url)),
-  facts: ['staged_sha256'],
-  formats: { sqlite: ['sqlite', 'sqlite3', 'db'], 'sqlite-text': ['sql'] },
-  clients: [],
-  programs: ['sqlite3'],
-};
 
 const HAS_SEQUENCES = "SELECT count(*) FROM sqlite_schema WHERE name = 'sqlite_sequence'";
 const POSITION = '(SELECT max(seq) FROM sqlite_sequence s WHERE s.name = t.name)';
@@ -53,7 +44,6 @@ export const sqlite = {
   load: intoSqlite,
   describePutBack,
   measuring: SQLITE_MEASURING,
-  staging: SQLITE_STAGING,
   loading: {
     describeInput: () => ({ data: 'the database file', others: [] }),
     withoutOwner:

@@ -177,13 +177,6 @@ export const vault = {
     parse: parseMeasurement,
     isRestored: () => true,
   },
-  staging: {
-    script: scriptFile(new URL('./stage.sh', import.meta.url)),
-    facts: [],
-    formats: { vault: ['snap'] },
-    clients: [],
-    programs: [],
-  },
   loading: { describeInput: () => ({ data: 'the snapshot', others: [] }) },
   server,
 } satisfies DatabaseEngine<VaultTarget>;

@@ -8,7 +8,6 @@ import { RecoveryKeyId, type BackupLocationOptions } from '../../../contract/key
 import { KEY_ACTIONS, type NewKeyKind } from '../../../contract/share-sheets.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { toSentence } from '../../../contract/wording.ts';
-import { detectKeyFormat } from '../../keys/key/recognise-format.ts';
 import { testKey } from '../../keys/quorum/ask-quorum.ts';
 import type { ShareInput } from '../../keys/quorum/quorum.ts';
 import { inspectNetwork } from '../../keys/register/network.ts';
@@ -18,7 +17,7 @@ import { obtainVerifiedKey, wholeFormat } from '../../keys/register/verify.ts';
 import { trySheet } from '../../keys/sheet/read-sheet.ts';
 import { KEY_FILE, type RestoreInstructions } from '../../keys/sheet/sheet-content.ts';
 import { generateKey, keyOfFile, requirePrintableSize, warnOfWrapping } from '../../keys/sheet/split-key.ts';
-import { describeStockRestore, type KeyKind } from '../../restore/staging/sheet-instructions.ts';
+import { describeStockRestore, kindOfKey } from '../../restore/staging/sheet-instructions.ts';
 import { requireSnapshotKey } from '../refresh/snapshot-key.ts';
 import { findIdentity, snapshotRecipient } from '../../snapshots/store/key.ts';
 import { SEALED_FILES } from '../../snapshots/store/paths.ts';
@@ -104,7 +103,7 @@ export async function chooseRecoveryKey(folder: DataFolder, choice: KeyChoice): 
       title: choice.title ?? before?.title ?? `${choice.key} backups`,
       secret,
       made,
-      restore: describeStockRestore(place, backup, kindOf(secret)),
+      restore: describeStockRestore(place, backup, kindOfKey(secret)),
       kitSigner: await findKitSigner(folder, secret),
       warnings,
       wrapping,
@@ -288,10 +287,4 @@ async function requireOpens(
   return copies
     .filter(({ verdict }) => verdict !== 'opens')
     .map(({ name, detail }) => `The key was not verified against ${name}: ${toSentence(detail)}`);
-}
-
-function kindOf(secret: Buffer): KeyKind {
-  const format = detectKeyFormat(secret);
-  if (format === 'age' || format === 'openpgp') return format;
-  return [0x94, 0x95, 0xc5].includes(secret[0] ?? 0) && secret.length > 128 ? 'openpgp' : 'passphrase';
 }

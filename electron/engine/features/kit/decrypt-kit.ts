@@ -9,6 +9,10 @@ import {
 } from '../../runbooks/kit/encrypted-files.ts';
 import { kitRoot } from '../../base/files/kit-folder.ts';
 import { decryptImportedKit } from '../../snapshots/store/kit-cipher.ts';
+import { SnapshotStore } from '../../snapshots/store/store.ts';
+import { withDiskErrors } from '../../base/files/durable-file.ts';
+import { copySnapshots } from '../../data-folder/open/adopt-kit.ts';
+import { WRAPPED_ENDING } from '../../runbooks/kit/kit-layout.ts';
 import { readSnapshotKey } from '../refresh/snapshot-key.ts';
 import { lockedStoreError } from '../../audit-log/credentials/locked-store.ts';
 
@@ -21,7 +25,16 @@ export async function decryptWithStoredKey(folder: DataFolder): Promise<void> {
   )
     return;
   const key = await readSnapshotKey(folder);
-  if (key !== null) await decryptImportedKit(dataDir, key).finally(() => key.fill(0));
+  if (key !== null) await decryptKit(dataDir, key).finally(() => key.fill(0));
+}
+
+/** Also adds the snapshots that could not be read before. */
+export async function decryptKit(dataDir: string, key: Uint8Array | string): Promise<void> {
+  await decryptImportedKit(dataDir, key);
+  if (!listEncryptedData(dataDir).some(({ from }) => from.endsWith(WRAPPED_ENDING))) return;
+  withDiskErrors('copying the snapshots of the kit', () => {
+    copySnapshots(new SnapshotStore(kitRoot(dataDir)), new SnapshotStore(dataDir));
+  });
 }
 
 /**

@@ -1,11 +1,13 @@
 /** Writes the runbooks and the files next to them into a kit, without the files that contain a secret. */
-import { realpathSync, rmSync, statSync } from 'node:fs';
+import { realpathSync, statSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import type { KitGap } from '../../../contract/kit.ts';
 import { attempt } from '../../base/platform/attempt.ts';
+import { pathBelow } from '../../base/platform/paths.ts';
 import type { SourceFile } from '../../runbooks/kit/kit-events.ts';
-import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
+import { KIT_PATHS, plainDataPath } from '../../runbooks/kit/kit-layout.ts';
 import { stageFiles } from '../../runbooks/own-runbooks/copy-files.ts';
+import { findNamedFiles } from '../../runbooks/own-runbooks/named-files.ts';
 import type { CollectedSecrets } from './collect-secrets.ts';
 import type { KitDraft } from './kit-draft.ts';
 import type { RunbookGroup } from './select-runbooks.ts';
@@ -52,26 +54,61 @@ export function withoutSecretFiles(
 
 const folderNameOf = ({ entries }: RunbookGroup, index: number): string => `${index + 1}-${entries[0]?.id ?? ''}`;
 
+type Files = RunbookGroup['survey']['files'];
+
 /** The other files are backups and images, which change without a new signature. */
-export const listSignedFiles = ({ survey }: RunbookGroup): RunbookGroup['survey']['files'] =>
+export const listSignedFiles = ({ survey }: RunbookGroup): Files =>
   survey.files.filter(({ sha256 }) => sha256 !== null);
+
+/** An import needs only these. */
+export function listRunbookTexts({ folder, entries, survey }: RunbookGroup): Files {
+  const texts = new Set(entries.flatMap(listTextFiles));
+  return survey.files.filter(({ path }) => texts.has(join(folder, path)));
+}
+
+const dataPathOf = (group: RunbookGroup, index: number, path: string): string =>
+  `${KIT_PATHS.runbookData}/${folderNameOf(group, index)}/${path}.age`;
 
 /** Adds the backups and images that are next to the runbooks. They are encrypted. */
 export function addRunbookData(draft: KitDraft, groups: readonly RunbookGroup[]): void {
   for (const [index, group] of groups.entries())
     for (const { path, size } of group.survey.files.filter(({ sha256 }) => sha256 === null)) {
       const file = { from: join(group.folder, path), size, sha256: null, isEncrypted: true };
-      draft.copied.set(`${KIT_PATHS.runbookData}/${folderNameOf(group, index)}/${path}.age`, file);
+      draft.copied.set(dataPathOf(group, index, path), file);
     }
 }
 
-/** Replaces the runbooks that an earlier pack wrote. */
-export async function writeRunbooks(kit: string, groups: readonly RunbookGroup[]): Promise<void> {
-  const target = join(kit, KIT_PATHS.addedRunbooks);
-  rmSync(target, { recursive: true, force: true });
+/**
+ * Returns the signed files that an import does not need, by their path in the kit, for encryption. Only those that a
+ * runbook names get a digest in clear, because that of a short file would allow guessing a password in it.
+ */
+export function takeOtherFiles(draft: KitDraft, groups: readonly RunbookGroup[]): Map<string, Uint8Array> {
+  const plaintexts = new Map<string, Uint8Array>();
+  const digests: Record<string, string | null> = {};
   for (const [index, group] of groups.entries()) {
-    const signed = { files: listSignedFiles(group), bytes: group.survey.bytes };
-    await stageFiles(group.folder, signed, join(target, folderNameOf(group, index)));
+    const texts = listRunbookTexts(group);
+    const named = group.entries.flatMap(({ runbook }) => findNamedFiles(runbook).all);
+    for (const { path, sha256 } of listSignedFiles(group).filter((file) => !texts.includes(file))) {
+      const inKit = dataPathOf(group, index, path);
+      const file = join(group.folder, path);
+      plaintexts.set(inKit, group.survey.bytes.get(path) ?? Buffer.alloc(0));
+      if (named.some((one) => one === file || pathBelow(one, file) !== null))
+        digests[plainDataPath(inKit) ?? ''] = sha256;
+    }
+  }
+  if (Object.keys(digests).length > 0) draft.written.set(KIT_PATHS.namedFiles, JSON.stringify(digests));
+  return plaintexts;
+}
+
+/** @param select Returns the files that are written in clear. */
+export async function writeRunbooks(
+  { staging }: KitDraft,
+  groups: readonly RunbookGroup[],
+  select: (group: RunbookGroup) => Files,
+): Promise<void> {
+  for (const [index, group] of groups.entries()) {
+    const target = join(staging, KIT_PATHS.addedRunbooks, folderNameOf(group, index));
+    await stageFiles(group.folder, { files: select(group), bytes: group.survey.bytes }, target);
   }
 }
 

@@ -4,13 +4,15 @@ import { join } from 'node:path';
 import { hash } from 'node:crypto';
 import type { ProductionHealth } from '../../../contract/health-results.ts';
 import type { KitGap } from '../../../contract/kit.ts';
-import type { Snapshot } from '../../../contract/snapshot.ts';
+import { hasLayers, type Snapshot } from '../../../contract/snapshot.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
-import { kitSnapshotPath, kitSystemPath, plainLayerPath } from '../../runbooks/kit/kit-layout.ts';
+import { KIT_PATHS, kitSnapshotPath, kitSystemPath, plainLayerPath } from '../../runbooks/kit/kit-layout.ts';
 import { NOTE_FILES } from '../../snapshots/store/catalog.ts';
 import { allBlobsOf, kitPathOfBlob } from '../../snapshots/store/images.ts';
 import { listSnapshotFiles } from '../../snapshots/store/git-bundles.ts';
+import { snapshotRecipient } from '../../snapshots/store/key.ts';
 import { hexOf, systemFolder } from '../../snapshots/store/paths.ts';
+import { formatImageIndex } from '../../snapshots/store/retention.ts';
 import type { SnapshotStore } from '../../snapshots/store/store.ts';
 import type { KitDraft } from './kit-draft.ts';
 import {
@@ -78,17 +80,25 @@ function reportUnencrypted(system: string, found: UnencryptedData): KitGap {
   return { kind: 'snapshot', system, text: `${describeUnencryptedData(system, found)} ${effect}`, command };
 }
 
+/** Returns true unless the key of the kit, and no other, opens the snapshot. The other key may have been stolen. */
+export const needsWrapping = ({ dataDir }: SnapshotStore, { sealed }: Snapshot): boolean =>
+  sealed.recipient !== (snapshotRecipient(dataDir) ?? sealed.recipient);
+
 function addSnapshot(draft: KitDraft, store: SnapshotStore, snapshot: Snapshot): void {
+  const isWrapped = needsWrapping(store, snapshot);
   for (const name of listSnapshotFiles(store, snapshot)) {
     const from = join(store.folderOf(snapshot), name);
     const bytes = readFileSync(from);
-    const path = `${kitSnapshotPath(snapshot.system, snapshot.id)}/${name}`;
-    draft.copied.set(path, { from, size: bytes.length, sha256: hash('sha256', bytes) });
+    const isEncrypted = isWrapped && name.endsWith('.age');
+    const path = `${kitSnapshotPath(snapshot.system, snapshot.id)}/${name}${isEncrypted ? '.age' : ''}`;
+    draft.copied.set(path, { from, size: bytes.length, sha256: hash('sha256', bytes), isEncrypted });
   }
   for (const stored of snapshot.stored_images) {
     const image = store.images.isComplete(stored) ? store.images.read(stored) : null;
-    for (const { digest, size } of image === null ? [] : [image.manifest, ...allBlobsOf(stored, image.content)]) {
-      const path = kitPathOfBlob(snapshot, digest);
+    if (image === null) continue;
+    const sealed = image.content.layers.filter(({ mediaType }) => isWrapped && mediaType.endsWith('+age'));
+    for (const { digest, size } of [image.manifest, ...allBlobsOf(stored, image.content)]) {
+      const path = `${kitPathOfBlob(snapshot, digest)}${sealed.some((one) => one.digest === digest) ? '.age' : ''}`;
       draft.copied.set(path, {
         from: store.images.blobPath(digest),
         size,
@@ -98,3 +108,13 @@ function addSnapshot(draft: KitDraft, store: SnapshotStore, snapshot: Snapshot):
     }
   }
 }
+
+/** With these files, a container engine loads the decrypted images. */
+export function addImageIndex(draft: KitDraft, store: SnapshotStore, snapshots: readonly Snapshot[]): void {
+  if (!hasContainerImages(snapshots)) return;
+  for (const [name, text] of Object.entries(formatImageIndex(store, snapshots)))
+    draft.written.set(`${KIT_PATHS.images}/${name}`, text);
+}
+
+export const hasContainerImages = (snapshots: readonly Snapshot[]): boolean =>
+  snapshots.some(({ images }) => images.length > 0 && !images.some(hasLayers));

@@ -7,6 +7,12 @@ import { joinWithAnd } from '../../../contract/wording.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import { partsOfCredential } from '../../base/secrets/keychain.ts';
 import { listUnloaded } from '../../runbooks/format/library.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { splitNote } from '../../base/signed-note/note.ts';
+import { INSTALL_SCRIPT } from '../../data-folder/installation/first-install.ts';
+import { listKitPaths, listPaths } from '../../runbooks/kit/kit-files.ts';
+import { parseKitManifest, readKitManifestNote } from '../../runbooks/kit/kit-manifest.ts';
+import type { KitDraft } from './kit-draft.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { hasKitKey } from '../../runbooks/kit/kit-events.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
@@ -49,6 +55,35 @@ export function requireReplaceable(folder: DataFolder, kit: string, systems: rea
       `${kit} holds another laptop's kit. Packing would delete ${joinWithAnd(unknown)} from it.`,
       { hint: TAKE_OVER },
     );
+}
+
+/** The manual tells users to put their own files into these folders. */
+const OWN_FOLDERS = /^(?:runbooks|toolbox|backups|images|contacts|servers)\//u;
+/** A pack writes these without listing them in its index. */
+const UNLISTED = /^(?:program\/|tools\/|signer\.vkey$|people\.json$)/u;
+
+/**
+ * Packing would sign whatever else is in the folder into the kit. This also refuses links, through which the kit would
+ * be written elsewhere.
+ * @throws EngineError `waiting` with the reason `other-files`
+ */
+export function refuseOtherFiles(
+  kit: string,
+  draft: KitDraft,
+  { acceptsOtherFiles = false }: { acceptsOtherFiles?: boolean | undefined },
+): void {
+  const manifest = attempt(() => parseKitManifest(splitNote(readKitManifestNote(kit)).text));
+  const signed = new Set(manifest?.files.map(({ path }) => path));
+  const wasPacked = readKitContents(kit) !== null;
+  const isPacked = (path: string): boolean =>
+    wasPacked && (draft.isFromEarlierPack(path) || UNLISTED.test(path) || INSTALL_SCRIPT.test(path));
+  const others = listKitPaths(kit).filter((path) => !signed.has(path) && !OWN_FOLDERS.test(path) && !isPacked(path));
+  if (others.length === 0 || acceptsOtherFiles) return;
+  throw new EngineError(
+    'waiting',
+    `${kit} has files that are not part of a kit: ${listPaths(others)}. Packing would add them without encryption, and replace those that have the name of a kit's file.`,
+    { reason: 'other-files', hint: 'Select an empty folder. To use this one anyway, add --yes.' },
+  );
 }
 
 /** The systems may only be on a drive that is not mounted. */

@@ -111,7 +111,7 @@ async function readRepository(
   const info = address.backend === 'rest' ? { REST_LOGIN: userInfoOf(address, login) } : {};
   const access = {
     ...NOTHING,
-    // The printed steps read this file even if there is no login.
+    // The commands in the README read this file even if there is no login.
     text: formatLogin({ ...login, ...info }) || '# No credentials\n',
     values: secretsOfLogin(login),
     files: [context.resolve(credentials)].filter(isFile),

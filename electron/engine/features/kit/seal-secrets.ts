@@ -4,11 +4,10 @@ import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { KitGap } from '../../../contract/kit.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
-import { KIT_PATHS, rebuildPath } from '../../runbooks/kit/kit-layout.ts';
+import { KIT_PATHS, plainDataPath } from '../../runbooks/kit/kit-layout.ts';
 import { ensureSnapshotKey, readSnapshotKey } from '../refresh/snapshot-key.ts';
 import { decryptWithKey, encryptTo, findIdentity } from '../../snapshots/store/key.ts';
 import { saltPath } from '../../snapshots/store/paths.ts';
-import type { SystemSteps } from '../recovery-script/system-steps.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { baselinesToPack } from '../../snapshots/store/kit-baselines.ts';
 import { KitCipher } from '../../snapshots/store/kit-cipher.ts';
@@ -23,7 +22,6 @@ export interface SealRequest {
   hasBackups: boolean;
   plaintexts: ReadonlyMap<string, Uint8Array>;
   snapshots: readonly Snapshot[];
-  steps: ReadonlyMap<string, SystemSteps>;
 }
 
 export interface Sealed {
@@ -37,15 +35,18 @@ export interface Sealed {
 export async function sealSecrets(folder: DataFolder, draft: KitDraft, request: SealRequest): Promise<Sealed> {
   const { snapshots, by } = request;
   const stored = snapshots.length > 0 ? await readSnapshotKey(folder) : null;
-  const plaintexts = new Map(request.plaintexts);
+  const plaintexts = new Map<string, Uint8Array>(
+    [...request.plaintexts].map(([path, bytes]) => [path, Buffer.from(bytes)]),
+  );
   try {
-    const gaps = await addRebuildFiles(draft, plaintexts, request.steps, stored);
+    const gaps: KitGap[] = [];
     const large = [...draft.copied].flatMap(([path, { isEncrypted }]) => (isEncrypted === true ? path : []));
     if (plaintexts.size + snapshots.length + large.length === 0 && !request.hasBackups)
       return { recipient: null, identity: null, gaps };
     const recipient = await ensureSnapshotKey(folder, by).catch((thrown: unknown) => {
       if (!(thrown instanceof EngineError) || thrown.code === 'disk') throw thrown;
-      const lacking = large.length === 0 ? 'secrets' : 'secrets or backups';
+      const hasFiles = [...large, ...plaintexts.keys()].some((path) => plainDataPath(path) !== null);
+      const lacking = hasFiles ? 'secrets or files beside the runbooks' : 'secrets';
       const text = `The kit has no ${lacking}, because the key that encrypts them could not be created. ${describeError(thrown)}`;
       gaps.push({ kind: 'secret', system: null, text, command: null, missing: `any ${lacking}` });
       for (const path of large) draft.copied.delete(path);
@@ -83,32 +84,6 @@ async function encryptIfChanged(
   const isSame = former?.equals(plaintext) === true;
   former?.fill(0);
   return isSame ? earlier : encryptTo(recipient, plaintext);
-}
-
-async function addRebuildFiles(
-  draft: KitDraft,
-  plaintexts: Map<string, Uint8Array>,
-  all: SealRequest['steps'],
-  key: Uint8Array | null,
-): Promise<KitGap[]> {
-  const gaps: KitGap[] = [];
-  for (const [system, steps] of all) {
-    try {
-      if (key === null && steps.snapshot !== null)
-        throw new EngineError('waiting', 'The snapshot key is not in the credential store.', {
-          hint: 'Store it there, then pack the kit again.',
-        });
-      for (const { name, bytes } of await steps.files(key ?? '')) {
-        if (name.endsWith('.age')) plaintexts.set(rebuildPath(system, name), Buffer.from(bytes));
-        else draft.written.set(rebuildPath(system, name), bytes);
-      }
-    } catch (thrown) {
-      if (!(thrown instanceof EngineError)) throw thrown;
-      const text = `The files for a rebuild of ${system} without Blackstart are not in the kit. ${describeError(thrown)}`;
-      gaps.push({ kind: 'plan', system, text, command: null, missing: `the rebuild files of ${system}` });
-    }
-  }
-  return gaps;
 }
 
 /** Snapshots that came from another laptop's kit are encrypted to that laptop's key. */

@@ -36,8 +36,7 @@ import { saltPath, snapshotsFolder } from '../../snapshots/store/paths.ts';
 import { adoptKit } from '../../data-folder/open/adopt-kit.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { adoptBaselines } from '../../snapshots/store/kit-baselines.ts';
-import { decryptImportedKit } from '../../snapshots/store/kit-cipher.ts';
-import { decryptWithStoredKey } from './decrypt-kit.ts';
+import { decryptKit, decryptWithStoredKey } from './decrypt-kit.ts';
 import { SnapshotSecrets } from './seal-secrets.ts';
 import { locateKitBackups } from '../test-and-restore/locate-backups.ts';
 import { checkImportedSigner } from './kit-signer.ts';
@@ -128,7 +127,7 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     if (sealedCopy !== undefined && opener !== null)
       await recordSealedCopy(folder.escrow.host, { key: opener.key, sheet: sealedCopy, by });
     await keepKeys(folder, { identity, recipient, stored, by });
-    await decryptImportedKit(dataDir, identity);
+    await decryptKit(dataDir, identity);
     for (const { system } of contents.systems) await adoptBaselines(dataDir, system, identity);
     journal.append({ type: KIT_OPENED, run: null, actor: 'engine', data: { number, recipient, by } });
     return {

@@ -14,25 +14,23 @@ import {
   readPackDefaults,
   readVerification,
 } from '../../runbooks/kit/kit-events.ts';
-import { readCurrentSystems } from '../recovery-plan/current-systems.ts';
+import { listPlannedRunbooks } from '../recovery-plan/plan-content.ts';
 import { bySafety, listSystemBackups, type SystemBackup } from './backups/system-backups.ts';
 
 type Packed = Omit<KitSystem, 'offer'>;
 
 export function viewPackedKit(folder: DataFolder): KitView {
   const { journal, options } = folder;
-  const current = readCurrentSystems(folder, options.clock.now());
-  const status = readKitStatus(folder, current, options.clock.now());
+  const runbooks = listPlannedRunbooks(folder);
+  const status = readKitStatus(folder, options.clock.now());
   const last = readLastPacked(journal);
   const sources = last === null ? undefined : readPackedSources(folder, last);
   const defaults = readPackDefaults(journal);
-  const backups = listSystemBackups(folder, current.runbooks, defaults.folder);
-  const names = [...new Set(current.runbooks.map(({ front }) => front.system))];
+  const backups = listSystemBackups(folder, runbooks, defaults.folder);
+  const names = [...new Set(runbooks.map(({ front }) => front.system))];
   const packed = names.map((system) => describeSystem(system, sources, status));
   const dependenciesOf = (name: string): string[] =>
-    current.runbooks.flatMap(({ front, system }) =>
-      front.system === name ? (system?.definition.depends_on ?? []) : [],
-    );
+    runbooks.flatMap(({ front, system }) => (front.system === name ? (system?.definition.depends_on ?? []) : []));
   const systems = withDependencies(packed, dependenciesOf).map((one) => {
     const own = backups.filter(({ system, site }) => system === one.system && site.kind !== 'kit');
     return { ...one, offer: offerBackups(folder, own, defaults.withBackups.includes(one.system)) };

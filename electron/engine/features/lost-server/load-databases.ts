@@ -47,7 +47,7 @@ export async function initialiseDatabases(host: CopyHost): Promise<EmptyServer[]
 /** Returns the latest dump of each series, oldest first. */
 function listDumps({ dumps, paths }: RestoredRoot, engine: EngineWithServer): RestoredRoot['dumps'] {
   const timeOf = (path: string): number => paths.get(path)?.mtimeMs ?? 0;
-  const own = dumps.filter(({ format }) => Object.hasOwn(engine.staging.formats, format));
+  const own = dumps.filter(({ format }) => engine.server.packaged?.dumpFormats.includes(format) === true);
   // A copy has a later file time than its dump. A stated time has no zone, so the file time decides within a day.
   const dateOf = ({ path, madeMs = Infinity }: RestoredRoot['dumps'][number]): number =>
     madeMs + DAY_MS < timeOf(path) ? madeMs : timeOf(path);

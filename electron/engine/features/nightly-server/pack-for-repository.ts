@@ -5,7 +5,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
 import { KIT_PATHS, kitSystemPath } from '../../runbooks/kit/kit-layout.ts';
 import type { SignedKit } from '../../runbooks/kit/kit-manifest.ts';
-import { signKit } from '../../runbooks/kit/sign-kit.ts';
+import { beginUpdate } from '../../runbooks/kit/kit-update.ts';
 import { idsOf } from '../../runbooks/own-runbooks/survey.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { CollectedSecrets, collectSecrets } from '../kit/collect-secrets.ts';
@@ -13,8 +13,8 @@ import { requireDecryptedKit } from '../kit/decrypt-kit.ts';
 import { findKitKey } from '../kit/find-kit-key.ts';
 import { KitDraft } from '../kit/kit-draft.ts';
 import { listRunbookGaps } from '../kit/list-kit-gaps.ts';
-import { addRegister } from '../kit/pack-kit.ts';
-import { addRunbookData, withoutSecretFiles, writeRunbooks } from '../kit/pack-runbooks.ts';
+import { addRegister } from '../kit/pack-register.ts';
+import { addRunbookData, listSignedFiles, withoutSecretFiles, writeRunbooks } from '../kit/pack-runbooks.ts';
 import { addSnapshots } from '../kit/pack-snapshots.ts';
 import { collectRoutes } from '../kit/repository-access.ts';
 import { sealSecrets } from '../kit/seal-secrets.ts';
@@ -71,7 +71,6 @@ export async function packForRepository(
       hasBackups: true,
       plaintexts: secrets.plaintexts,
       snapshots,
-      steps: new Map(),
     });
     if (identity === null) throw lockedStoreError('The snapshot key is not available.');
     if (results === null) addRegister(folder, draft, false);
@@ -92,16 +91,17 @@ export async function packForRepository(
       ...routes,
     };
     draft.written.set(KIT_PATHS.contents, JSON.stringify(contents));
-    draft.begin();
-    await draft.write({ clock, signal });
-    await writeRunbooks(to, groups);
-    draft.finish();
+    beginUpdate(to);
+    await draft.copy({ clock, signal });
+    // The repository is encrypted, and a laptop reviews every change to these files.
+    await writeRunbooks(draft, groups, listSignedFiles);
+    const kit = await draft.commit({ signer, number, now: clock.now(), clock, signal });
     const lacking = [
       ...listRunbookGaps({ leftOut: selected.leftOut, unsigned: [] }),
       ...[...ofSnapshots, ...secrets.gaps].filter(({ missing }) => missing !== undefined),
     ];
     const gaps = [...lacking.map(({ text }) => text), ...screened.flatMap(({ refusal }) => refusal ?? [])];
-    return { kit: await signKit(to, { signer, number, now: clock.now(), signal }), gaps };
+    return { kit, gaps };
   } finally {
     secrets.wipe();
   }

@@ -7,13 +7,12 @@ import type { PlanDigests, PrintedPlan } from './printed-plan.ts';
 
 const VALID_DAYS = 365;
 
-const SYSTEM_TOPICS = ['steps', 'backups', 'secrets', 'objectives', 'scope', 'checks', 'contacts', 'order'] as const;
+const SYSTEM_TOPICS = ['backups', 'secrets', 'objectives', 'scope', 'checks', 'contacts', 'order'] as const;
 const SHARED_TOPICS = ['keys', 'kit', 'fingerprint'] as const;
 type Topic = (typeof SYSTEM_TOPICS)[number] | (typeof SHARED_TOPICS)[number];
 
 /** Each function gets the names of the systems in which its topic changed. */
 const NOUNS: Readonly<Record<Topic, (systems: string) => string>> = {
-  steps: (systems) => `the steps of ${systems}`,
   backups: (systems) => `the backups of ${systems}`,
   secrets: (systems) => `the keys of ${systems}`,
   objectives: (systems) => `the RTO or RPO of ${systems}`,
@@ -30,7 +29,6 @@ const digest = (value: unknown): string => hash('sha256', JSON.stringify(value))
 
 function digestSystem(system: PlannedSystem): Record<(typeof SYSTEM_TOPICS)[number], string> {
   return {
-    steps: digest(system.procedures),
     backups: digest(system.backups),
     secrets: digest(system.secrets),
     objectives: digest(system.objectives),

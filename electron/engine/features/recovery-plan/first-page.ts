@@ -118,7 +118,10 @@ function listFirstActions(facts: PlanFacts): Element[] {
     item('Locate the backups.', describeBackups(facts)),
     item('Get a replacement for each lost host.', `${describeServers(facts)} ${describeAccess(facts)}`.trim()),
     item('If you have Blackstart, let it run the recovery.', ...describeBlackstart(facts)),
-    item('Otherwise, run the kit’s script.', `Section ${sectionNumber('scripts')} has the commands.`),
+    item(
+      'Otherwise, run the kit’s script.',
+      `It needs no installation. Section ${sectionNumber('scripts')} has the commands.`,
+    ),
   ];
 }
 

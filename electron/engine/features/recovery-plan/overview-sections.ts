@@ -111,7 +111,7 @@ function renderObjectives({ systems, rows }: PlanFacts): Element[] {
     renderTable(['System', 'Status', 'RTO', 'Measured recovery time', 'RPO', 'Data loss'], cells),
     h(
       'p',
-      'Data loss is the age of the latest verified backup. A rehearsal does not include getting a host or the key shares, and the kit’s script takes longer.',
+      'Data loss is the age of the latest verified backup. A rehearsal does not include getting a host or the key shares.',
     ),
   ];
 }
@@ -244,8 +244,7 @@ function describeSizes({ id }: PlannedSystem, { rows }: PlanFacts): string[][] {
   return [[transfer === undefined ? 'Not measured' : describeTransfer(transfer), space ?? 'Not measured']];
 }
 
-const describeImport = ({ snapshotBytes: bytes }: PlanFacts): string[] =>
-  bytes === 0 ? [] : [`Importing the kit takes a further ${formatBytes(bytes)} on another laptop.`];
+const IMPORT_SIZE = 'On another laptop, importing the kit takes up to twice its size, plus 34 MB.';
 
 function describeBackups({ id, backups, secrets }: PlannedSystem, facts: PlanFacts): string[][] {
   return backups.flatMap(({ name, addresses, secret }) => {
@@ -295,6 +294,6 @@ function renderBackups(facts: PlanFacts): Element[] {
       secrets.map((secret) => [secret.title, describeSecret(id, secret, facts)]),
     ),
     ...table(['Transfer', 'Free disk space'], describeSizes),
-    ...describeImport(facts).map((text) => h('p', text)),
+    h('p', IMPORT_SIZE),
   ];
 }

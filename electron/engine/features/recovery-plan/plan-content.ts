@@ -1,7 +1,5 @@
 /** Reads what the plan says until someone changes it. Measurements are not part of this, so they never outdate it. */
-import { sep } from 'node:path';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
-import { describeError } from '../../../contract/errors.ts';
 import type { Keeper } from '../../../contract/paper-alone.ts';
 import { dependenciesOf, type Dependencies } from '../../../contract/recovery-order.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -18,18 +16,16 @@ import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { type FilledRunbook, fillLastingValues } from '../status/filled-runbook.ts';
 import { readEscrowedKeys } from '../status/read-escrowed-keys.ts';
 import { listRecoveryNeeds, type Need } from '../status/recovery-needs.ts';
-import type { StepSources } from '../recovery-script/system-steps.ts';
-import { readSuspicions, type SuspicionSources } from '../../data-folder/open/read-suspicions.ts';
+import type { SuspicionSources } from '../../data-folder/open/read-suspicions.ts';
 import { readDeviceVkey } from '../../data-folder/open/trusted-keys.ts';
-import { type PrintedSteps, readPrintedSteps } from './cached-steps.ts';
 import { type LaptopStorage, listPlannedBackups, type PlannedBackup } from './plan-backups.ts';
 import { listPlannedAudiences, type PlannedAudience } from './plan-contacts.ts';
 import { listPlannedKeys, type PlannedKey } from './plan-keys.ts';
 import { type KitReference, readKitReference } from './plan-kit.ts';
-import { listLaptopFolders, withoutCredentials, hasUrlPassword } from './safe-text.ts';
+import { listLaptopFolders, withoutCredentials } from './safe-text.ts';
 import { recoveryOrder } from '../../recovery/incident/recovery-order.ts';
 import { type ListedCheck, listHealthChecks, titleOfCheck } from '../../../contract/health-checks.ts';
-import type { PrintedProcedure, PrintedStep } from '../../script-writer/printed-step.ts';
+import { type ScreenedSteps, screenSteps } from './screen-steps.ts';
 
 export type PlanSources = SuspicionSources & { readonly dataDir: string };
 
@@ -57,8 +53,6 @@ export interface PlannedSystem extends ScreenedSteps {
   audiences: PlannedAudience[];
   /** The titles of its health checks. */
   checks: string[];
-  /** Why the steps could not be generated. */
-  stepsProblem: string | null;
 }
 
 export interface PlanContent {
@@ -92,33 +86,11 @@ function toSecret(
   ];
 }
 
-type PlanStepSources = StepSources & Pick<LaptopStorage, 'folders'> & { dependencies: Dependencies };
-
-const SCREENED = new WeakMap<PrintedSteps, { folders: string; screened: ScreenedSteps }>();
-
-/** One system must not take down the whole plan, or the start page that checks it. */
-function planSteps(
-  sources: PlanStepSources,
-  runbooks: readonly Runbook[],
-  now: number,
-): ScreenedSteps & Pick<PlannedSystem, 'stepsProblem'> {
-  try {
-    const steps = readPrintedSteps(sources, runbooks, now);
-    const folders = sources.folders.join('\n');
-    const known = SCREENED.get(steps);
-    const screened = known?.folders === folders ? known.screened : screenSteps(steps.procedures, sources.folders);
-    SCREENED.set(steps, { folders, screened });
-    return { ...screened, stepsProblem: null };
-  } catch (thrown) {
-    return { ...screenSteps([], []), stepsProblem: describeError(thrown) };
-  }
-}
-
 function planSystem(
   id: string,
   filled: readonly FilledRunbook[],
   needs: readonly Need[],
-  sources: PlanStepSources,
+  sources: Pick<LaptopStorage, 'folders'> & { dependencies: Dependencies },
   now: number,
 ): PlannedSystem {
   const runbooks = filled.map(({ runbook }) => runbook);
@@ -138,7 +110,7 @@ function planSystem(
     secrets: needs.flatMap((need) => toSecret(need, filled)),
     audiences: listPlannedAudiences(filled, now),
     checks: listPlannedChecks(filled),
-    ...planSteps(sources, runbooks, now),
+    ...screenSteps(runbooks, sources.folders),
   };
 }
 
@@ -165,7 +137,6 @@ export function readPlanContent(folder: PlanSources, now: number): PlanContent {
     isInKeychain: () => false,
     keptOf: readWhereabouts(journal),
   });
-  const suspicions = readSuspicions(folder);
   const laptop = { mounts: readMountTable(), folders: listLaptopFolders(dataDir, runbooks) };
   const dependencies = dependenciesInUse(dataDir, runbooks);
   const systems = [...Map.groupBy(filled, ({ runbook }) => runbook.front.system)].map(([id, own]) =>
@@ -173,7 +144,7 @@ export function readPlanContent(folder: PlanSources, now: number): PlanContent {
       id,
       own,
       needs.find(({ system }) => system === id)?.needs ?? [],
-      { dataDir, journal, dependencies, folders: laptop.folders, suspicions: suspicions.get(id) },
+      { dependencies, folders: laptop.folders },
       now,
     ),
   );
@@ -201,38 +172,4 @@ function listPlannedChecks(filled: readonly FilledRunbook[]): string[] {
   return listHealthChecks(own.runbook.system?.definition).map((check) =>
     withoutCredentials(own.fill(describeCheck(check))),
   );
-}
-
-interface ScreenedSteps {
-  procedures: PrintedProcedure[];
-  /** The titles of the steps that contain a password or token. */
-  stepsWithSecrets: string[];
-  /** The titles of the steps that need a file on this laptop. */
-  stepsWithLaptopFiles: string[];
-}
-
-/** A value that starts with `$` is a variable. */
-const LITERAL_SECRETS = [
-  /(?<=[?&][\w.-]{0,40}(?:token|key|secret|password|signature|sig)=)(?!\$)[^\s&'"]+/iu,
-  /(?<=(?:\s--[a-z-]{0,20}(?:password|token)|\b[A-Z_]{0,40}(?:PASSWORD|_PWD|TOKEN))=['"]?)[^\s$'"]+/u,
-];
-
-const hasSecret = ({ prose, text, commands }: PrintedStep): boolean =>
-  [prose, ...text, ...commands].some((part) => hasUrlPassword(part) || LITERAL_SECRETS.some((one) => one.test(part)));
-
-/**
- * Finds what a runbook's author wrote into a step, but a recovery script should not contain or rely on.
- * @param folders Those of this laptop. A step that acts on a server may use the same path there.
- */
-export function screenSteps(procedures: readonly PrintedProcedure[], folders: readonly string[]): ScreenedSteps {
-  const steps = procedures.flatMap(({ stages }) => stages.flatMap((stage) => stage.steps));
-  const usesLaptop = ({ where, commands, backup }: PrintedStep): boolean =>
-    where === null &&
-    backup === undefined &&
-    commands.some((line) => folders.some((folder) => ` ${line}`.replace(/['"=]/gu, ' ').includes(` ${folder}${sep}`)));
-  return {
-    procedures: [...procedures],
-    stepsWithSecrets: steps.filter(hasSecret).map(({ title }) => title),
-    stepsWithLaptopFiles: steps.filter(usesLaptop).map(({ title }) => title),
-  };
 }

@@ -3,13 +3,9 @@ import { hostname } from 'node:os';
 import type { SystemRow } from '../../../contract/home.ts';
 import type { PaperWarning } from '../../../contract/paper-alone.ts';
 import { iso } from '../../../contract/wording.ts';
-import { sum } from '../../../contract/sum.ts';
 import { describeJumpHosts } from '../../backups/sources/store-jump-hosts.ts';
-import { listFiles } from '../../base/files/file-access.ts';
-import { attempt } from '../../base/platform/attempt.ts';
 import { hostNames } from '../../rebuild/on-host.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
-import { snapshotsFolder } from '../../snapshots/store/paths.ts';
 import { type KeyProblem, listKeyProblems } from '../../keys/register/key-problems.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { loadHome } from '../status/collect-home.ts';
@@ -19,7 +15,7 @@ import { type PlanContent, readPlanContent } from './plan-content.ts';
 import { type PlanKit, readPlanKit } from './plan-kit.ts';
 import type { Finding } from '../../../contract/findings.ts';
 import type { RecoveryMap } from '../../../contract/recovery-map.ts';
-import { loadKitStatus } from './load-kit-status.ts';
+import { readKitStatus } from '../../data-folder/open/kit-status.ts';
 
 export interface PlanFacts extends PlanContent {
   kit: PlanKit | null;
@@ -33,8 +29,6 @@ export interface PlanFacts extends PlanContent {
   siteNames: ReadonlyMap<string, readonly string[]>;
   /** A sentence for each store behind a jump host. */
   jumpHosts: readonly string[];
-  /** What another laptop imports from a kit before it can recover anything. */
-  snapshotBytes: number;
   findings: readonly Finding[];
   keyProblems: readonly KeyProblem[];
   keyWarnings: readonly PaperWarning[];
@@ -52,7 +46,6 @@ export async function readPlanFacts(
   const { systems, all_findings: findings, mapWith } = await loadHome(folder, now);
   const catalog = new SnapshotCatalog(folder.dataDir);
   const snapshots = systems.flatMap(({ system }) => catalog.latest(system) ?? []);
-  const stored = attempt(() => listFiles(snapshotsFolder(folder.dataDir))) ?? [];
   return {
     ...readPlanContent(folder, now),
     kit: readPlanKit(folder, now),
@@ -60,10 +53,9 @@ export async function readPlanFacts(
     organisation: readOrganisation(folder),
     hostname: hostname(),
     rows: new Map(systems.map((row) => [row.system, row])),
-    map: mapWith(await loadKitStatus(folder, now)),
+    map: mapWith(readKitStatus(folder, now)),
     siteNames: new Map(snapshots.map((snapshot) => [snapshot.system, hostNames(snapshot, '', folder.dataDir)])),
     jumpHosts: describeJumpHosts(folder.dataDir),
-    snapshotBytes: sum(stored.map(({ size }) => size)),
     findings,
     keyProblems: listKeyProblems(folder.escrow().view.keys),
     keyWarnings,

@@ -168,24 +168,9 @@ function listObjectiveGaps({ title }: PlannedSystem, row: SystemRow): OwnGap[] {
 }
 
 function listStepGaps(system: PlannedSystem): OwnGap[] {
-  const { title, procedures, stepsProblem, stepsWithSecrets, stepsWithLaptopFiles } = system;
-  const withoutCommands = procedures
-    .flatMap(({ stages }) => stages.flatMap(({ steps }) => steps))
-    .flatMap((step) => (step.isGap && step.backup?.isCopy !== true ? step.title : []));
+  const { title, stepsWithSecrets, stepsWithLaptopFiles } = system;
   const name = (steps: readonly string[]): string => joinWithAnd([...new Set(steps)].map((step) => `“${step}”`));
   return [
-    ...gapIf(
-      stepsProblem !== null,
-      'steps',
-      `The steps of ${title} could not be generated. ${stepsProblem ?? ''}`,
-      'Fix the cause, then create the plan again.',
-    ),
-    ...gapIf(
-      withoutCommands.length > 0,
-      'steps',
-      `The recovery script has no commands for ${name(withoutCommands)} of ${title}.`,
-      'Follow the text of each such step, which says why.',
-    ),
     ...gapIf(
       stepsWithSecrets.length > 0,
       'steps',

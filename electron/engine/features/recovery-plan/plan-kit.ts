@@ -3,8 +3,7 @@ import type { KitChange } from '../../../contract/kit.ts';
 import { kitRoot } from '../../base/files/kit-folder.ts';
 import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { readLastPacked } from '../../runbooks/kit/kit-events.ts';
-import { readImportedKit, readKitStatus } from '../../data-folder/open/kit-status.ts';
-import { type KitSources, readCurrentSystems } from './current-systems.ts';
+import { type KitSources, readImportedKit, readKitStatus } from '../../data-folder/open/kit-status.ts';
 import { keyFingerprint } from '../../audit-log/journal/hash-to-words.ts';
 import { readKitState } from '../../runbooks/kit/kit-state.ts';
 
@@ -38,7 +37,7 @@ export function readKitReference(folder: KitSources, now: number): KitReference 
 
 /** Returns the last kit that was packed here, or else the imported one. */
 export function readPlanKit(folder: KitSources, now: number): PlanKit | null {
-  const { packed } = readKitStatus(folder, readCurrentSystems(folder, now), now);
+  const { packed } = readKitStatus(folder, now);
   if (packed !== null) {
     const { key = null, secrets = [], backups = [], scripts = [] } = readLastPacked(folder.journal) ?? {};
     const { number, made_at: signed_at, kept_at: place, lacks_key_shares: lacksKeyShares, missing, changes } = packed;

@@ -10,10 +10,6 @@ const URL_QUERY = /(?<=:\/\/[^\s?]*)\?[^\s=]*=\S*/gu;
 /** Punctuation at the end belongs to the sentence. */
 const PATH = /(?<![\w:/.~-])(?:~|[A-Za-z]:)?[\\/][^\s"“”']*[^\s"“”'.,;:)]/gu;
 
-/** A value that starts with `$` is a variable. */
-export const hasUrlPassword = (text: string): boolean =>
-  [...text.matchAll(URL_PASSWORD)].some(([, password = '']) => !/^['"]*(?:\$|$)/u.test(password));
-
 export const withoutCredentials = (text: string): string => text.replace(URL_PASSWORD, '@').replace(URL_QUERY, '');
 
 /** Returns the data folder, the home folder and the folders of the runbooks. */

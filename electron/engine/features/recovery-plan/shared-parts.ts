@@ -5,7 +5,7 @@ import type { PlannedKey, PlannedKeyVersion } from './plan-keys.ts';
 
 /** The sections after the first page, in order. */
 export const SECTIONS = {
-  scripts: 'Recover without Blackstart',
+  scripts: 'Recover from the kit’s drive',
   scope: 'Scope and recovery order',
   objectives: 'RTO and RPO',
   contacts: 'Contacts',

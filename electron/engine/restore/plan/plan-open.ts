@@ -25,9 +25,6 @@ export interface LastLevel {
   places: StockCommandInputs;
 }
 
-/** A level of a backup that is ready to be read. */
-export type OpenLevel = Omit<LastLevel, 'commands'>;
-
 /** Returns null for an empty path. */
 export function planOpen({ at, source: given, way, hasPassphrase }: OpenedPath): LastLevel | null {
   // The endpoint may have come from the environment, which not every tool reads.
@@ -95,10 +92,3 @@ export function unpack({ engine }: Level, places: StockCommandInputs): StockComm
   const isUsed = commands.some((command) => formatStockCommand(command).includes(places.folder));
   return isUsed ? [makeFolder(places.folder), ...commands] : commands;
 }
-
-/** Omits a command that starts a server on the unpacked files, because that server belongs on the target. */
-export const unpackOnly = (level: Level, places: StockCommandInputs): StockCommand[] =>
-  unpack(level, places).filter((command) => !('run' in command) || command.run?.[0] !== 'redis-server');
-
-/** These formats write the file `database` instead of a folder. */
-export const unpacksToFile = ({ engine }: Level): boolean => ['sqlite', 'sqlite-text', 'litestream'].includes(engine);

@@ -6,6 +6,7 @@ import { posix } from 'node:path';
 import type { BackupFormatId } from '../../../contract/check.ts';
 import type { NewKeyKind } from '../../../contract/share-sheets.ts';
 import { type BackupSource, type RecognisedBackup, locationOf } from '../../../contract/restore-test.ts';
+import { detectKeyFormat } from '../../keys/key/recognise-format.ts';
 import { KEY_FILE, type RestoreInstructions } from '../../keys/sheet/sheet-content.ts';
 import { FORMAT_IDS, repositoryOf } from '../../detection/formats/registry.ts';
 import { fetchCommands } from '../../backups/commands/fetch-commands.ts';
@@ -17,7 +18,16 @@ import { KnownAnswer } from '../../../contract/known-answer.ts';
 import { resticRestore } from '../../backups/formats/restic/restic-commands.ts';
 import { isRemoteLocation, parseRepositoryAddress } from '../../../contract/repository-address.ts';
 
-export type KeyKind = NewKeyKind | 'openpgp';
+type KeyKind = NewKeyKind | 'openpgp';
+
+/** The first byte of a binary OpenPGP secret key. */
+const SECRET_KEY_PACKETS = [0x94, 0x95, 0xc5];
+
+export function kindOfKey(secret: Uint8Array): KeyKind {
+  const format = detectKeyFormat(secret);
+  if (format === 'age' || format === 'openpgp') return format;
+  return SECRET_KEY_PACKETS.includes(secret[0] ?? 0) && secret.length > 128 ? 'openpgp' : 'passphrase';
+}
 
 const TARGET = 'restored';
 const LATEST = 'NEWEST';
@@ -42,6 +52,13 @@ const PACKAGES: Readonly<Record<string, string>> = {
   mbstream: 'mariadb-backup',
 };
 
+/** Returns the programs of these shell lines that may not be installed. */
+export const listStockPrograms = (lines: readonly string[]): string[] =>
+  lines
+    .filter((line) => !line.startsWith('#'))
+    .flatMap((line) => [...line.matchAll(/(?:^|\| |&& )(\w+) /gu)].map(([, name = '']) => name))
+    .filter((name) => Object.hasOwn(PACKAGES, name));
+
 /** How each repository tool refers to its latest backup. */
 const LATEST_BACKUP: Partial<Record<BackupFormatId, string>> = { restic: 'latest', duplicity: 'now' };
 
@@ -61,13 +78,12 @@ export function describeStockRestore(
       : backup !== null && (backup.engine !== null || backup.layers.length > 0)
         ? fileInstructions(backup, kind)
         : genericInstructions(source, kind);
-  const programs = commands.flatMap((line) => [...line.matchAll(/(?:^|\| |&& )(\w+) /gu)].map(([, name = '']) => name));
   const isRemote = source !== null && isRemoteLocation(source.at);
   const helpers =
     source?.at.startsWith('rclone:') === true ? ['rclone'] : source?.at.startsWith('sftp:') === true ? ['scp'] : [];
   return {
     place: backup?.pattern ?? source?.at ?? null,
-    packages: [...new Set([...programs, ...helpers].flatMap((name) => PACKAGES[name] ?? []))],
+    packages: [...new Set([...listStockPrograms(commands), ...helpers].flatMap((name) => PACKAGES[name] ?? []))],
     advice: isRemote
       ? `You also need the credentials for that location, which are not on this sheet. ${advice}`
       : advice,

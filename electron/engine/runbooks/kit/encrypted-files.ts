@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { listFiles, namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { activeKitName, kitRoot } from '../../base/files/kit-folder.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
-import { KIT_PATHS, LAYERS, plainDataPath, plainLayerPath } from './kit-layout.ts';
+import { KIT_PATHS, kitSystemPath, LAYERS, plainDataPath, plainLayerPath, WRAPPED_ENDING } from './kit-layout.ts';
 
 /** Names the kit that was decrypted last, so that pruned layers do not come back. */
 export const decryptedMarker = (dataDir: string): string => join(dataDir, 'decrypted-kit.txt');
@@ -25,14 +25,17 @@ export function listEncryptedLayers(kit: string, dataDir: string): EncryptedFile
   });
 }
 
-/** The files of the imported kit that belong next to its runbooks. */
+/** The files of the imported kit that belong next to its runbooks, and the wrapped files of its snapshots. */
 export function listEncryptedData(dataDir: string): EncryptedFile[] {
   const kit = kitRoot(dataDir);
-  const folder = join(kit, KIT_PATHS.runbookData);
-  return (existsSync(folder) ? listFiles(folder) : []).flatMap(({ path }) => {
-    const plain = plainDataPath(toSlashes(path.slice(kit.length + 1)));
-    return plain === null ? [] : { from: path, to: join(kit, plain) };
-  });
+  const folders = [KIT_PATHS.runbookData, kitSystemPath('')].map((name) => join(kit, name)).filter(existsSync);
+  return folders
+    .flatMap((folder) => listFiles(folder))
+    .flatMap(({ path }) => {
+      const inKit = toSlashes(path.slice(kit.length + 1));
+      const plain = plainDataPath(inKit) ?? (inKit.endsWith(WRAPPED_ENDING) ? inKit.slice(0, -'.age'.length) : null);
+      return plain === null ? [] : { from: path, to: join(kit, plain) };
+    });
 }
 
 export function awaitsDecryption(dataDir: string): boolean {

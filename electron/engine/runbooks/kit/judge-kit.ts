@@ -2,12 +2,15 @@
 import { hash } from 'node:crypto';
 import { existsSync, lstatSync } from 'node:fs';
 import { join } from 'node:path';
+import { z } from 'zod';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
+import type { KitFile } from '../../../contract/kit.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
 import { type Verifier, parseVerifier } from '../../base/signed-note/note.ts';
 import { listFilesBelow, readRegularFile, type RunbookSignatures } from '../format/manifest.ts';
 import type { KitImport, KitState } from './kit-state.ts';
 import { openKitManifest, readKitManifestNote, refuseKit, type SignedKit } from './kit-manifest.ts';
-import { plainDataPath, staysOnDrive } from './kit-layout.ts';
+import { KIT_PATHS, plainDataPath, staysOnDrive } from './kit-layout.ts';
 import { kitRoot, activeKitName } from '../../base/files/kit-folder.ts';
 
 const RUNBOOKS = 'runbooks';
@@ -73,32 +76,45 @@ export function runbooksOfSignedKit(
   kit: SignedKit,
   damaged: readonly string[] = [],
 ): RunbookSignatures {
-  // Like the backups next to any runbook, these are data. They were verified before they were decrypted.
+  // They were verified before they were decrypted.
   const decrypted = kit.files.flatMap(({ path }) => plainDataPath(path) ?? []);
-  return {
-    signature: { state: 'signed', signers: kit.signers.map(({ name }) => name), version: kit.number },
-    files: readRunbookFiles(folder, kit, new Set([...damaged, ...decrypted])),
-  };
+  const files = readRunbookFiles(folder, kit, new Set([...damaged, ...decrypted]));
+  addNamedFiles(folder, files);
+  return { signature: { state: 'signed', signers: kit.signers.map(({ name }) => name), version: kit.number }, files };
+}
+
+const NamedFiles = z.record(z.string(), z.string()).catch({});
+const belowRunbooks = (path: string): string => path.slice(RUNBOOKS.length + 1);
+
+/** A step may run such a file, so it must stay as it was signed. The other decrypted files are data. */
+function addNamedFiles(folder: string, files: Map<string, Uint8Array>): void {
+  const list = Buffer.from(files.get(belowRunbooks(KIT_PATHS.namedFiles)) ?? []);
+  for (const [path, sha256] of Object.entries(NamedFiles.parse(parseJson(list.toString())))) {
+    const file = join(folder, belowRunbooks(path));
+    if (!existsSync(file)) continue;
+    files.set(belowRunbooks(path), readSignedFile(file, { path, sha256 }));
+  }
+}
+
+function readSignedFile(file: string, { path, sha256 }: Pick<KitFile, 'path' | 'sha256'>): Uint8Array {
+  const bytes = readRegularFile(file, path);
+  if (hash('sha256', bytes) !== sha256)
+    refuseKit(`${path} was modified after it was signed.`, 'Import the kit again from an unmodified copy.');
+  return bytes;
 }
 
 function readRunbookFiles(folder: string, kit: SignedKit, skipped: ReadonlySet<string>): Map<string, Uint8Array> {
   const listed = new Map(
     kit.files
       .filter(({ path }) => path.startsWith(`${RUNBOOKS}/`) && !skipped.has(path))
-      .map((file) => [file.path.slice(RUNBOOKS.length + 1), file]),
+      .map((file) => [belowRunbooks(file.path), file]),
   );
   const files = new Map<string, Uint8Array>();
   for (const path of listFilesBelow(folder, '', 0)) {
     if (skipped.has(`${RUNBOOKS}/${path}`)) continue;
     const file = listed.get(path);
     if (file === undefined) refuseKit(`${RUNBOOKS}/${path} is not in the kit's manifest.`, 'Import the kit again.');
-    const bytes = readRegularFile(join(folder, path), `${RUNBOOKS}/${path}`);
-    if (hash('sha256', bytes) !== file.sha256)
-      refuseKit(
-        `${RUNBOOKS}/${path} was modified after it was signed.`,
-        'Import the kit again from an unmodified copy.',
-      );
-    files.set(path, bytes);
+    files.set(path, readSignedFile(join(folder, path), file));
   }
   const gone = [...listed.keys()].find((path) => !files.has(path));
   if (gone !== undefined) refuseKit(`${RUNBOOKS}/${gone} is missing from the kit.`, 'Import the kit again.');

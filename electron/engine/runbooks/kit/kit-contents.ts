@@ -95,7 +95,7 @@ export function listKitBackups(
 
 /** A runbook that the kit does not know gets the secret of its system. */
 export function findSecretFile(
-  { systems, secrets }: KitContents,
+  { systems, secrets }: Pick<KitContents, 'systems' | 'secrets'>,
   runbook: { id: string; system: string },
   name: string,
 ): string | null {
@@ -117,7 +117,7 @@ function folderOfAddress(written: string): string {
 }
 
 /** Credentials may be limited to a prefix, so the entry with the longest matching prefix wins. */
-export function findStorageFile({ storage }: KitContents, at: string): string | null {
+export function findStorageFile({ storage }: Pick<KitContents, 'storage'>, at: string): string | null {
   if (storeOf(at) === null) return null;
   const wanted = folderOfAddress(at);
   const fitting = storage

@@ -27,8 +27,6 @@ export const PackedSources = z.object({
       runbooks: z.array(z.string()),
       snapshot: z.string().nullable(),
       files: z.array(SourceFile),
-      /** A digest of the steps that the kit's rebuild files and programs belong to. */
-      steps: z.string().nullable().default(null),
       /** Earlier releases did not record them. */
       backups: z.array(PackedBackup).nullable().default(null),
     }),
@@ -67,16 +65,12 @@ export type KitAdopted = z.infer<typeof KitAdopted>;
 export function readLastPacked(journal: Events): (KitPacked & Pick<JournalEvent, 'seq' | 'wall'>) | null {
   const unsigned = new Map<unknown, KitPacked & Pick<JournalEvent, 'seq' | 'wall'>>();
   let last = null;
-  for (const { type, data, seq, wall } of journal.events({ types: [KIT_PACKING, KIT_PACKED, 'kit.signed'] })) {
+  for (const { type, data, seq, wall } of journal.events({ types: [KIT_PACKED, 'kit.signed'] })) {
     const { folder, number } = data;
     if (type === KIT_PACKED) {
       const packed = { ...KitPacked.parse(data), seq, wall };
       unsigned.set(folder, packed);
       if (packed.root !== null) last = packed;
-    } else if (type === KIT_PACKING) {
-      unsigned.delete(folder);
-      // Packing removes the signature, so the earlier kit in that folder is gone even if this one is never finished.
-      if (last?.folder === folder) last = null;
     } else {
       const packed = unsigned.get(folder);
       if (packed !== undefined && typeof number === 'number' && packed.seq >= (last?.seq ?? 0))

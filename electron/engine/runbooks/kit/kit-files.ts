@@ -8,6 +8,7 @@ import type { KitFile } from '../../../contract/kit.ts';
 import { errorMessage } from '../../../contract/error-message.ts';
 import { errorCode } from '../../base/platform/attempt.ts';
 import { listFilesBelow, MANIFEST_FILE, requireSafePath } from '../format/manifest.ts';
+import { KIT_PATHS } from './kit-layout.ts';
 import { refuseKit } from './kit-manifest.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -23,11 +24,13 @@ export interface KitReadOptions {
 }
 
 /**
- * Returns every path below the folder except the manifest.
+ * Returns every path below the folder, except the manifest and the staging area of an update.
  * @throws EngineError `refused` for special files, and for names that are not allowed in a manifest.
  */
 export function listKitPaths(folder: string): string[] {
-  const paths = listFilesBelow(folder, '', 0).filter((path) => path !== MANIFEST_FILE);
+  const paths = listFilesBelow(folder, '', 0).filter(
+    (path) => path !== MANIFEST_FILE && !path.startsWith(`${KIT_PATHS.update}/`),
+  );
   paths.forEach(requireSafePath);
   return paths;
 }

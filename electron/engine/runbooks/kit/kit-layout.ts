@@ -9,14 +9,18 @@ export const KIT_PATHS = {
   signer: 'signer.vkey',
   /** What the kit carries, as `KitContents`. Kits from earlier releases do not have it. */
   contents: 'contents.json',
-  /** Exists while the kit is being packed, so that a partial kit cannot be signed. */
+  /** The staging area of a pack. It is not part of the kit. */
+  update: 'blackstart-update',
+  /** Earlier releases left it in a kit whose packing was interrupted. */
   incomplete: 'INCOMPLETE',
   plan: 'recovery-plan.html',
   readme: 'README.txt',
   /** Used if the user has added a `README.txt`. */
   secondReadme: 'README-BLACKSTART.txt',
   addedRunbooks: 'runbooks/added',
-  /** The backups and images that were next to those runbooks, each file encrypted. */
+  /** The SHA-256 of the encrypted files that those runbooks name, as JSON keyed by their path once they are decrypted. */
+  namedFiles: 'runbooks/named-files.json',
+  /** All other files that were next to those runbooks, each encrypted. */
   runbookData: 'runbook-data',
   /** Has the layout of the snapshots in a data folder. */
   snapshots: 'snapshots',
@@ -41,9 +45,6 @@ export const KIT_PATHS = {
   escrow: 'escrow',
   /** Keys, custodians and fingerprints. It contains no secret. */
   register: 'escrow/register.json',
-  rebuild: 'rebuild',
-  /** Tells the recovery scripts where the copied backups are. */
-  backupList: 'rebuild/backups.txt',
   tools: 'tools',
 } as const;
 
@@ -60,6 +61,9 @@ export const plainDataPath = (path: string): string | null =>
   path.startsWith(`${KIT_PATHS.runbookData}/`) && path.endsWith('.age')
     ? `${KIT_PATHS.addedRunbooks}${path.slice(KIT_PATHS.runbookData.length, -'.age'.length)}`
     : null;
+
+/** A snapshot's file that is encrypted to another key than the kit's is encrypted once more, and gets a second ending. */
+export const WRAPPED_ENDING = '.age.age';
 
 export const staysOnDrive = (path: string): boolean => path.startsWith(`${KIT_PATHS.backups}/`);
 
@@ -99,9 +103,6 @@ export function storageSecretPath(system: string, at: string): string | null {
 
 /** The file that `keys export` would write for this key. */
 export const publicHashesPath = (key: string): string => `${KIT_PATHS.escrow}/${key}.hashes`;
-
-/** A file that a rebuild without Blackstart needs. */
-export const rebuildPath = (system: string, name: string): string => `${KIT_PATHS.rebuild}/${system}/${name}`;
 
 /** The folder with the stock programs for this platform. Their launchers are in `bin/`. */
 export const STOCK_TOOLS_PATH = `${KIT_PATHS.tools}/${process.platform}-${process.arch}`;

@@ -9,13 +9,15 @@
  *     SHA256 SIZE MODIFIED KIND PATH  (one line per file, sorted by path; MODIFIED is Unix time in seconds)
  */
 import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { KitKind, type KitFile, type KitSummary } from '../../../contract/kit.ts';
-import { isFile, isFolder } from '../../base/files/file-access.ts';
+import { isFolder } from '../../base/files/file-access.ts';
 import { openNote, splitNote, type Verifier } from '../../base/signed-note/note.ts';
 import { MANIFEST_FILE, requireSafePath, parseFileLines, readManifestNote } from '../format/manifest.ts';
 import { KIT_PATHS } from './kit-layout.ts';
+import { finishUpdate } from './kit-update.ts';
 
 const HEADER = 'blackstart/kit/v1';
 const HEADER_LINES = 5;
@@ -47,11 +49,13 @@ export function refuseKit(message: string, hint = GET_INTACT_KIT): never {
   throw new EngineError('refused', message, { hint });
 }
 
-export function refuseIncompleteKit(folder: string): never {
-  return refuseKit(
-    `The kit in ${folder} is incomplete, because packing it was interrupted.`,
-    'On the laptop that packed it, run: blackstart kit pack FOLDER',
-  );
+/** Without a manifest, these files are from a first pack that was interrupted. */
+export function refuseIncompleteKit(folder: string): void {
+  if ([KIT_PATHS.incomplete, KIT_PATHS.update].some((name) => existsSync(join(folder, name))))
+    refuseKit(
+      `The kit in ${folder} is incomplete, because packing it was interrupted.`,
+      'On the laptop that packed it, run: blackstart kit pack FOLDER',
+    );
 }
 
 export function formatKitManifest({ number, made_at, made_with, runbooks, files }: KitManifest): string {
@@ -104,6 +108,7 @@ function parseLine(line: string): KitFile {
 }
 
 /**
+ * First finishes an update that was interrupted after its switch.
  * @throws EngineError `not-found` if the folder or manifest is missing, or `refused` if the manifest is not valid text.
  */
 export function readKitManifestNote(folder: string): string {
@@ -111,9 +116,10 @@ export function readKitManifestNote(folder: string): string {
     throw new EngineError('not-found', `${folder} is not a folder.`, {
       hint: 'Specify the kit folder, and check that its disk is mounted.',
     });
+  finishUpdate(folder);
   const note = readManifestNote(folder);
   if (note !== null) return note;
-  if (isFile(join(folder, KIT_PATHS.incomplete))) refuseIncompleteKit(folder);
+  refuseIncompleteKit(folder);
   throw new EngineError('not-found', `${folder} is not signed: it has no ${MANIFEST_FILE}.`, {
     reason: 'not-signed',
     hint: NOT_A_KIT,
@@ -136,9 +142,13 @@ export function openKitManifest(note: string, verifiers: readonly Verifier[]): S
 
 /** Returns the number in an existing manifest without verifying its signature, or null if there is no manifest. */
 export function existingKitNumber(folder: string): number | null {
+  finishUpdate(folder);
   const note = readManifestNote(folder);
   return note === null ? null : parseKitManifest(splitNote(note).text).number;
 }
+
+/** Identifies the kit in a folder, without verifying its signature. */
+export const readKitRoot = (folder: string): string => hash('sha256', splitNote(readKitManifestNote(folder)).text);
 
 export function summariseKit({ number, made_at, made_with, runbooks, files, root, signers }: SignedKit): KitSummary {
   return {

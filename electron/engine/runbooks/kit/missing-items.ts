@@ -118,6 +118,11 @@ function note(
   });
 }
 
+export const listCheckedPrograms = (runbook: Runbook): string[] =>
+  runbook.checks
+    .flatMap((check) => thingsOfCheck(check, runbook))
+    .flatMap((thing) => ('program' in thing ? thing.program : []));
+
 /** A target check also requires the programs nested in its command and the target's key files. */
 function thingsOfCheck({ block, follows }: Check, { system }: Runbook): Thing[] {
   if (block.kind !== 'command' || follows === undefined) return thingsOf(block);

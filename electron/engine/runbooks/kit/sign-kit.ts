@@ -26,7 +26,6 @@ import {
   refuseKit,
   type SignedKit,
 } from './kit-manifest.ts';
-import { KIT_PATHS } from './kit-layout.ts';
 import { compareKits } from './missing-items.ts';
 
 export interface SignKitRequest {
@@ -51,7 +50,7 @@ export interface SignKitRequest {
  * current one.
  */
 export async function signKit(folder: string, request: SignKitRequest): Promise<SignedKit> {
-  const { signer, number, now, onBytes, signal } = request;
+  const { number } = request;
   const present = existingKitNumber(folder);
   if (!Number.isSafeInteger(number) || number < 1 || number > 999_999_999)
     refuseKit('The kit number must be a positive integer.', 'Specify another number.');
@@ -60,8 +59,23 @@ export async function signKit(folder: string, request: SignKitRequest): Promise<
       `Kit number ${number} is not higher than the current number (${present}).`,
       `Sign it as number ${present + 1}.`,
     );
-  const paths = listKitPaths(folder).sort((a, b) => (isBefore(a, b) ? -1 : 1));
-  if (paths.includes(KIT_PATHS.incomplete)) refuseIncompleteKit(folder);
+  if (present === null) refuseIncompleteKit(folder);
+  const signed = await signFiles(folder, new Map(listKitPaths(folder).map((path) => [path, folder])), request);
+  reviewChanges(folder, signed.files, request);
+  writeFileDurably(join(folder, MANIFEST_FILE), signed.note, 0o644);
+  return signed;
+}
+
+/**
+ * Returns the manifest without writing it.
+ * @param roots For each path of the kit, the folder below which that file is now.
+ */
+export async function signFiles(
+  folder: string,
+  roots: ReadonlyMap<string, string>,
+  { signer, number, now, onBytes, signal }: SignKitRequest,
+): Promise<SignedKit> {
+  const paths = [...roots.keys()].sort((a, b) => (isBefore(a, b) ? -1 : 1));
   if (paths.length === 0)
     refuseKit(
       `There are no files to sign in ${folder}.`,
@@ -75,18 +89,16 @@ export async function signKit(folder: string, request: SignKitRequest): Promise<
   refusePathCollisions(paths);
   const files: KitFile[] = [];
   for (const path of paths) {
-    const modified = Math.max(0, Math.floor(statSync(join(folder, path)).mtimeMs / 1000));
-    files.push({ ...(await readKitFile(folder, path, { onBytes, signal })), modified, kind: kitKindOf(path), path });
+    const root = roots.get(path) ?? folder;
+    const modified = Math.max(0, Math.floor(statSync(join(root, path)).mtimeMs / 1000));
+    files.push({ ...(await readKitFile(root, path, { onBytes, signal })), modified, kind: kitKindOf(path), path });
   }
-  reviewChanges(folder, files, request);
   const made_at = `${new Date(now).toISOString().slice(0, 19)}Z`;
   const note = signNote(
     formatKitManifest({ number, made_at, made_with: VERSION, runbooks: runbooksVersion(folder, paths), files }),
     [signer],
   );
-  const signed = openKitManifest(note, [parseVerifier(signer.vkey)]);
-  writeFileDurably(join(folder, MANIFEST_FILE), note, 0o644);
-  return signed;
+  return openKitManifest(note, [parseVerifier(signer.vkey)]);
 }
 
 /** Only its signer can know whether a file differs from a manifest on purpose. */

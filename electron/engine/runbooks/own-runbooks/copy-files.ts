@@ -8,8 +8,11 @@ import { dirname, join } from 'node:path';
 import { syncFolder, renameWithRetry } from '../../base/files/durable-file.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { RecordedFile } from './added-state.ts';
 import type { Survey } from './survey.ts';
+
+interface NamedFile {
+  path: string;
+}
 
 /**
  * The files are durable once this resolves. Preserves timestamps, which can indicate a backup's age, and the executable
@@ -40,7 +43,7 @@ export async function stageFiles(
 }
 
 /** Safe to repeat after a crash, because it only moves files that are still staged. */
-export function moveFiles(staging: string, files: readonly RecordedFile[], folder: string): void {
+export function moveFiles(staging: string, files: readonly NamedFile[], folder: string): void {
   // Fsync new directories first, or a file moved into one could be lost with it.
   for (const place of foldersOf(files, folder)) mkdirSync(place, { recursive: true });
   syncFolders(files, folder);
@@ -50,19 +53,19 @@ export function moveFiles(staging: string, files: readonly RecordedFile[], folde
 }
 
 /** The removal must be durable, because a file that reappears after a power failure would invalidate the signature. */
-export function removeFiles(files: readonly RecordedFile[], folder: string): void {
+export function removeFiles(files: readonly NamedFile[], folder: string): void {
   // After a crash, the new version may already have replaced a file with a folder, or the reverse.
   for (const { path } of files) if (attempt(() => isFile(join(folder, path))) === true) rmSync(join(folder, path));
   for (const place of foldersOf(files, folder)) attempt(() => rmdirSync(place)); // Only removes empty folders.
   syncFolders(files, folder);
 }
 
-function syncFolders(files: readonly RecordedFile[], folder: string): void {
+function syncFolders(files: readonly NamedFile[], folder: string): void {
   for (const place of [...foldersOf(files, folder), dirname(folder)]) if (existsSync(place)) syncFolder(place);
 }
 
 /** Returns the deepest folders first. */
-function foldersOf(files: readonly RecordedFile[], folder: string): string[] {
+function foldersOf(files: readonly NamedFile[], folder: string): string[] {
   const all = files.flatMap(({ path }) =>
     path.split('/').map((_, depth, parts) => join(folder, ...parts.slice(0, depth))),
   );

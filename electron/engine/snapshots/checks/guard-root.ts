@@ -1,4 +1,4 @@
-/** Keeps a step from restoring all of a shared backup into one volume. Checks, runs and printed steps use the same guard. */
+/** Keeps a step from restoring all of a shared backup into one volume. Checks and runs use the same guard. */
 import { posix } from 'node:path';
 import type { ProbeOf, RestoredTarget } from '../../../contract/check.ts';
 import { shellWord } from '../../../contract/quoting.ts';

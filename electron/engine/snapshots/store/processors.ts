@@ -12,9 +12,3 @@ export const processorOfMachine = (machine: string): string => PROCESSORS[machin
 
 /** @param platform For example `linux/amd64`. */
 export const processorOfPlatform = (platform: string): string => platform.split('/')[1] ?? '';
-
-/** Returns what `uname -m` may print for the processor. */
-export const machinesOf = (processor: string): string[] => [
-  processor,
-  ...Object.keys(PROCESSORS).filter((machine) => PROCESSORS[machine] === processor),
-];

@@ -84,10 +84,10 @@ export function writeSkopeoFolder(images: ImageStore, snapshot: HasImages, id: s
   }
 }
 
-export const SKOPEO_FOLDER_VERSION = 'Directory Transport Version: 1.1';
+const SKOPEO_FOLDER_VERSION = 'Directory Transport Version: 1.1';
 
 /** Returns the name that each blob has in such a folder. */
-export function skopeoFiles(images: ImageStore, snapshot: HasImages, id: string): { digest: string; name: string }[] {
+function skopeoFiles(images: ImageStore, snapshot: HasImages, id: string): { digest: string; name: string }[] {
   const { manifests, blobs } = images.originalOf(snapshot, id);
   return [
     ...manifests.map(({ digest }) => ({

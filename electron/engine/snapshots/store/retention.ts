@@ -59,7 +59,7 @@ export function writeImageIndex(store: SnapshotStore, snapshots: readonly Snapsh
 }
 
 /** Returns the content of each index file, keyed by its name. */
-function formatImageIndex(store: SnapshotStore, snapshots: readonly Snapshot[]): Record<string, string> {
+export function formatImageIndex(store: SnapshotStore, snapshots: readonly Snapshot[]): Record<string, string> {
   const named = new Map(
     // A container engine cannot load the layers of a server.
     snapshots

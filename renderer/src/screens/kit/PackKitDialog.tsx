@@ -34,7 +34,7 @@ function Result({ packed: { kit, systems, program, gaps }, fingerprint }: Method
           {systems.map((one) => (
             <li key={one.system}>{PACKED.system(one)}</li>
           ))}
-          <li>{PACKED.program(program)}</li>
+          {program !== null && <li>{PACKED.program(program)}</li>}
         </ul>
       </FocusedStatus>
       <Gaps gaps={gaps} />
@@ -68,7 +68,11 @@ export function PackKitDialog({ view, include, onClose }: { view: KitView; inclu
     setBackups({ add, drop });
   };
   const [result, setResult] = useState<MethodResult<'kit.pack'> | null>(null);
-  const pack = useCall('kit.pack', { ...form, to: form.to.trim(), by, backups }, setResult);
+  const to = form.to.trim();
+  const [acceptedFolder, setAcceptedFolder] = useState<string | null>(null);
+  const accepts_other_files = acceptedFolder === to;
+  const pack = useCall('kit.pack', { ...form, to, by, backups, accepts_other_files }, setResult);
+  const otherFiles = pack.error?.reason === 'other-files' ? pack.error.message : null;
   const stage =
     result === null
       ? { id: 'pack kit', title: PACK.title(isUpdate), label: PACK.submit(isUpdate), submit: pack }
@@ -79,7 +83,7 @@ export function PackKitDialog({ view, include, onClose }: { view: KitView; inclu
       {...stage}
       escape={pack.busy ? CONTROLS.escapeContinues : CONTROLS.escapeCloses}
       missing={firstMissing([form.to, PACK.needFolder], [by, FORM.needName])}
-      error={pack.error}
+      error={otherFiles === null ? pack.error : null}
       onClose={onClose}
     >
       {result !== null ? (
@@ -93,6 +97,16 @@ export function PackKitDialog({ view, include, onClose }: { view: KitView; inclu
         <>
           <p>{PACK.explanation}</p>
           <PathField folder required autoFocus {...PACK.folder} {...field('to')} />
+          {otherFiles !== null && (
+            <>
+              <Notice tone="amber">{otherFiles}</Notice>
+              <CheckField
+                label={PACK.acceptOtherFiles}
+                value={accepts_other_files}
+                onChange={(isOn) => setAcceptedFolder(isOn ? to : null)}
+              />
+            </>
+          )}
           <TextField {...PACK.keptAt} {...field('kept_at')} />
           {offers.length > 0 && (
             <div role="group" aria-label={PACK.backups} className="stack">

@@ -133,7 +133,7 @@ export const CONTENTS = {
 export const PACK = {
   title: (isUpdate: boolean): string => (isUpdate ? 'Update the recovery kit' : 'Create a recovery kit'),
   explanation:
-    'The kit gets your systems, their snapshots, the recovery plan and the programs that open it. Secrets, images and backups are encrypted. Backups in a runbook’s folder are always included.',
+    'The kit gets your systems, their snapshots, the recovery plan and the programs that open it. Secrets, images, backups and all other files beside a runbook are encrypted.',
   folder: { label: 'Kit folder', placeholder: '/media/usb/kit' },
   keptAt: {
     label: 'Kept at',
@@ -144,6 +144,7 @@ export const PACK = {
   offer: (system: string, { site, bytes }: NonNullable<KitSystem['offer']>) =>
     `${withSize(systemName(system), bytes)}, stored ${SITES[site.kind](site.name)}`,
   aboutBackups: 'A repository is copied in full. If you clear a system, its backups are deleted from the drive.',
+  acceptOtherFiles: 'Use this folder anyway',
   needFolder: 'Select a folder.',
   submit: (isUpdate: boolean): string => (isUpdate ? 'Update kit' : 'Create kit'),
   keepConnected: 'Keep the drive connected until the kit is signed.',
@@ -166,7 +167,6 @@ export const PACKED = {
     ];
     return `${systemName(system)}: ${parts.join(', ')}`;
   },
-  program: (program: PackedKit['program']) =>
-    `Blackstart: ${program === null ? 'not included, because this copy runs from a source checkout' : `${program.script} installs it`}`,
+  program: ({ script }: NonNullable<PackedKit['program']>) => `Blackstart: ${script} installs it`,
   compare: 'The printed plan has these words too. Another laptop compares them before it trusts the kit.',
 };

@@ -1,12 +1,16 @@
-import { expect, it } from 'vitest';
-import { screenSteps } from '../../../../electron/engine/features/recovery-plan/plan-content.ts';
-import { type PrintedStep, printedStep } from '../../../../electron/engine/script-writer/printed-step.ts';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { screenSteps } from '../../../../electron/engine/features/recovery-plan/screen-steps.ts';
+import { commandFolder } from '../../../support/command-folder.ts';
+import { loadRunbook } from '../../../support/load-runbook.ts';
+import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 
-function screen(fields: Partial<PrintedStep>) {
-  const stages = [{ title: 'Restore', steps: [printedStep('Load', fields)] }];
-  const procedure = { runbook: 'wiki', title: 'Wiki', scenario: '', isRebuild: false, stages };
-  const { procedures, ...found } = screenSteps([procedure], ['/home/kim']);
-  return { ...found, step: procedures[0]?.stages[0]?.steps[0] };
+function screen(line: string, on?: string) {
+  const { folder, remove } = commandFolder();
+  onTestFinished(remove);
+  const step = { id: 'load', kind: 'run', budget: '1m', run: ['sh', '-c', line], on };
+  writeSystem(folder, { places: { server: { ssh: 'root@shop.invalid' } } }, { shop: runbookText('shop', [step]) });
+  return screenSteps([loadRunbook(join(folder, 'shop.runbook.md'))], ['/home/kim']);
 }
 
 it.each([
@@ -15,25 +19,21 @@ it.each([
   "PGPASSWORD='hunter2' psql",
   'mariadb --password=hunter2 shop',
 ])('finds the secret in %s', (line) => {
-  expect(screen({ commands: [line] }).stepsWithSecrets).toEqual(['Load']);
+  expect(screen(line).stepsWithSecrets).toEqual(['Step 1']);
 });
 
 it.each([
   'psql "postgres://app:$PASSWORD@db/shop"',
   "curl 'https://shop.test:8443/a@b?page=2'",
-  'PGPASSWORD="$(cat "$RAM"/password)" psql',
+  'PGPASSWORD="$(cat password)" psql',
   'restic --password-file=key snapshots',
   'ls /srv/home/kim/files',
-])('leaves %s as it is', (line) => {
-  expect(screen({ commands: [line] })).toMatchObject({
-    step: { commands: [line], text: [] },
-    stepsWithSecrets: [],
-    stepsWithLaptopFiles: [],
-  });
+])('finds nothing in %s', (line) => {
+  expect(screen(line)).toEqual({ stepsWithSecrets: [], stepsWithLaptopFiles: [] });
 });
 
 it('names a step that needs a file of the laptop, unless it runs on a server', () => {
-  const commands = ["sh '/home/kim/restore it.sh'"];
-  expect(screen({ commands }).stepsWithLaptopFiles).toEqual(['Load']);
-  expect(screen({ commands, where: 'the new server' }).stepsWithLaptopFiles).toEqual([]);
+  const line = "sh '/home/kim/restore it.sh'";
+  expect(screen(line).stepsWithLaptopFiles).toEqual(['Step 1']);
+  expect(screen(line, 'server').stepsWithLaptopFiles).toEqual([]);
 });

@@ -18,7 +18,6 @@ const EMPTY: PlanFacts = {
   map: { items: [], links: [] },
   siteNames: new Map(),
   jumpHosts: [],
-  snapshotBytes: 0,
   findings: [],
   keyProblems: [],
   keyWarnings: [],

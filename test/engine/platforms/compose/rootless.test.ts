@@ -102,6 +102,7 @@ it("warns if the target refuses API versions that a user of Docker's socket may 
       snapshot,
       settings: { compose: 'shop', on: 'server' },
       facts,
+      isLive: true,
       store: new SnapshotStore(folder),
     });
     return findings.some(({ text }) => text.includes('refuses API versions'));

@@ -1,6 +1,6 @@
 // @needs hosts, shellcheck
 /** Reads an operator from a real cluster, deletes it, and rebuilds its objects with the tasks and on paper. No pod runs. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { describeFinding } from '../../../../electron/contract/rebuild.ts';
@@ -11,15 +11,12 @@ import { listNamespace } from '../../../../electron/engine/platforms/kubernetes/
 import { manifestOfRole } from '../../../../electron/engine/platforms/kubernetes/read/read-only-role.ts';
 import { KUBERNETES } from '../../../../electron/engine/platforms/kubernetes/rebuild/tasks.ts';
 import { runTask } from '../../../../electron/engine/platforms/tasks.ts';
-import { rebuildPath } from '../../../../electron/engine/runbooks/kit/kit-layout.ts';
 import { APPLY } from '../../../../electron/engine/platforms/kubernetes/steps/cluster-access.ts';
 import { SnapshotStore } from '../../../../electron/engine/snapshots/store/store.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../../support/hosts/host-lab.ts';
 import { type Cluster, startCluster } from '../../../support/hosts/kubernetes/cluster.ts';
 import { runProgram } from '../../../support/hosts/shell.ts';
 import { sampleKubernetesReading } from '../../../support/kubernetes-snapshots.ts';
-import { flatSteps, shellCheck, stepsIn, writeStepFiles } from '../../../support/printed-steps.ts';
-import { rebuildFiles } from '../../../support/rebuild-files.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { SAMPLE_KEY, storeSnapshot } from '../../../support/snapshots.ts';
 import { readCaptured } from './read/captured-namespace.ts';
@@ -183,32 +180,4 @@ it('creates only what the cluster lacks, and holds back the monitor until its CR
   for (const { release } of (await KUBERNETES.handOver(context)).paused) await inShell(release);
   expect(await get('secrets', '{.items[*].metadata.name}')).not.toContain('blackstart-held');
   expect(await get('servicemonitors', '{.items[*].metadata.name}')).toBe('manager');
-});
-
-it('does the same on paper', SLOW, async () => {
-  await emptyCluster();
-  const folder = join(lab.folder, 'paper');
-  mkdirSync(folder);
-  const fields = {
-    system: 'shop',
-    places: { cluster: { kubernetes: 'prod', namespace: 'works' } },
-    snapshot: settings,
-  };
-  for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, [])))
-    writeFileSync(join(folder, name), text);
-  const steps = stepsIn(folder, dataDir());
-  await writeStepFiles(folder, 'shop', steps);
-  expect(shellCheck(folder)).toBe('');
-  const lines = steps.procedures
-    .flatMap(flatSteps)
-    .flatMap(({ commands }) => commands)
-    .filter((line) => /^(?:create_missing|wait_for_crds|enforce_webhooks|objects)\b(?! optional)/u.test(line));
-  // Only a kit encrypts the files, so they are read as they are.
-  const start = `cd ${join(folder, rebuildPath('shop', 'shop-rebuild'))}; . ./functions.sh; CONTEXT=prod
-    objects() { sed 's|blackstart.invalid/storage/||' "$1.json.age"; }`;
-  await inShell([start, ...lines].join('\n'));
-  await expectRebuilt();
-  await expect(inShell(`${start}; create_missing optional works`)).rejects.toThrow(
-    /could not find|no matches for kind/u,
-  );
 });

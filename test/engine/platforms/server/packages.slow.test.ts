@@ -1,8 +1,7 @@
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { chmodSync, existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WAITING_LINE } from '../../../../electron/contract/transfer-progress.ts';
@@ -24,10 +23,6 @@ function statusOf(entries: readonly string[]): string {
 const STATUS = '/var/lib/dpkg/status';
 /** The real one needs root to remove a package. `hosts/bare-server` runs it. */
 const DPKG_STAND_IN = '#!/bin/sh\nall=$*\nprintf %s "${all#* -- }" >"$0.removed"\n';
-const SCRIPT_FUNCTIONS = join(
-  import.meta.dirname,
-  '../../../../electron/engine/platforms/server/script/merge-functions.sh',
-);
 const INFO = '/var/lib/dpkg/info';
 
 /** dpkg warns of a package without these. */
@@ -210,26 +205,6 @@ describe('installing packages', () => {
     const target = await createTarget(['restic 1; Depends: libc', 'libc 2'], ['libc 1']);
     expect(target.merge('plan-programs restic')('copy')).toEqual([]);
     expect(target.merge('plan-software')('copy')).toEqual(['restic', 'libc']);
-  });
-
-  it("gets only the missing packages from the kit's script", async () => {
-    const target = await createTarget(['a 1', 'b 1'], []);
-    const lines = [];
-    for (const name of ['a', 'b', 'unwanted']) {
-      const layer = await archiveOf(toFiles({ [`/usr/bin/${name}`]: name }));
-      const digest = hash('sha256', layer);
-      lines.push(`package blobs/${digest} ${name}\n`);
-      target.write({
-        [name === 'a' ? `/usr/layers.blackstart-stage/${digest}` : `/kit/blobs/${digest}`]: String(layer),
-      });
-    }
-    target.write({ '/kit/layers.txt': lines.join('') });
-    const answer = target.merge('plan-software');
-    const args = [SCRIPT_FUNCTIONS, target.at('/kit'), answer('copy').join(' '), answer('received').join(' ')];
-    const input = execFileSync('bash', ['-ec', '. "$0"; KIT=$1 R=$1; _print_packages "$2" "$3"', ...args]);
-    target.merge('stage-software', input);
-    target.merge('apply-software');
-    expect(readdirSync(target.at('/usr/bin'))).toEqual(['a', 'b']);
   });
 
   it('installs nothing if a received package has vanished', async () => {

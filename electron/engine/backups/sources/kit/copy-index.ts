@@ -31,7 +31,7 @@ const IndexedFile = z.object({
 export type IndexedFile = z.infer<typeof IndexedFile>;
 
 const CopyIndex = z.object({
-  /** The restore point. After an interrupted pack, the kit's own index may name another one. */
+  /** The restore point. */
   name: z.string(),
   made_at: z.iso.datetime(),
   files: z.array(IndexedFile),

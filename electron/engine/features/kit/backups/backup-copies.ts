@@ -1,5 +1,5 @@
 /** The backups that a kit is to carry. One that cannot be copied becomes a gap, and keeps its earlier copy. */
-import { existsSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { KitGap } from '../../../../contract/kit.ts';
@@ -7,15 +7,16 @@ import { findSuspicion } from '../../../../contract/suspicion.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
-import { indexPathOf, readCopyIndex, storedPath } from '../../../backups/sources/kit/copy-index.ts';
-import { listFiles, namesInFolder } from '../../../base/files/file-access.ts';
+import { indexPathOf, readCopyIndex, storedName, storedPath } from '../../../backups/sources/kit/copy-index.ts';
+import { namesInFolder } from '../../../base/files/file-access.ts';
 import { errorMessage } from '../../../../contract/error-message.ts';
 import { errorCode } from '../../../base/platform/attempt.ts';
 import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
 import { type CopiedBackup, readKitContents } from '../../../runbooks/kit/kit-contents.ts';
-import type { OnKitBytes } from '../../../runbooks/kit/kit-files.ts';
-import { KIT_PATHS } from '../../../runbooks/kit/kit-layout.ts';
+import { listKitPaths, type OnKitBytes } from '../../../runbooks/kit/kit-files.ts';
+import { KIT_PATHS, staysOnDrive } from '../../../runbooks/kit/kit-layout.ts';
 import { MAX_KIT_FILES } from '../../../runbooks/kit/kit-manifest.ts';
+import type { KitDraft } from '../kit-draft.ts';
 import { planCopy, type PlannedCopy } from './plan-copy.ts';
 import { type Origin, type SourceFile, withSourceContext, withSourceStore } from './source-store.ts';
 import type { SystemBackup } from './system-backups.ts';
@@ -25,7 +26,7 @@ import { lockedStoreError } from '../../../audit-log/credentials/locked-store.ts
 /** Leaves room in the manifest for the rest of the kit. */
 const MAX_FILES = MAX_KIT_FILES - 10_000;
 
-const idOf = ({ path }: CopiedBackup): string => path.split('/')[1] ?? '';
+const idOf = ({ path }: Pick<CopiedBackup, 'path'>): string => path.split('/')[1] ?? '';
 
 type Named = Pick<CopiedBackup, 'system' | 'backup'>;
 
@@ -35,12 +36,6 @@ function toEntry(
 ): CopiedBackup {
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   return { system, backup, path: posix.join(KIT_PATHS.backups, id, name), made_at, bytes };
-}
-
-function sizeOnDrive(folder: string, except: Iterable<string> = []): number {
-  const skipped = new Set([...except].map((name) => storedPath(folder, name)));
-  const files = existsSync(folder) ? listFiles(folder) : [];
-  return files.filter(({ path }) => !skipped.has(path)).reduce((sum, { size }) => sum + size, 0);
 }
 
 interface Drive {
@@ -72,17 +67,14 @@ export class BackupCopies {
     return [...this.#planned.values()].flatMap(({ files }) => files);
   }
 
-  /** The most space that the copies take at any time. They are replaced one by one, each next to its earlier copy. */
+  /** The space that the new files take, next to the earlier copies. */
   get room(): number {
-    const ids = new Set([...this.entries, ...this.#superseded()].map(idOf));
-    let used = [...ids].reduce((sum, id) => sum + sizeOnDrive(join(this.#parent, id)), 0);
-    let peak = used;
-    for (const { copy, kept } of this.#updates) {
-      used += roomFor(copy.files.filter(({ name }) => !kept.has(name)));
-      peak = Math.max(peak, used);
-      used -= sizeOnDrive(join(this.#parent, copy.id), kept.keys());
-    }
-    return peak;
+    return roomFor(this.#updates.flatMap(({ copy, kept }) => copy.files.filter(({ name }) => !kept.has(name))));
+  }
+
+  /** Returns undefined if the drive keeps an earlier copy. */
+  plannedOf(entry: CopiedBackup): PlannedCopy | undefined {
+    return this.#planned.get(idOf(entry));
   }
 
   /** @throws EngineError `waiting` without the snapshot key, or `refused` if a copy would be lost */
@@ -112,26 +104,36 @@ export class BackupCopies {
     }
   }
 
-  async write(onBytes: OnKitBytes): Promise<void> {
-    this.#removeUnused(this.#superseded());
+  async write(draft: KitDraft, onBytes: OnKitBytes): Promise<void> {
     for (const { copy, kept } of this.#updates) {
-      const target = { parent: this.#parent, identity: this.#requireKey(), onBytes };
+      const target = { parent: join(draft.staging, KIT_PATHS.backups), identity: this.#requireKey(), onBytes };
       const why = await this.#attempt(copy, (context) =>
         withSourceStore(copy.source, context, (store) => writeCopy(copy, kept, store, target)),
       );
-      if (why === null) continue;
-      const failed = this.entries.filter((entry) => idOf(entry) === copy.id);
-      this.entries = this.entries.filter((entry) => !failed.includes(entry));
-      this.#planned.delete(copy.id);
-      for (const entry of failed) await this.#keepEarlier(entry, why);
-      for (const entry of failed) this.#refuseLoss(entry, why);
+      if (why !== null) await this.#giveUp(copy, why);
+      else for (const name of kept.keys()) draft.kept.add(posix.join(KIT_PATHS.backups, copy.id, storedName(name)));
     }
-    this.#removeUnused();
+    const unchanged = this.entries.filter((entry) => this.plannedOf(entry) === undefined).map(idOf);
+    const names = new Set(unchanged.flatMap((id) => [id, indexPathOf(id)]));
+    for (const path of listKitPaths(this.#drive.kit))
+      if (staysOnDrive(path) && names.has(idOf({ path }))) draft.kept.add(path);
   }
 
-  /** The copy of a backup that has moved is in another folder than its successor. */
-  #superseded(): CopiedBackup[] {
-    return this.entries.flatMap((entry) => this.#earlierOf(entry) ?? []);
+  /** Call this after the commit. Folders without files are not part of the manifest. */
+  arrangeFolders(): void {
+    const used = new Set(this.entries.map(idOf).flatMap((id) => [id, indexPathOf(id)]));
+    for (const name of namesInFolder(this.#parent))
+      if (!used.has(name)) rmSync(join(this.#parent, name), { recursive: true });
+    for (const { id, folders } of this.#planned.values())
+      for (const name of folders) mkdirSync(storedPath(join(this.#parent, id), name), { recursive: true });
+  }
+
+  async #giveUp({ id }: PlannedCopy, why: string): Promise<void> {
+    const failed = this.entries.filter((entry) => idOf(entry) === id);
+    this.entries = this.entries.filter((entry) => !failed.includes(entry));
+    this.#planned.delete(id);
+    for (const entry of failed) await this.#keepEarlier(entry, why);
+    for (const entry of failed) this.#refuseLoss(entry, why);
   }
 
   #requireKey(): string {
@@ -196,7 +198,7 @@ export class BackupCopies {
     const kept = await this.#verifyEarlier({ system, backup });
     if (kept !== undefined) this.entries.push(kept);
     const effect = kept === undefined ? '' : ` The kit keeps the backup of ${kept.made_at.slice(0, 10)}.`;
-    const text = `The latest backup ${backup} of ${system} was not copied. ${why}${effect}`;
+    const text = `The latest restore point of the backup “${backup}” of ${system} was not copied. ${why}${effect}`;
     this.gaps.push({ kind: 'backup', system, text, command: null });
   }
 
@@ -211,11 +213,5 @@ export class BackupCopies {
     const stored = toEntry(backup, { ...index, id: idOf(earlier) });
     // In a shared repository, the index may have the time of another system's backup.
     return Date.parse(earlier.made_at) < Date.parse(stored.made_at) ? { ...stored, made_at: earlier.made_at } : stored;
-  }
-
-  #removeUnused(spared: readonly CopiedBackup[] = []): void {
-    const used = new Set([...this.entries, ...spared].map(idOf).flatMap((id) => [id, indexPathOf(id)]));
-    for (const name of namesInFolder(this.#parent))
-      if (!used.has(name)) rmSync(join(this.#parent, name), { recursive: true });
   }
 }

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { posix } from 'node:path';
 import { createReadStream } from 'node:fs';
 import { type BackupFacts, factsOf } from '../../../../contract/backup-facts.ts';
+import type { BackupFormatId } from '../../../../contract/check.ts';
 import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/restore-test.ts';
 import { describeSuspicion, findSuspicion } from '../../../../contract/suspicion.ts';
 import { toSentence } from '../../../../contract/wording.ts';
@@ -48,6 +49,10 @@ interface Content {
   files: SourceFile[];
   folders: string[];
   isEncrypted?: boolean;
+  /** Set if the copy has another format than the original. */
+  engine?: BackupFormatId;
+  /** The names of the earlier backups that it needs, oldest first. */
+  dependsOn?: string[];
 }
 
 export interface PlannedCopy extends Content, Origin {
@@ -55,6 +60,7 @@ export interface PlannedCopy extends Content, Origin {
   id: string;
   made_at: string;
   isRepository: boolean;
+  point: { backup: RecognisedBackup; copy: DatedRestorePoint };
 }
 
 /** Anything else in the folder, such as a dump or a password file, is not encrypted. */
@@ -94,7 +100,7 @@ export async function planCopy(
   );
   requireStorable(content);
   const id = `${idOf(backup)}${content.isEncrypted === true ? '' : SEALED_SUFFIX}`;
-  return { ...content, id, runbook, source, isRepository, made_at: copy.made_at };
+  return { ...content, id, runbook, source, isRepository, made_at: copy.made_at, point: { backup, copy } };
 }
 
 /** Returns null if the restore point has not passed a restore test. */
@@ -225,7 +231,7 @@ async function listRestorePoint(
   if (engine === 'folder') {
     if (!store.place.isLocal) return listFolder(at, store);
     const archive = await archiveFolder(at, madeMs, store.context);
-    return { name: archive.name, files: [archive], folders: [] };
+    return { name: archive.name, files: [archive], folders: [], engine: 'tar' };
   }
   const { depends_on: earlier = [] } = tested ?? (await readInFull(spec, store.context));
   const [found] = (await findRestorePoints(at, store.place, spec)).copies;
@@ -261,7 +267,12 @@ async function listFiles(spec: BackupSpec, earlier: readonly string[], { place }
     files.push(...(await place.list(companion)).filter((file) => file.at === companion));
   }
   const base = commonFolder(parentOf(at), files);
-  return { name: at.slice(base.length + 1), files: files.map((file) => toSourceFile(file, base)), folders: [] };
+  return {
+    name: at.slice(base.length + 1),
+    files: files.map((file) => toSourceFile(file, base)),
+    folders: [],
+    dependsOn: earlier.map((link) => link.slice(base.length + 1)),
+  };
 }
 
 async function listFolders(at: string, earlier: readonly string[], store: SourceStore): Promise<Content> {
@@ -275,6 +286,7 @@ async function listFolders(at: string, earlier: readonly string[], store: Source
     name: all[0]?.name ?? '',
     files: all.flatMap(({ files }) => files),
     folders: all.flatMap(({ folders }) => folders),
+    dependsOn: all.slice(1).map(({ name }) => name),
   };
 }
 

@@ -1,6 +1,6 @@
-/** Writes one backup to a kit's drive. The earlier copy stays until the new one is complete. */
+/** Stages the files of a backup that the kit's drive lacks, and the new index of its copy. */
 import { createHash } from 'node:crypto';
-import { mkdirSync, renameSync, rmSync, utimesSync } from 'node:fs';
+import { mkdirSync, rmSync, utimesSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
@@ -27,7 +27,7 @@ export const roomFor = (files: readonly { size: number }[]): number =>
   files.reduce((sum, { size }) => sum + Math.ceil(size * AGE_GROWTH) + FILE_BYTES, 0);
 
 interface CopyTarget {
-  /** The folder with all copies. */
+  /** The staged folder with all copies. */
   parent: string;
   identity: string;
   onBytes: OnKitBytes;
@@ -64,29 +64,24 @@ export async function writeCopy(
   target: CopyTarget,
 ): Promise<void> {
   const folder = join(target.parent, copy.id);
-  const staging = `${folder}.new`;
   for (const { name, size } of kept.values()) target.onBytes(name, size);
-  const fresh = copy.files.filter(({ name }) => !kept.has(name));
-  mkdirSync(staging, { recursive: true });
+  const files = [...kept.values()];
   try {
-    const files = [...kept.values()];
-    for (const file of fresh) {
+    for (const file of copy.files.filter(({ name }) => !kept.has(name))) {
       const { name, size, mtimeMs, version } = file;
+      const path = preparePath(folder, name);
       const original = readExactly(file, store, target.onBytes);
       const stored = copy.isEncrypted === true ? original : encrypt(original, target.identity);
-      files.push({ name, size, mtimeMs, version, sha256: await writeHashed(preparePath(staging, name), stored) });
+      files.push({ name, size, mtimeMs, version, sha256: await writeHashed(path, stored) });
+      // On a FAT drive, only the user who has mounted it may set times. The index has them too.
+      attempt(() => utimesSync(path, mtimeMs / 1000, mtimeMs / 1000));
     }
-    for (const name of copy.folders) mkdirSync(storedPath(staging, name), { recursive: true });
-    for (const name of kept.keys()) renameSync(storedPath(folder, name), preparePath(staging, name));
-    // On a FAT drive, only the user who has mounted it may set times. The index has them too.
-    for (const { name, mtimeMs } of files)
-      attempt(() => utimesSync(storedPath(staging, name), mtimeMs / 1000, mtimeMs / 1000));
-    rmSync(folder, { recursive: true, force: true });
-    renameSync(staging, folder);
     const index = { name: copy.name, made_at: copy.made_at, files, folders: copy.folders };
+    mkdirSync(target.parent, { recursive: true });
     writeFileDurably(indexPathOf(folder), formatCopyIndex(index, target.identity), 0o644);
-  } finally {
-    rmSync(staging, { recursive: true, force: true });
+  } catch (thrown) {
+    rmSync(folder, { recursive: true, force: true });
+    throw thrown;
   }
 }
 
@@ -124,6 +119,6 @@ async function writeHashed(path: string, chunks: AsyncIterable<Uint8Array>): Pro
       yield chunk;
     }
   }
-  await writeFile(path, hashed(), { flush: true });
+  await writeFile(path, hashed());
   return hash.digest('hex');
 }

@@ -158,7 +158,7 @@ function judgeJobs(inspected: Inspected): PlatformReport {
     findings: [
       ...(facts.isRoot ? [] : [notRoot]),
       // A rehearsal releases no job.
-      ...(isLive === true
+      ...(isLive
         ? [
             ...orPassed(judgeNeeds(inspected), 'software', 'The programs that the jobs run are installed.'),
             ...judgeTimeZone(inspected, 'jobs'),

@@ -34,7 +34,7 @@ import { renamedNamespaces } from './neighbours.ts';
 const asResult = (problem: string | null): TaskResult => (problem === null ? {} : { problem });
 
 /** Returns the objects with WAL archiving off. */
-export async function planQuietly(context: ClusterContext, hasCluster = true): Promise<PlannedObject[]> {
+async function planQuietly(context: ClusterContext, hasCluster = true): Promise<PlannedObject[]> {
   const planned = await planObjects(context, hasCluster);
   const replacements = new Map(quietDatabases(context, planned).flatMap((one) => [...one.replacements]));
   return planned.map((one) => ({ ...one, content: replacements.get(one.id) ?? one.content }));

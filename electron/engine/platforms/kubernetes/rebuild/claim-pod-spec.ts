@@ -27,7 +27,7 @@ export const findClaim = (objects: readonly Fields[], claim: string): Fields | u
   objects.find((one) => one['kind'] === 'PersistentVolumeClaim' && nameOf(one) === claim);
 
 /** Prefers a long-running workload, because a backup job often mounts the claim as another user. */
-export function findClaimUser(objects: readonly Fields[], claim: string): Fields {
+function findClaimUser(objects: readonly Fields[], claim: string): Fields {
   const users = objects.filter((one) => one['kind'] !== 'Pod' && claimsBeside(one, claim).length > 0);
   return users.find(({ kind }) => kind !== 'CronJob' && kind !== 'Job') ?? users[0] ?? {};
 }

@@ -13,7 +13,7 @@ import type { PlannedObject } from './phases.ts';
 
 const CLUSTER_NAME = 'CLUSTER_NAME';
 const NAME_PATH = `{.spec.template.spec.containers[*].env[?(@.name=="${CLUSTER_NAME}")].value}`;
-export const KARPENTER_CAUTION = `With production's cluster name, Karpenter terminates the old cluster's nodes. First set ${CLUSTER_NAME} (Helm: settings.clusterName) to the new cluster's name, and replace CLUSTER_ENDPOINT and INTERRUPTION_QUEUE if they are set.`;
+const KARPENTER_CAUTION = `With production's cluster name, Karpenter terminates the old cluster's nodes. First set ${CLUSTER_NAME} (Helm: settings.clusterName) to the new cluster's name, and replace CLUSTER_ENDPOINT and INTERRUPTION_QUEUE if they are set.`;
 
 /** Returns the job unchanged unless it is Karpenter on another cluster than production. */
 export async function guardKarpenter(

@@ -8,7 +8,7 @@ import { Cluster, type ClusterContext } from './cluster.ts';
 import { findLaterRevisions } from './helm-records.ts';
 import { type Fields, idOf } from './objects.ts';
 
-export const isSecretOrConfigMap = (id: string): boolean => /^(?:secret|configmap)\//u.test(id);
+const isSecretOrConfigMap = (id: string): boolean => /^(?:secret|configmap)\//u.test(id);
 
 /** Returns all values in Base64. */
 function dataOf(object: Fields | undefined): Map<string, string> {

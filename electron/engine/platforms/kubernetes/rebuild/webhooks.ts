@@ -13,7 +13,7 @@ import { inPhase } from './planned-objects.ts';
 import type { PlannedObject } from './phases.ts';
 
 /** The label of a configuration that a rebuild has created and not yet enforced. Its value is the namespace. */
-export const UNENFORCED = 'blackstart/unenforced';
+const UNENFORCED = 'blackstart/unenforced';
 
 const WEBHOOK_SECONDS = 300;
 const WEBHOOK_IS_DOWN = /(?:failed calling webhook "[\w.-]+"|conversion webhook for [\w./-]+)/u;

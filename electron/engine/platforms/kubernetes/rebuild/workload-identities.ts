@@ -9,7 +9,7 @@ import type { Cluster } from './cluster.ts';
 
 const DISCOVERY = ['get', '--raw=/.well-known/openid-configuration'];
 
-export function describeIdentity({ account, kind, role = '' }: WorkloadIdentity): string {
+function describeIdentity({ account, kind, role = '' }: WorkloadIdentity): string {
   const uses = {
     'aws-role': `the IAM role ${role}`,
     'aws-pod-identity': 'an IAM role through EKS Pod Identity',

@@ -19,7 +19,7 @@ function claimArgsOf({ block }: Step): TaskArgs['claim-pod'] | undefined {
  * Returns the first step that changes the system, and the restores into a claim that are certain to follow it. A rebuild
  * has none, because `check-target` tests its pods.
  */
-export function findClaimRestores(steps: readonly Step[]): { first: Step | undefined; restores: Step[] } {
+function findClaimRestores(steps: readonly Step[]): { first: Step | undefined; restores: Step[] } {
   const live = isRebuild({ steps }) ? [] : steps.filter(({ block }) => (block.modes?.live ?? 'run') === 'run');
   const first = live.find(({ block }) => block.at?.does === 'stop' || block.at?.does === 'restore');
   const restores = live.filter(

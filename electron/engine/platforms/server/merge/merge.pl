@@ -1,5 +1,5 @@
 #!/usr/bin/perl
-# Merges a whole server into the one that it runs on. A run, a rehearsal and the kit's script call the verbs in the order
+# Merges a whole server into the one that it runs on. A run and a rehearsal call the verbs in the order
 # of the table. Each verb can be repeated.
 # Each line of output starts with a kind: a `note` is printed, `waiting` at once, and a `todo` becomes an action item.
 #

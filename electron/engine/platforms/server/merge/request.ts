@@ -27,7 +27,7 @@ export interface MergeRequest {
 }
 
 /** Of several names for an id, the first counts. */
-export function ownerNamesOf({ accounts, groups }: MergeRequest['server']): OwnerNames {
+function ownerNamesOf({ accounts, groups }: MergeRequest['server']): OwnerNames {
   return {
     users: new Map(accounts.toReversed().map(({ uid, name }) => [uid, name])),
     groups: new Map(groups.toReversed().map(({ gid, name }) => [gid, name])),

@@ -21,7 +21,7 @@ import { AGENTS } from '../not-restored.ts';
 
 const INSPECT = scriptFile(new URL('./inspect-server.sh', import.meta.url));
 /** A provider's image may have a login of its own beside the operator's. */
-export const MAX_PEOPLE = 2;
+const MAX_PEOPLE = 2;
 /** The size of a step's captures is limited. */
 const MAX_SERVICES = 50;
 

@@ -1,6 +1,6 @@
 /**
- * Takes the target through the verbs of the merge program, in the order of this file. `../script/merge-functions.sh`
- * does the same from a kit. Each process uploads the program once, because a run can resume on another version.
+ * Takes the target through the verbs of the merge program, in the order of this file. Each process uploads the program once,
+ * because a run can resume on another version.
  */
 import { hash } from 'node:crypto';
 import { formatIdMap, parseIdMap } from '../../../restore/staging/id-map.ts';
@@ -38,7 +38,7 @@ const AFTER_UNDO = [
   "Otherwise allow this laptop's address and SSH port in both, and enable the firewall again. Then override this step with a reason.",
 ].join(' ');
 
-export async function openRequest(context: TaskContext): Promise<MergeRequest> {
+async function openRequest(context: TaskContext): Promise<MergeRequest> {
   const opened = await withAcceptedFiles(context).open();
   return {
     system: context.system.system,
@@ -72,10 +72,6 @@ export async function uploadProgram(context: TaskContext, hardLinks: MergeReques
   uploads.delete(key);
   await callMerge(context, ['upload'], { archive: await programArchive(request) });
   uploads.set(key, digest);
-}
-
-export async function programWithHardLinks(context: TaskContext): Promise<Buffer> {
-  return programArchive({ ...(await openRequest(context)), hardLinks: listHardLinks(context) });
 }
 
 const layersOf = ({ store, snapshot }: TaskContext, wanted: StoredLayer['kind']): StoredLayer[] =>
@@ -169,7 +165,7 @@ export const applySettings: RebuildTask = async (context) => {
 };
 
 /** A restore replaces its folder entirely, including what these layers have put there. */
-export function selectLayersInData(layers: readonly StoredLayer[], snapshot: Snapshot): StoredLayer[] {
+function selectLayersInData(layers: readonly StoredLayer[], snapshot: Snapshot): StoredLayer[] {
   const folders = dataFolders(snapshot).map(({ name }) => `${name}/`);
   const inData = layers.filter(({ kind, name }) => kind === 'files' && folders.some((one) => name.startsWith(one)));
   return [...layers.filter(({ kind }) => kind === 'folders'), ...inData];

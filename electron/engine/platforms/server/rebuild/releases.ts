@@ -16,7 +16,7 @@ export const SMTP = 25;
 /** The merge program writes a script for each. */
 type Release = 'package-cron-jobs' | 'user-jobs' | 'outgoing-mail' | 'passwords-and-keys' | 'recovery-login';
 
-export const releaseScriptPath = (name: Release): string => `${STATE_FOLDER}/${name}.sh`;
+const releaseScriptPath = (name: Release): string => `${STATE_FOLDER}/${name}.sh`;
 const toPaused = (name: Release, args: readonly string[] = []): PausedJob => ({
   name,
   release: ['sh', releaseScriptPath(name), ...args].map(shellWord).join(' '),

@@ -80,7 +80,7 @@ export function serverTarget(site: RebuildSite): RebuildTarget {
   };
 }
 
-export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> {
+function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> {
   const action = (title: string, name: TaskGroups['server'], lines: readonly string[], input: string): StepAction => ({
     title,
     run: site.there(script([...ENVIRONMENT, ...lines]), true),
@@ -90,7 +90,7 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
   const merge = (title: string, name: TaskGroups['server'], verbs: string): StepAction => ({
     title,
     run: site.there(script([CALL_MERGE]), true),
-    by_hand: `The input calls the merge program: ${verbs}. The kit's recovery script does the same.`,
+    by_hand: `The input calls the merge program: ${verbs}.`,
     ...task(name),
   });
   const units = unitActions(site);

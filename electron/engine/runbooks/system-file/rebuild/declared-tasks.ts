@@ -1,4 +1,4 @@
-/** Declares each task of a rebuild once, for the code that compiles, runs and prints it. */
+/** Declares each task of a rebuild once, for the code that compiles and runs it. */
 import { z } from 'zod';
 import { EngineError } from '../../../../contract/errors.ts';
 import { SnapshotTask } from '../../../../contract/rebuild.ts';
@@ -6,13 +6,6 @@ import type { StepAction } from '../../../../contract/step.ts';
 
 interface Declaration<Args = unknown> {
   args: z.ZodType<Args>;
-  /**
-   * - `recorded`: its command and input are written into a script, so it must not send an archive or judge an output.
-   * - `substitute`: a function prints shell lines in its place.
-   * - `steps`: the printed steps do its work with commands of their own.
-   * - `never`: only a run does it.
-   */
-  printed: 'recorded' | 'substitute' | 'steps' | 'never';
   /**
    * Parallel rebuilds on one host take turns in a queue. Otherwise two could pick the same free id or subnet, import the
    * same layer at once, or compete for the package manager's lock.
@@ -55,7 +48,6 @@ const Velero = Claim.extend({ staged: Text, occupied: Text, previous: Text });
 const COMMON = {
   'select-snapshot': {
     args: z.object({ snapshot: Text, restore_points: Unread, recovery_time: Unread }),
-    printed: 'never',
   },
   'check-target': {
     args: Site.extend({
@@ -65,138 +57,137 @@ const COMMON = {
       storage_classes: TextOrEmpty,
       ingress_classes: TextOrEmpty,
     }),
-    printed: 'steps',
   },
-  'old-site': { args: Site, printed: 'steps' },
-  'database-up': { args: Place, printed: 'substitute' },
-  'database-accounts': { args: Place.extend({ keeps: z.literal('passwords').optional() }), printed: 'substitute' },
-  'database-settings': { args: Place, printed: 'substitute' },
-  'database-restart': { args: Place, printed: 'substitute' },
-  compare: { args: Site, printed: 'steps' },
-  'hand-over': { args: Site, printed: 'steps' },
-  'client-checks': { args: None, printed: 'steps' },
-  'move-site': { args: Site, printed: 'never' },
+  'old-site': { args: Site },
+  'database-up': { args: Place },
+  'database-accounts': { args: Place.extend({ keeps: z.literal('passwords').optional() }) },
+  'database-settings': { args: Place },
+  'database-restart': { args: Place },
+  compare: { args: Site },
+  'hand-over': { args: Site },
+  'client-checks': { args: None },
+  'move-site': { args: Site },
   // A restore in place needs the rest too, and has no snapshot that would select a platform.
-  'claim-pod': { args: Claim, printed: 'substitute' },
-  'claim-pod-dry-run': { args: Claim.extend({ stopped: Text, occupied: Unread, previous: Unread }), printed: 'steps' },
-  'velero-find': { args: Velero, printed: 'steps' },
-  'velero-prepare': { args: Velero, printed: 'steps' },
-  'velero-clear': { args: Velero, printed: 'steps' },
-  'velero-restore': { args: Velero, printed: 'steps' },
+  'claim-pod': { args: Claim },
+  'claim-pod-dry-run': { args: Claim.extend({ stopped: Text, occupied: Unread, previous: Unread }) },
+  'velero-find': { args: Velero },
+  'velero-prepare': { args: Velero },
+  'velero-clear': { args: Velero },
+  'velero-restore': { args: Velero },
 } satisfies Declarations;
 
 const HOST = {
-  'install-packages': { args: Consent, printed: 'never', queue: 'packages' },
-  'install-reviewed-packages': { args: Consent, printed: 'never', queue: 'packages' },
-  'start-tunnels': { args: z.object({ at: z.enum(['hand-over', 'cutover']) }), printed: 'steps' },
-  'health-endpoint': { args: z.object({ url: Text }), printed: 'steps' },
-  'health-request': { args: Page, printed: 'steps' },
+  'install-packages': { args: Consent, queue: 'packages' },
+  'install-reviewed-packages': { args: Consent, queue: 'packages' },
+  'start-tunnels': { args: z.object({ at: z.enum(['hand-over', 'cutover']) }) },
+  'health-endpoint': { args: z.object({ url: Text }) },
+  'health-request': { args: Page },
 } satisfies Declarations;
 
 const FILES = {
-  folders: { args: None, printed: 'recorded' },
-  'keep-files': { args: None, printed: 'steps' },
-  files: { args: None, printed: 'steps' },
-  'keep-files-in-data': { args: Folders, printed: 'steps' },
-  'files-in-data': { args: Folders, printed: 'steps' },
+  folders: { args: None },
+  'keep-files': { args: None },
+  files: { args: None },
+  'keep-files-in-data': { args: Folders },
+  'files-in-data': { args: Folders },
 } satisfies Declarations;
 
 const COMPOSE = {
-  'compose-project': { args: None, printed: 'recorded' },
-  'compose-load': { args: Images, printed: 'steps', queue: 'images' },
-  'compose-loaded': { args: Images, printed: 'steps' },
-  'compose-pause': { args: None, printed: 'recorded' },
-  'compose-create-paused': { args: None, printed: 'recorded' },
-  'compose-holds': { args: None, printed: 'recorded' },
-  'compose-set-aside': { args: None, printed: 'recorded' },
-  'compose-zone-files': { args: None, printed: 'recorded' },
-  'compose-bridge': { args: None, printed: 'recorded' },
-  'compose-remove': { args: None, printed: 'recorded' },
-  'compose-archiving': { args: None, printed: 'recorded' },
-  'compose-networks': { args: None, printed: 'recorded', queue: 'networks' },
-  'compose-volumes': { args: None, printed: 'recorded' },
-  'compose-services': { args: None, printed: 'recorded' },
-  'compose-preparers': { args: None, printed: 'recorded' },
-  'compose-up': { args: z.object({ services: Text }), printed: 'recorded' },
-  'compose-remaining': { args: None, printed: 'recorded' },
-  'compose-upstreams': { args: None, printed: 'recorded' },
-  'compose-running': { args: None, printed: 'steps' },
+  'compose-project': { args: None },
+  'compose-load': { args: Images, queue: 'images' },
+  'compose-loaded': { args: Images },
+  'compose-pause': { args: None },
+  'compose-create-paused': { args: None },
+  'compose-holds': { args: None },
+  'compose-set-aside': { args: None },
+  'compose-zone-files': { args: None },
+  'compose-bridge': { args: None },
+  'compose-remove': { args: None },
+  'compose-archiving': { args: None },
+  'compose-networks': { args: None, queue: 'networks' },
+  'compose-volumes': { args: None },
+  'compose-services': { args: None },
+  'compose-preparers': { args: None },
+  'compose-up': { args: z.object({ services: Text }) },
+  'compose-remaining': { args: None },
+  'compose-upstreams': { args: None },
+  'compose-running': { args: None },
 } satisfies Declarations;
 
 /** Services and jobs share these. */
 const PROGRAMS = {
-  'systemd-groups': { args: None, printed: 'recorded', queue: 'accounts' },
-  'systemd-accounts': { args: None, printed: 'recorded', queue: 'accounts' },
-  'systemd-keep-programs': { args: None, printed: 'steps' },
-  'systemd-programs': { args: None, printed: 'steps' },
+  'systemd-groups': { args: None, queue: 'accounts' },
+  'systemd-accounts': { args: None, queue: 'accounts' },
+  'systemd-keep-programs': { args: None },
+  'systemd-programs': { args: None },
 } satisfies Declarations;
 
 const SYSTEMD = {
-  'systemd-pause': { args: None, printed: 'recorded' },
-  'systemd-defaults': { args: None, printed: 'recorded' },
-  'systemd-owners': { args: None, printed: 'recorded' },
-  'systemd-tmpfiles': { args: None, printed: 'recorded' },
-  'systemd-database': { args: None, printed: 'recorded' },
-  'systemd-put-back': { args: None, printed: 'steps' },
-  'systemd-release': { args: None, printed: 'recorded' },
-  'systemd-enable': { args: None, printed: 'recorded' },
-  'systemd-start': { args: None, printed: 'recorded' },
-  'systemd-running': { args: None, printed: 'steps' },
+  'systemd-pause': { args: None },
+  'systemd-defaults': { args: None },
+  'systemd-owners': { args: None },
+  'systemd-tmpfiles': { args: None },
+  'systemd-database': { args: None },
+  'systemd-put-back': { args: None },
+  'systemd-release': { args: None },
+  'systemd-enable': { args: None },
+  'systemd-start': { args: None },
+  'systemd-running': { args: None },
 } satisfies Declarations;
 
 const JOBS = {
-  'jobs-stop-timers': { args: None, printed: 'recorded' },
-  'jobs-pause-scripts': { args: None, printed: 'recorded' },
-  'jobs-verify': { args: None, printed: 'steps' },
+  'jobs-stop-timers': { args: None },
+  'jobs-pause-scripts': { args: None },
+  'jobs-verify': { args: None },
 } satisfies Declarations;
 
 const SERVER = {
-  'server-extent': { args: None, printed: 'never' },
-  'server-job-programs': { args: None, printed: 'never' },
-  'server-conflicts': { args: None, printed: 'steps' },
-  'server-accounts': { args: None, printed: 'steps' },
-  'server-backup-programs': { args: z.object({ revert: Unread }), printed: 'steps' },
-  'server-copy-software': { args: z.object({ revert: Unread }), printed: 'steps' },
-  'server-software': { args: None, printed: 'steps' },
-  'server-folders': { args: None, printed: 'steps' },
-  'server-copy-settings': { args: z.object({ revert: Unread }), printed: 'steps' },
-  'server-settings': { args: None, printed: 'steps' },
-  'server-complete-data': { args: None, printed: 'steps' },
-  'server-compare-disk': { args: None, printed: 'never' },
-  'server-standbys': { args: None, printed: 'recorded' },
-  'server-site': { args: None, printed: 'never' },
-  'server-renew': { args: z.object({ renew: Unread }), printed: 'never' },
-  'server-host-keys': { args: z.object({ host_keys: Unread }), printed: 'never' },
-  'server-dns': { args: z.object({ correct_dns: Unread }), printed: 'never' },
-  'server-dns-caches': { args: None, printed: 'never' },
-  'server-user-units': { args: None, printed: 'steps' },
-  'server-databases': { args: None, printed: 'recorded' },
-  'server-support': { args: None, printed: 'recorded' },
+  'server-extent': { args: None },
+  'server-job-programs': { args: None },
+  'server-conflicts': { args: None },
+  'server-accounts': { args: None },
+  'server-backup-programs': { args: z.object({ revert: Unread }) },
+  'server-copy-software': { args: z.object({ revert: Unread }) },
+  'server-software': { args: None },
+  'server-folders': { args: None },
+  'server-copy-settings': { args: z.object({ revert: Unread }) },
+  'server-settings': { args: None },
+  'server-complete-data': { args: None },
+  'server-compare-disk': { args: None },
+  'server-standbys': { args: None },
+  'server-site': { args: None },
+  'server-renew': { args: z.object({ renew: Unread }) },
+  'server-host-keys': { args: z.object({ host_keys: Unread }) },
+  'server-dns': { args: z.object({ correct_dns: Unread }) },
+  'server-dns-caches': { args: None },
+  'server-user-units': { args: None },
+  'server-databases': { args: None },
+  'server-support': { args: None },
 } satisfies Declarations;
 
 const CLUSTER = {
   // The other arguments are the parameters for the hosts.
-  'cluster-database-hosts': { args: z.object({ addresses: Text }).catchall(Text), printed: 'never' },
+  'cluster-database-hosts': { args: z.object({ addresses: Text }).catchall(Text) },
   // The arguments are the new hosts, keyed by the old ones.
-  'cluster-managed-hosts': { args: z.record(Text, Text), printed: 'never' },
-  'cluster-database': { args: z.object({ capture: Text }), printed: 'never' },
-  'cluster-push': { args: ClusterArgs.extend({ which: Which, servers: Text, registry: Unread }), printed: 'steps' },
-  'cluster-confine': { args: Objects, printed: 'never' },
-  'cluster-isolate': { args: Objects, printed: 'never' },
-  'cluster-config': { args: Objects, printed: 'steps' },
-  'cluster-system-roles': { args: Objects, printed: 'steps' },
-  'cluster-remove': { args: Objects, printed: 'never' },
-  'cluster-pull': { args: Objects, printed: 'never' },
-  'cluster-finished-jobs': { args: Objects, printed: 'never' },
-  'cluster-stopped': { args: Objects, printed: 'steps' },
-  'cluster-start-database': { args: ClusterArgs.extend({ servers: Text }), printed: 'steps' },
-  'cluster-operators': { args: Objects, printed: 'never' },
-  'cluster-filled': { args: Place, printed: 'never' },
-  'cluster-start': { args: Objects, printed: 'steps' },
-  'cluster-running': { args: Objects, printed: 'steps' },
-  'cluster-expose': { args: Objects, printed: 'steps' },
-  'cluster-endpoint': { args: ClusterArgs.extend({ url: Text }), printed: 'steps' },
-  'cluster-request': { args: ClusterArgs.extend(Page.shape), printed: 'steps' },
+  'cluster-managed-hosts': { args: z.record(Text, Text) },
+  'cluster-database': { args: z.object({ capture: Text }) },
+  'cluster-push': { args: ClusterArgs.extend({ which: Which, servers: Text, registry: Unread }) },
+  'cluster-confine': { args: Objects },
+  'cluster-isolate': { args: Objects },
+  'cluster-config': { args: Objects },
+  'cluster-system-roles': { args: Objects },
+  'cluster-remove': { args: Objects },
+  'cluster-pull': { args: Objects },
+  'cluster-finished-jobs': { args: Objects },
+  'cluster-stopped': { args: Objects },
+  'cluster-start-database': { args: ClusterArgs.extend({ servers: Text }) },
+  'cluster-operators': { args: Objects },
+  'cluster-filled': { args: Place },
+  'cluster-start': { args: Objects },
+  'cluster-running': { args: Objects },
+  'cluster-expose': { args: Objects },
+  'cluster-endpoint': { args: ClusterArgs.extend({ url: Text }) },
+  'cluster-request': { args: ClusterArgs.extend(Page.shape) },
 } satisfies Declarations;
 
 /** Each group has a table of runners, which the compiler requires to be complete. */
@@ -220,9 +211,6 @@ export type TaskArgs = { [Name in TaskName]: z.output<Declared[Name]['args']> };
 
 /** The tasks that require no other arguments than these. */
 export type TaskTaking<Args> = { [Name in TaskName]: Args extends CompiledArgs[Name] ? Name : never }[TaskName];
-export type SubstitutedTask = {
-  [Name in TaskName]: Declared[Name]['printed'] extends 'substitute' ? Name : never;
-}[TaskName];
 
 export const TASKS: { readonly [Name in TaskName]: Declaration<TaskArgs[Name]> } = DECLARED;
 

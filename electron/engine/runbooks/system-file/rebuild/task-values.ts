@@ -47,7 +47,7 @@ export function taskCaptures(types: Partial<Record<CaptureName, 'string' | 'bool
   };
 }
 
-/** A value is missing on paper, after a skipped step, and in a run that started before the value existed. */
+/** A value is missing after a skipped step, and in a run that started before the value existed. */
 export const findValue = (values: Values, name: ValueName): string | undefined => values[name];
 
 /** For a value that means the same whether it is missing or empty. */

@@ -19,7 +19,7 @@ my %RELEASES = (
   'recovery-login'     => \&Merge::Login::release,
 );
 
-# The hand-over of a run and the kit's script name these scripts.
+# The hand-over of a run names these scripts.
 sub write_scripts() {
   write_lines("$STATE/$_.sh", [qq(exec $COMMAND release $_ "\$@")]) for keys %RELEASES;
 }
