@@ -11,7 +11,11 @@ const OF_SERVER = { accepted: 'inventory.ignored', withdrawn: 'inventory.reopene
 const TYPES = [...Object.values(OF_SYSTEM), ...Object.values(OF_SERVER)];
 const MAX_RECORDED_TEXT = 1_500;
 
-const Recorded = z.object({ id: z.string(), by: z.string(), reason: z.string().optional() });
+/** A decision that was copied from a kit has the time at which it was made. */
+const Recorded = z.object({ id: z.string(), by: z.string(), reason: z.string().optional(), at: z.string() });
+
+export const Decision = z.object({ type: z.enum(TYPES), data: z.record(z.string(), z.string()) });
+type Decision = z.infer<typeof Decision>;
 
 /** Keyed by the id of the finding. */
 export type Acceptances = ReadonlyMap<string, Acceptance>;
@@ -46,11 +50,28 @@ export function readAcceptances(journal: Pick<JournalReader, 'events'>, owner: s
   const acceptances = new Map<string, Acceptance>();
   for (const { data, wall } of journal.events({ types: TYPES })) {
     if ((data['system'] ?? data['server']) !== owner) continue;
-    const { id, by, reason } = Recorded.parse({ id: data['item'], ...data });
+    const { id, by, reason, at } = Recorded.parse({ id: data['item'], at: wall, ...data });
     if (reason === undefined) acceptances.delete(id);
-    else acceptances.set(id, { by, at: wall, reason });
+    else acceptances.set(id, { by, at, reason });
   }
   return acceptances;
+}
+
+const subjectOf = ({ data: { system, server, id, item } }: Decision): string => `${system ?? server} ${id ?? item}`;
+
+/** Returns the latest decision about each finding. */
+export function listDecisions(journal: Pick<JournalReader, 'events'>): Decision[] {
+  const events = [...journal.events({ types: TYPES })];
+  const all = events.map(({ type, data, wall }) => Decision.parse({ type, data: { at: wall, ...data } }));
+  return [...new Map(all.map((one) => [subjectOf(one), one])).values()];
+}
+
+/** Records the decisions of another laptop, unless this one has a later decision about the same finding. */
+export function copyDecisions(journal: Journal, decisions: readonly Decision[]): void {
+  const own = new Map(listDecisions(journal).map((one) => [subjectOf(one), one.data['at'] ?? '']));
+  for (const decision of decisions)
+    if ((own.get(subjectOf(decision)) ?? '') < (decision.data['at'] ?? ''))
+      journal.append({ ...decision, run: null, actor: 'engine' });
 }
 
 /** Replaces the acceptances that the findings were recorded with. */

@@ -42,6 +42,7 @@ const BY_TOPIC = {
     'packed',
     'verified',
     'adopted',
+    'results-copied',
     'opened',
     'publishing',
     'published',

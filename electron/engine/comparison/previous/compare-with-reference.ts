@@ -52,7 +52,11 @@ export function lacksReference(
 }
 
 /** Stores a backup that was only read to be a reference. Returns false if it is suspicious itself. */
-export function keepAsReference(kept: CountsStore, backup: string, copy: CountedBackup, stamp: unknown): boolean {
+export function keepAsReference(
+  kept: CountsStore,
+  backup: string,
+  { stamp, ...copy }: CountedBackup & { stamp: unknown },
+): boolean {
   const id = kept.idOf(backup, copy, stamp);
   if (examineFirstBackup(copy) !== null || kept.copiesOf(backup).some((one) => one.id === id)) return false;
   attempt(() => kept.keep(backup, { ...copy, id, standing: 'ordinary' }));

@@ -1,6 +1,7 @@
 /**
  * Stores the counts of recent backups of each series in `counts/` in the data folder. They are kept out of the audit
- * log, which is copied and shared, because the fingerprints, the row digests and their key must never leave this laptop.
+ * log, which is copied and shared, because the fingerprints, the row digests and their key leave this laptop only
+ * encrypted in a kit.
  */
 import { createHmac, hash, randomBytes } from 'node:crypto';
 import { linkSync, readFileSync, rmSync } from 'node:fs';
@@ -41,6 +42,9 @@ export type KeptCopy = z.infer<typeof KeptCopy>;
 
 const KeptBackup = z.object({ backup: z.string(), copies: z.array(KeptCopy) });
 type KeptBackup = z.infer<typeof KeptBackup>;
+
+export const PackedCounts = z.object({ key: z.base64(), series: z.array(KeptBackup) });
+type PackedCounts = z.infer<typeof PackedCounts>;
 
 export const isTrusted = ({ standing }: Pick<KeptCopy, 'standing'>): boolean => standing !== 'doubted';
 
@@ -107,18 +111,38 @@ export class CountsStore {
 
   /** Returns the stored backups of all series. */
   list(): { backup: string; copy: KeptCopy }[] {
-    return namesInFolder(this.#folder)
-      .filter((name) => name.endsWith('.json'))
-      .flatMap((name) => this.#read(join(this.#folder, name)) ?? [])
-      .flatMap(({ backup, copies }) => copies.map((copy) => ({ backup, copy })));
+    return this.#listSeries().flatMap(({ backup, copies }) => copies.map((copy) => ({ backup, copy })));
+  }
+
+  /** Has the row digests of the backups that the next one is compared with. Returns null if nothing is stored. */
+  pack(): PackedCounts | null {
+    const series = this.#listSeries().map(({ backup, copies }) => {
+      const references = [copies.findLast(isTrusted), copies.at(-1)];
+      return { backup, copies: copies.map((one) => (references.includes(one) ? this.withDigests(backup, one) : one)) };
+    });
+    return series.length === 0 ? null : { key: this.key().toString('base64'), series };
+  }
+
+  /** Digests with different keys cannot be compared, so a laptop that has other series of its own keeps only those. */
+  adopt({ key, series }: PackedCounts): void {
+    if (this.key().toString('base64') !== key) {
+      if (this.#listSeries().some((own) => !series.some(({ backup }) => backup === own.backup))) return;
+      rmSync(this.#folder, { recursive: true });
+      createPrivateFolder(this.#folder);
+      this.#key = Buffer.from(key, 'base64');
+      writeFileDurably(join(this.#folder, 'key'), this.#key);
+    }
+    for (const { backup, copies } of series) {
+      const trusted = new Set(this.copiesOf(backup).flatMap((own) => (isTrusted(own) ? own.id : [])));
+      this.keep(backup, ...copies.filter(({ id }) => !trusted.has(id)));
+    }
   }
 
   /** The last backup that a system trusts is never evicted, however long a warning persists. */
-  keep(backup: string, whole: KeptCopy): void {
-    const copy = { ...whole, counts: withoutDigests(whole.counts) };
-    const others = this.copiesOf(backup);
-    const place = others.findIndex(({ id }) => id === copy.id);
-    const all = (place < 0 ? [...others, copy] : others.with(place, copy)).toSorted((a, b) => a.madeMs - b.madeMs);
+  keep(backup: string, ...added: KeptCopy[]): void {
+    const byId = new Map(this.copiesOf(backup).map((one) => [one.id, one]));
+    for (const one of added) byId.set(one.id, { ...one, counts: withoutDigests(one.counts) });
+    const all = [...byId.values()].toSorted((a, b) => a.madeMs - b.madeMs);
     const old = all.slice(0, -MAX_COPIES);
     const bySystem = new Map(
       old.flatMap((one) => (one.judgements ?? []).filter(isTrusted).map(({ by }) => [by, one] as const)),
@@ -126,12 +150,17 @@ export class CountsStore {
     const trusted = new Set([old.findLast(isTrusted), ...bySystem.values()]);
     const copies = [...old.filter((one) => trusted.has(one)), ...all.slice(-MAX_COPIES)];
     createPrivateFolder(this.#folder);
-    if (hasDigests(whole.counts)) {
+    for (const whole of added.filter(({ counts }) => hasDigests(counts))) {
       createPrivateFolder(join(this.#folder, 'rows'));
-      writeFileDurably(this.#digestsOf(backup, copy), JSON.stringify(whole.counts));
+      writeFileDurably(this.#digestsOf(backup, whole), JSON.stringify(whole.counts));
     }
     writeFileDurably(this.#fileOf(backup), JSON.stringify({ backup, copies }));
     for (const one of all) if (!copies.includes(one)) rmSync(this.#digestsOf(backup, one), { force: true });
+  }
+
+  #listSeries(): KeptBackup[] {
+    const names = namesInFolder(this.#folder).filter((name) => name.endsWith('.json'));
+    return names.flatMap((name) => this.#read(join(this.#folder, name)) ?? []);
   }
 
   #digestsOf(backup: string, { id }: KeptCopy): string {

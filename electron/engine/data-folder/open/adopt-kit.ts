@@ -1,5 +1,5 @@
 /**
- * Adds the snapshots and the key register of the imported kit to this laptop's own. It only ever adds, so it can be
+ * Adds the snapshots, the alarms and the key register of the imported kit to this laptop's own. It only ever adds, so it can be
  * repeated until `kit.adopted` is journaled: after a crash, or if an earlier release imported the kit.
  */
 import { constants, copyFileSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import { parseRegisterCopy, planRegisterCopy } from '../../keys/register/copy-register.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
-import { KIT_ADOPTED, type KitAdopted, readAdoption } from '../../runbooks/kit/kit-events.ts';
+import { KIT_ADOPTED, readAdoption } from '../../runbooks/kit/kit-events.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { listSnapshotFiles } from '../../snapshots/store/git-bundles.ts';
 import { incomingFolder, systemFolder } from '../../snapshots/store/paths.ts';
@@ -50,15 +50,12 @@ export function adoptKit(journal: Journal, dataDir: string): void {
   rememberStoreAddresses(dataDir, contents.store_addresses);
   for (const [store, hosts] of Object.entries(contents.store_jump_hosts ?? {}))
     rememberJumpHosts(dataDir, store, hosts);
-  const copy = readRegisterCopy(kit);
-  if (copy === null) {
-    journal.append({ type: KIT_ADOPTED, run: null, actor: 'engine', data: { name, opened_by: null } });
-    return;
-  }
+  const copy = readRegisterCopy(kit) ?? { facts: [], public_keys: [] };
   for (const publicKey of copy.public_keys) journal.blobs.put(Buffer.from(publicKey, 'base64'));
   const { events, ids } = planRegisterCopy([...journal.events({ types: KEY_EVENT_TYPES })], copy);
-  const key = contents.opened_by;
-  const data: KitAdopted = { name, opened_by: key && { ...key, key: ids.get(key.key) ?? key.key } };
+  const { opened_by: key, alarms = {} } = contents;
+  const id = key === null ? undefined : ids.get(key.key);
+  const data = { name, opened_by: key === null || id === undefined ? null : { ...key, key: id }, alarms };
   journal.appendAll([...events, { type: KIT_ADOPTED, run: null, actor: 'engine', data }]);
 }
 

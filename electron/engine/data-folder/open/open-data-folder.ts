@@ -53,6 +53,7 @@ import { createRebuildRecords } from './conclude-rebuild.ts';
 import { raiseRotationWhenRestored } from './raise-rotation.ts';
 import { listRestorePoints } from './list-restore-points.ts';
 import { createBackupAccess } from './backup-access.ts';
+import { adoptKnowledge } from './kit-knowledge.ts';
 import { readSuspicions } from './read-suspicions.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { openCredentials } from './kit-secrets.ts';
@@ -245,6 +246,7 @@ function openAndRepairJournal(options: DataFolderOptions): Journal {
     recoverImport(journal, dataDir);
     // A failure must not block a recovery. The kit's status reports it.
     attempt(() => adoptKit(journal, dataDir));
+    attempt(() => adoptKnowledge(journal, dataDir));
     recoverKeyChange(journal, dataDir);
     recoverCopies(journal, dataDir);
   });

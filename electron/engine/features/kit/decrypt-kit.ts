@@ -13,6 +13,7 @@ import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { copySnapshots } from '../../data-folder/open/adopt-kit.ts';
 import { WRAPPED_ENDING } from '../../runbooks/kit/kit-layout.ts';
+import { adoptKnowledge } from '../../data-folder/open/kit-knowledge.ts';
 import { readSnapshotKey } from '../refresh/snapshot-key.ts';
 import { lockedStoreError } from '../../audit-log/credentials/locked-store.ts';
 
@@ -25,12 +26,14 @@ export async function decryptWithStoredKey(folder: DataFolder): Promise<void> {
   )
     return;
   const key = await readSnapshotKey(folder);
-  if (key !== null) await decryptKit(dataDir, key).finally(() => key.fill(0));
+  if (key !== null) await decryptKit(folder, key).finally(() => key.fill(0));
 }
 
-/** Also adds the snapshots that could not be read before. */
-export async function decryptKit(dataDir: string, key: Uint8Array | string): Promise<void> {
+/** Also adds the snapshots and test results that could not be read before. */
+export async function decryptKit(folder: DataFolder, key: Uint8Array | string): Promise<void> {
+  const { dataDir } = folder;
   await decryptImportedKit(dataDir, key);
+  adoptKnowledge(folder.journal, dataDir);
   if (!listEncryptedData(dataDir).some(({ from }) => from.endsWith(WRAPPED_ENDING))) return;
   withDiskErrors('copying the snapshots of the kit', () => {
     copySnapshots(new SnapshotStore(kitRoot(dataDir)), new SnapshotStore(dataDir));

@@ -22,6 +22,7 @@ import { type CollectedSecrets, collectSecrets, isOutsideKit } from './collect-s
 import { requireDecryptedKit } from './decrypt-kit.ts';
 import { findKitKey } from './find-kit-key.ts';
 import type { KitDraft } from './kit-draft.ts';
+import { listAlarms, packKnowledge } from '../../data-folder/open/kit-knowledge.ts';
 import { listRunbookGaps } from './list-kit-gaps.ts';
 import {
   addRunbookData,
@@ -89,7 +90,8 @@ export async function gatherKit(
   const backups = selectBackups(folder, { runbooks, isComplete: leftOut.length === 0 }, kit, withBackups);
   const hasBackups = backups.wanted.length > 0;
   const plaintexts = new Map([...secrets.plaintexts, ...takeOtherFiles(draft, groups)]);
-  const sealed = await sealSecrets(folder, draft, { by, hasBackups, plaintexts, snapshots });
+  const extras = packKnowledge(folder.journal, dataDir);
+  const sealed = await sealSecrets(folder, draft, { by, hasBackups, plaintexts, snapshots, extras });
   const credentials = [...secrets.credentials];
   await requireUnlockedStore(folder, kit, { paths: draft.paths, hasSnapshots: snapshots.length > 0, credentials });
   const { recipient, identity } = sealed;
@@ -132,6 +134,7 @@ export async function gatherKit(
       scripts,
       timings,
       rds: collectSeen(dataDir, runbooks),
+      alarms: listAlarms(folder),
       missing,
       ...carried,
       ...routes,

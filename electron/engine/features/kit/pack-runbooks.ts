@@ -6,7 +6,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { pathBelow } from '../../base/platform/paths.ts';
 import type { SourceFile } from '../../runbooks/kit/kit-events.ts';
 import { KIT_PATHS, plainDataPath } from '../../runbooks/kit/kit-layout.ts';
-import { stageFiles } from '../../runbooks/own-runbooks/copy-files.ts';
+import { stageFiles } from '../../base/files/staged-files.ts';
 import { findNamedFiles } from '../../runbooks/own-runbooks/named-files.ts';
 import type { CollectedSecrets } from './collect-secrets.ts';
 import type { KitDraft } from './kit-draft.ts';

@@ -21,6 +21,8 @@ export interface SealRequest {
   /** Backups are encrypted later, but need the key to exist. */
   hasBackups: boolean;
   plaintexts: ReadonlyMap<string, Uint8Array>;
+  /** A recovery can do without them, so a kit that needs no key otherwise leaves them out. */
+  extras?: ReadonlyMap<string, Uint8Array>;
   snapshots: readonly Snapshot[];
 }
 
@@ -53,6 +55,7 @@ export async function sealSecrets(folder: DataFolder, draft: KitDraft, request: 
       return null;
     });
     if (recipient === null) return { recipient, identity: null, gaps };
+    for (const [path, bytes] of request.extras ?? []) plaintexts.set(path, bytes);
     if (snapshots.length > 0) {
       const keys = await listOtherKeys(snapshots, recipient, stored, gaps);
       const secrets = SnapshotSecrets.parse({ salt: tryReadText(saltPath(folder.dataDir)), keys });

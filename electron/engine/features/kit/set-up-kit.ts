@@ -127,7 +127,7 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     if (sealedCopy !== undefined && opener !== null)
       await recordSealedCopy(folder.escrow.host, { key: opener.key, sheet: sealedCopy, by });
     await keepKeys(folder, { identity, recipient, stored, by });
-    await decryptKit(dataDir, identity);
+    await decryptKit(folder, identity);
     for (const { system } of contents.systems) await adoptBaselines(dataDir, system, identity);
     journal.append({ type: KIT_OPENED, run: null, actor: 'engine', data: { number, recipient, by } });
     return {

@@ -12,7 +12,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listKitPaths } from '../../runbooks/kit/kit-files.ts';
 import { nightlyServerFolder } from '../../runbooks/kit/nightly-server-events.ts';
 import { folderOf, readAdditions, readRecordedFiles } from '../../runbooks/own-runbooks/added-state.ts';
-import { stageFiles } from '../../runbooks/own-runbooks/copy-files.ts';
+import { stageFiles } from '../../base/files/staged-files.ts';
 import { surveyFiles } from '../../runbooks/own-runbooks/survey.ts';
 import { type IsKnown, listPublishedFolders, type PublishedFolder, readKnownFiles } from './known-files.ts';
 

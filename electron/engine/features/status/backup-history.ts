@@ -136,7 +136,7 @@ export function toHistory(
       size: mark?.size ?? null,
       rows: mark === undefined ? null : findRowsOfBackup(counted, mark.evidence),
       summary: mark?.summary ?? '',
-      proof: mark?.proof ?? null,
+      proof: mark?.isFromKit === true ? null : (mark?.proof ?? null),
     };
   });
   return {

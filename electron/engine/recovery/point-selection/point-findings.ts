@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { ComparedBackup, ComparedEvidence, POINT_IDENTITY } from '../../../contract/backup-comparison.ts';
 import { factsOf, findOldestPart, caveatsOf, warnOfData } from '../../../contract/backup-facts.ts';
 import type { ProbeOf } from '../../../contract/check.ts';
-import { type Finding, mergeFindings } from '../../../contract/findings.ts';
+import { Finding, mergeFindings } from '../../../contract/findings.ts';
 import { listLosses } from '../../../contract/restore-points.ts';
 import type { DatedRestorePoint } from '../../../contract/restore-test.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -23,17 +23,18 @@ import {
   madeAtOfMark,
   matchesRestorePoint,
   readRestoreTestMarks,
-  type RestoreTestMark,
+  readCopiedResults,
+  RESULTS_COPIED,
+  RestoreTestMark,
   timeOfMark,
   toMark,
 } from './test-results.ts';
 
 /** The mark only identifies the restore point. */
-export interface ComparedPoint {
-  system: string;
-  mark: RestoreTestMark;
-  findings: Finding[];
-}
+export const ComparedPoint = z.object({ system: z.string(), mark: RestoreTestMark, findings: z.array(Finding) });
+export type ComparedPoint = z.infer<typeof ComparedPoint>;
+
+const CopiedPoints = z.object({ compared: z.array(ComparedPoint) }).catch({ compared: [] });
 
 const Compared = ComparedEvidence.extend({ compared_backups: z.array(ComparedBackup) });
 
@@ -52,11 +53,13 @@ const READ = new WeakMap<object, ReadPoints>();
 export function readComparedPoints(journal: JournalReader): ComparedPoint[] {
   const read: ReadPoints = READ.get(journal) ?? { to: 0, latest: new Map(), settled: [] };
   READ.set(journal, read);
-  for (const event of journal.events({ after: read.to, types: ['check.result', 'normal.opened'] })) {
+  for (const event of journal.events({ after: read.to, types: ['check.result', 'normal.opened', RESULTS_COPIED] })) {
     read.to = event.seq;
     // A rebuilt system lacks what its backup lacks, so a match with it proves nothing.
     if (event.type === 'normal.opened')
       read.settled.push(...[...read.latest.values()].filter(({ system }) => system === event.data['system']));
+    else if (event.type === RESULTS_COPIED)
+      read.settled.push(...CopiedPoints.parse(readCopiedResults(journal, event)).compared);
     else if (event.data['check'] === `${SNAPSHOT_CHECK_PREFIX}backups`) noteComparison(read, journal, event);
   }
   const bySystem = Map.groupBy([...read.settled, ...read.latest.values()], ({ system }) => system);

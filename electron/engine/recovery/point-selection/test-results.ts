@@ -6,10 +6,12 @@ import { isAbsolute } from 'node:path';
 import { z } from 'zod';
 import { needsAccepting } from '../../../contract/comparison.ts';
 import { type RestoreTest, type DatedRestorePoint, findLatestEntry } from '../../../contract/restore-test.ts';
-import type { Evidence } from '../../../contract/readiness.ts';
+import { Evidence } from '../../../contract/readiness.ts';
 import { RESTORE_TEST_ENDED, readRestoreTests } from '../../checks/restore-test/read-restore-tests.ts';
 import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
 import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
+import { readBlobText } from '../../audit-log/journal/blob-text.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { isRestoredLevel } from '../../backups/core/levels.ts';
 import { afterAccepting, CHANGES_ACCEPTED } from '../../checks/readiness/accepted-changes.ts';
@@ -37,22 +39,33 @@ const Looked = z.object({
   proof: z.string().nullish(),
 });
 
-export interface RestoreTestMark extends z.infer<typeof Looked> {
-  at: string;
-  outcome: 'pass' | 'warn' | 'fail';
-  summary: string;
-  evidence: Evidence;
-  check: string | null;
-  runbook: string | null;
+export const RestoreTestMark = Looked.extend({
+  at: z.string(),
+  outcome: z.enum(['pass', 'warn', 'fail']),
+  summary: z.string(),
+  evidence: Evidence,
+  check: z.string().nullable(),
+  runbook: z.string().nullable(),
   /** Time of the latest row, of the nested dump or, with a WAL archive, the latest recoverable point in time. */
-  newest_at: string | null;
+  newest_at: z.string().nullable(),
   /** True if so much data has disappeared since the previous backup that a user must accept the change. */
-  isDoubted: boolean;
+  isDoubted: z.boolean(),
   /** It showed signs of ransomware, which a user has accepted as intended. */
-  isAccepted: boolean;
+  isAccepted: z.boolean(),
   /** Where the system ran when a check recorded this result. */
-  sites: readonly string[];
-}
+  sites: z.array(z.string()).readonly(),
+  /** Another laptop has tested it, so this one has no page of that test. */
+  isFromKit: z.boolean().optional(),
+});
+export type RestoreTestMark = z.infer<typeof RestoreTestMark>;
+
+/** Its blob has the `marks` and the `compared` points that an imported kit has added. */
+export const RESULTS_COPIED = 'kit.results-copied';
+
+export const readCopiedResults = ({ blobs }: Pick<JournalReader, 'blobs'>, { data }: JournalEvent): unknown =>
+  parseJson(readBlobText(blobs, z.object({ sha256: z.string() }).parse(data['results']).sha256) ?? '');
+
+const CopiedMarks = z.object({ marks: z.array(RestoreTestMark) }).catch({ marks: [] });
 
 export function toMark(
   evidence: Evidence,
@@ -94,12 +107,16 @@ export function readRestoreTestMarks(journal: Pick<JournalReader, 'events' | 'bl
   READ.set(journal, read);
   for (const event of journal.events({
     after: read.to,
-    types: ['check.result', RESTORE_TEST_ENDED, CHANGES_ACCEPTED, SANDBOX_RESTORED],
+    types: ['check.result', RESTORE_TEST_ENDED, CHANGES_ACCEPTED, SANDBOX_RESTORED, RESULTS_COPIED],
   })) {
     read.to = event.seq;
     read.list = null;
     if (event.type === CHANGES_ACCEPTED) {
       acceptMarks(read.marks, event);
+      continue;
+    }
+    if (event.type === RESULTS_COPIED) {
+      addCopiedMarks(read, event.seq, CopiedMarks.parse(readCopiedResults(journal, event)).marks);
       continue;
     }
     if (event.type === SANDBOX_RESTORED) {
@@ -117,6 +134,12 @@ export function readRestoreTestMarks(journal: Pick<JournalReader, 'events' | 'bl
     if (mark !== null) read.marks.set(mark.check === null ? (mark.proof ?? '') : String(event.seq), mark);
   }
   return (read.list ??= [...read.marks.values()]);
+}
+
+/** Two laptops have no common order other than that of their clocks. */
+function addCopiedMarks(read: ReadMarks, seq: number, marks: readonly RestoreTestMark[]): void {
+  const copied = marks.map((mark, index) => [`${seq} ${index}`, { ...mark, isFromKit: true }] as const);
+  read.marks = new Map([...read.marks, ...copied].toSorted(([, a], [, b]) => Date.parse(a.at) - Date.parse(b.at)));
 }
 
 function completeMarks({ marks, unloaded, restores }: ReadMarks, restore: SandboxRestore): void {

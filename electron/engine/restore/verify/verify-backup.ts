@@ -12,6 +12,7 @@ import {
   keepAsReference,
   lacksReference,
 } from '../../comparison/previous/compare-with-reference.ts';
+import { findReference } from '../../comparison/previous/find-reference.ts';
 import { identifyBackup, nameOfCopy } from '../../comparison/previous/identify-backup.ts';
 import { CountsStore } from '../../comparison/previous/kept-counts.ts';
 import { Tally } from '../../comparison/previous/tally.ts';
@@ -137,7 +138,7 @@ interface TestedBackup {
   copy: CountedBackup;
 }
 
-/** Returns text for the summary if the previous restore point is no reference. That is no fault of the tested one. */
+/** Returns text for the summary if no earlier restore point is a reference. That is no fault of the tested one. */
 async function provideReference(
   { spec, context, kept, series, copy }: TestedBackup,
   options: ComparisonOptions,
@@ -147,14 +148,20 @@ async function provideReference(
   const isFirst = against === undefined && lacksReference(kept, series, copy, options);
   const previous = isFirst ? await findPrevious?.() : undefined;
   if (previous === undefined || Date.parse(previous.copy.made_at) < rebuiltMs) return '';
-  const tally = new Tally(kept.key());
-  const counted = await countPreviousPoint(previous, spec, context, tally);
-  if (counted !== null) {
-    const { facts, madeMs } = counted;
-    const { counts } = tally;
-    const reference = { name: nameOfCopy(facts), madeMs: Math.min(madeMs, copy.madeMs), size: facts.size ?? 0, counts };
-    if (keepAsReference(kept, series, reference, stampOf(facts))) return '';
-  }
+  const { backup } = previous;
+  const earlier = backup.copies.slice(backup.copies.indexOf(previous.copy));
+  const reference = await findReference(
+    earlier.filter(({ made_at }) => Date.parse(made_at) >= rebuiltMs),
+    async (point) => {
+      const tally = new Tally(kept.key());
+      const counted = await countPreviousPoint({ backup, copy: point }, spec, context, tally);
+      if (counted === null) return null;
+      const { facts } = counted;
+      const madeMs = Math.min(counted.madeMs, copy.madeMs);
+      return { name: nameOfCopy(facts), madeMs, size: facts.size ?? 0, counts: tally.counts, stamp: stampOf(facts) };
+    },
+  );
+  if (reference !== null && keepAsReference(kept, series, reference)) return '';
   return ` It was not compared with the previous backup, ${toDisplayName(previous.copy.name)}, which is not verified.`;
 }
 

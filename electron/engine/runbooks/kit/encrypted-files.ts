@@ -25,17 +25,20 @@ export function listEncryptedLayers(kit: string, dataDir: string): EncryptedFile
   });
 }
 
-/** The files of the imported kit that belong next to its runbooks, and the wrapped files of its snapshots. */
+/** The files of the imported kit that belong next to its runbooks, the wrapped files of its snapshots, and its test results. */
 export function listEncryptedData(dataDir: string): EncryptedFile[] {
   const kit = kitRoot(dataDir);
   const folders = [KIT_PATHS.runbookData, kitSystemPath('')].map((name) => join(kit, name)).filter(existsSync);
-  return folders
+  const knowledge = join(kit, KIT_PATHS.knowledge);
+  const named = existsSync(`${knowledge}.age`) ? [{ from: `${knowledge}.age`, to: knowledge }] : [];
+  const listed = folders
     .flatMap((folder) => listFiles(folder))
     .flatMap(({ path }) => {
       const inKit = toSlashes(path.slice(kit.length + 1));
       const plain = plainDataPath(inKit) ?? (inKit.endsWith(WRAPPED_ENDING) ? inKit.slice(0, -'.age'.length) : null);
       return plain === null ? [] : { from: path, to: join(kit, plain) };
     });
+  return [...named, ...listed];
 }
 
 export function awaitsDecryption(dataDir: string): boolean {

@@ -5,6 +5,7 @@ import { KitKey } from '../../../contract/kit.ts';
 import { SeenDatabases } from '../../../contract/rds.ts';
 import { RecoveryTime } from '../../../contract/recovery-time.ts';
 import { Id } from '../../../contract/scalars.ts';
+import { Suspicion } from '../../../contract/suspicion.ts';
 import { isFolder, tryReadText } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
@@ -60,6 +61,8 @@ export const KitContents = z.object({
   store_jump_hosts: z.record(z.string(), z.array(z.string())).optional(),
   /** The recorded settings of each database on RDS. A nightly server's kit has none. */
   rds: z.record(z.string(), SeenDatabases).optional(),
+  /** The ransomware alarms of each system. */
+  alarms: z.record(z.string(), z.array(Suspicion)).optional(),
   /** What a recovery needs and the kit did not get. */
   missing: z.array(z.string()).default([]),
   /** The files that the next pack may replace or delete. Image layers and backups are not listed. */

@@ -5,7 +5,7 @@ import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import { CREDENTIAL_CHANGE_FINISHED } from '../../audit-log/credentials/credentials-state.ts';
 import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 import { isOnLaptop } from '../../base/files/mount-table.ts';
-import { KitScript, CopiedBackup } from './kit-contents.ts';
+import { KitContents, KitScript, CopiedBackup } from './kit-contents.ts';
 
 type Events = Pick<JournalReader, 'events'>;
 
@@ -58,7 +58,7 @@ const KitPacked = z.object({
 export type KitPacked = z.infer<typeof KitPacked>;
 
 /** `opened_by` has the id of the key on this laptop, which differs from the kit's if that id was taken. */
-const KitAdopted = z.object({ name: z.string(), opened_by: KitKey.nullable() });
+const KitAdopted = z.object({ name: z.string(), opened_by: KitKey.nullable(), alarms: KitContents.shape.alarms });
 export type KitAdopted = z.infer<typeof KitAdopted>;
 
 /** Returns the last kit that was both packed and signed, with the number of its latest signature. */
@@ -118,9 +118,10 @@ export function highestKitNumber(journal: Events, type: typeof KIT_PACKING | 'ki
   return Math.max(0, ...numbers.filter((number) => typeof number === 'number'));
 }
 
-/** @param name The folder of the imported kit. */
-export function readAdoption(journal: Events, name: string): KitAdopted | null {
-  const event = [...journal.events({ types: [KIT_ADOPTED] })].findLast(({ data }) => data['name'] === name);
+/** @param name The folder of the imported kit. Defaults to the last one that was adopted. */
+export function readAdoption(journal: Events, name?: string): KitAdopted | null {
+  const events = [...journal.events({ types: [KIT_ADOPTED] })];
+  const event = events.findLast(({ data }) => name === undefined || data['name'] === name);
   return event === undefined ? null : KitAdopted.parse(event.data);
 }
 

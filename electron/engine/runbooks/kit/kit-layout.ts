@@ -36,6 +36,8 @@ export const KIT_PATHS = {
   secrets: 'secrets',
   /** What another laptop needs to continue the snapshots: their salt, and the keys of snapshots from other kits. */
   snapshotSecrets: 'secrets/snapshots.json.age',
+  /** Test results, accepted findings and reference backups. The drive has it with the ending `.age`. */
+  knowledge: 'secrets/test-results.json',
   /** The password and the login of the nightly server's repository. */
   repositoryAccess: 'secrets/kit-repository.json.age',
   /** Only a published kit has them. */

@@ -12,7 +12,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { createFolderDurably, syncFile, syncFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import { listFilesBelow, requireSafePath } from '../format/manifest.ts';
-import { moveFiles, removeFiles } from '../own-runbooks/copy-files.ts';
+import { moveFiles, removeFiles } from '../../base/files/staged-files.ts';
 import { KIT_PATHS } from './kit-layout.ts';
 
 const inUpdate = (kit: string, name = ''): string => join(kit, KIT_PATHS.update, name);

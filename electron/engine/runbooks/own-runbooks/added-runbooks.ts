@@ -22,7 +22,7 @@ import {
   RUNBOOKS_REMOVED,
   type Addition,
 } from './added-state.ts';
-import { removeFiles, stageFiles } from './copy-files.ts';
+import { removeFiles, stageFiles } from '../../base/files/staged-files.ts';
 import { finishCopy, newStagingName, recoverCopies } from './finish-copies.ts';
 import { planAddition, type PlanSources } from './plan-addition.ts';
 import { formatSignedList, idsOf } from './survey.ts';

@@ -9,7 +9,7 @@ import { namesInFolder } from '../../base/files/file-access.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { addedFolder, folderOf, readAdditions, readRecordedFiles } from './added-state.ts';
-import { moveFiles, removeFiles } from './copy-files.ts';
+import { moveFiles, removeFiles } from '../../base/files/staged-files.ts';
 
 type Source = Pick<JournalReader, 'events' | 'blobs'>;
 

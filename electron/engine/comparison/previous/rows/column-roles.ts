@@ -16,6 +16,9 @@ const ACTIVITY = anyWord(
 const COUNTER_OR_STATE = anyWord('stock|inventory|counts?|counter|views|hits|visits|status|state|stage');
 const DERIVED = anyWord('rank|position|sort|lft|rgt|search|tsv|tsvector|vector|embedding|indexed|cached?');
 const CREATION = anyWord('created?|inserted|added|placed|registered|joined');
+const RANDOM = anyWord(
+  'id|uuid|guid|pass(?:word|wd)?|hash|digest|checksum|md5|sha\\d*|salt|token|secret|key|nonce|signature|encrypted',
+);
 const NATURAL_KEY = anyWord('uuid|guid|sku|e?mail|slug|username|login|number|code|name|title|path|url');
 
 export const isInteger = (type: string): boolean => /^(?:tiny|small|medium|big)?int(?:eger|[248])?\b/u.test(type);
@@ -31,6 +34,8 @@ export const isComparedTable = (name: string): boolean => !isTransientTable(name
 export const isVolatile = ({ name, type }: Column): boolean =>
   type === 'tsvector' ||
   [ACTIVITY, COUNTER_OR_STATE, DERIVED].some((words) => words.test(wordsOf(name).replace(/last_?name/u, '')));
+
+export const isRandomByDesign = ({ name, type }: Column): boolean => type === 'uuid' || RANDOM.test(wordsOf(name));
 
 export const isReference = ({ name }: Column): boolean => /_id$/u.test(wordsOf(name));
 

@@ -1,14 +1,10 @@
-/**
- * Maintains the copy of added runbooks in the data folder. Files are replaced individually, so files written by a run
- * are preserved.
- */
+/** Replaces the files of a folder one by one from a staging folder, so its other files are preserved. */
 import { existsSync, mkdirSync, rmdirSync, rmSync } from 'node:fs';
 import { chmod, copyFile, mkdir, open, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { syncFolder, renameWithRetry } from '../../base/files/durable-file.ts';
-import { isFile } from '../../base/files/file-access.ts';
-import { attempt } from '../../base/platform/attempt.ts';
-import type { Survey } from './survey.ts';
+import { syncFolder, renameWithRetry } from './durable-file.ts';
+import { isFile } from './file-access.ts';
+import { attempt } from '../platform/attempt.ts';
 
 interface NamedFile {
   path: string;
@@ -20,7 +16,7 @@ interface NamedFile {
  */
 export async function stageFiles(
   from: string,
-  { files, bytes }: Pick<Survey, 'files' | 'bytes'>,
+  { files, bytes }: { files: readonly NamedFile[]; bytes: ReadonlyMap<string, Uint8Array> },
   staging: string,
 ): Promise<void> {
   for (const { path } of files) {

@@ -1,4 +1,4 @@
-/** The ransomware alarms of the nightly server. They only warn, so they count without a review, and at any age. */
+/** The ransomware alarms of the nightly server and of the imported kit. They count without a review, and at any age. */
 import { z } from 'zod';
 import { RansomwareAlarm } from '../../../contract/comparison.ts';
 import { Timestamp } from '../../../contract/scalars.ts';
@@ -6,6 +6,7 @@ import { Suspicion } from '../../../contract/suspicion.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
+import { readAdoption } from './kit-events.ts';
 import {
   BlobReference,
   KIT_ALARMS_FETCHED,
@@ -48,19 +49,22 @@ function toSuspicions({ system, ransomware }: Alarms['systems'][number]['result'
     : [{ ...ransomware, system, backup: system, first_sign_at: at, until: null, text: '' }];
 }
 
-/** Keyed by system. A system without an alarm is absent. */
-export function readPublishedAlarms(journal: Pick<JournalReader, 'events' | 'blobs'>): Map<string, Suspicion[]> {
-  const alarms = readLatestAlarms(journal);
-  if (alarms === undefined) return new Map();
-  const origin = `The nightly server ${alarms.host} raised this alarm, and it can only be accepted there.`;
-  return new Map(
-    alarms.systems.flatMap(({ suspicions, result }) => {
-      const found = (suspicions ?? toSuspicions(result, alarms.at)).map((suspicion) => ({
-        ...suspicion,
-        text: `${suspicion.text} ${origin}`.trim(),
-        accept_id: null,
-      }));
-      return found.length === 0 ? [] : [[result.system, found] as const];
-    }),
+/** Each alarm comes with the system that it makes suspect. */
+export function readForeignAlarms(journal: Pick<JournalReader, 'events' | 'blobs'>): [string, Suspicion][] {
+  const published = readLatestAlarms(journal);
+  const ofKit = Object.entries(readAdoption(journal)?.alarms ?? {}).flatMap(([system, alarms]) =>
+    alarms
+      // An alarm without an id came from the server, which may have lifted it since.
+      .filter(({ accept_id }) => published === undefined || accept_id !== null)
+      .map((alarm): [string, Suspicion] => [system, { ...alarm, text: 'The recovery kit has brought this alarm.' }]),
   );
+  if (published === undefined) return ofKit;
+  const origin = `The nightly server ${published.host} raised this alarm, and it can only be accepted there.`;
+  const ofServer = published.systems.flatMap(({ suspicions, result }) =>
+    (suspicions ?? toSuspicions(result, published.at)).map((alarm): [string, Suspicion] => [
+      result.system,
+      { ...alarm, text: `${alarm.text} ${origin}`.trim(), accept_id: null },
+    ]),
+  );
+  return [...ofServer, ...ofKit];
 }
