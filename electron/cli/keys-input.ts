@@ -39,7 +39,7 @@ export async function readOrTypeShares(
   session: Session,
   named: readonly string[],
   scheme: ShareScheme,
-  printed?: { layout: SheetLayout; wanted: number },
+  printed?: { layout: SheetLayout; wanted: number | null },
 ): Promise<ShareInput[]> {
   const files = named.filter((name) => name !== '-');
   const inputs = files.length === 0 ? [] : readShareInputs(session, files, scheme);
@@ -48,7 +48,7 @@ export async function readOrTypeShares(
   const typed =
     printed === undefined
       ? await typeShares(session, scheme)
-      : await typeSheets(session, printed.layout, printed.wanted - inputs.length);
+      : await typeSheets(session, printed.layout, printed.wanted && printed.wanted - inputs.length);
   // Without any share, a test would be recorded as failed.
   if (inputs.length + typed.length === 0)
     throw new EngineError('usage', 'No share was entered.', { hint: 'Start again, and type the first share.' });

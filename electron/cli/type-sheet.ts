@@ -64,11 +64,13 @@ export async function typeSheet(
 export async function typeSheets(
   session: Session,
   layout: SheetLayout,
-  wanted: number,
+  wanted: number | null,
 ): Promise<{ label: string; bytes: Uint8Array }[]> {
   const sheets: { label: string; bytes: Uint8Array }[] = [];
-  while (sheets.length < wanted) {
-    session.terminal.progress(`Next sheet, in any order (${sheets.length} of ${wanted} entered).`);
+  while (sheets.length < (wanted ?? Infinity)) {
+    const count =
+      wanted === null ? `${sheets.length} entered; Enter when done` : `${sheets.length} of ${wanted} entered`;
+    session.terminal.progress(`Next sheet, in any order (${count}).`);
     const bytes = await typeSheet(session, layout, null);
     if (bytes === null) break;
     const isRepeated = sheets.some((sheet) => Buffer.compare(sheet.bytes, bytes) === 0);

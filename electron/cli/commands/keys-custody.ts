@@ -6,6 +6,7 @@ import {
   recordShareLost,
   recordSharesDestroyed,
   retireKeyVersion,
+  reinstateCustodian,
   revokeCustodian,
   setCustody,
   type CustodyChange,
@@ -20,7 +21,8 @@ export function keysCustodianCommand(): CliCommand {
   return new CliCommand('custodian')
     .description('manage share custodians')
     .addCommand(setCustodianCommand())
-    .addCommand(revokeCommand());
+    .addCommand(revokeCommand())
+    .addCommand(reinstateCommand());
 }
 
 interface CustodianOptions {
@@ -87,6 +89,20 @@ function setCustodianCommand(): CliCommand {
         );
       },
     );
+}
+
+function reinstateCommand(): CliCommand {
+  return new CliCommand('reinstate')
+    .description('undo the revocation of a custodian, so that their shares count again')
+    .argument('<name>', 'name of the revoked custodian')
+    .requiredOption('--reason <text>', 'reason, recorded in the audit log')
+    .option(...BY_OPTION)
+    .example('blackstart keys custodian reinstate "David Moreau" --reason "revoked by mistake"')
+    .handle(({ terminal, writer }, name: string, { reason, by }: { reason: string; by?: string }) => {
+      reinstateCustodian(writer().escrow.host, name, reason, actorName(by));
+      terminal.document({ reinstated: name });
+      terminal.line(`Reinstated ${name}. Their shares count towards the quorum again.`);
+    });
 }
 
 function revokeCommand(): CliCommand {

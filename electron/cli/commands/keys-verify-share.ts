@@ -1,6 +1,7 @@
 /**
  * `keys verify-share` checks a single share against its fingerprint. It also works on a machine without the register.
  */
+import { SHARE_SUPERSEDED } from '../../contract/share-sheets.ts';
 import { Option } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
 import { judgeRecord } from '../../contract/judge-verification.ts';
@@ -126,7 +127,7 @@ async function verifyAgainstHashFile(
         result === 'match'
           ? 'The share matches the enrolled share.'
           : result === 'superseded'
-            ? 'This share was superseded when the key was re-split. Destroy it.'
+            ? SHARE_SUPERSEDED
             : (fault?.detail ?? 'The share does not match the enrolled share.');
       return { label: shares[index]?.label ?? '', x, slot, generation, result, detail };
     });

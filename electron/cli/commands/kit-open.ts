@@ -3,7 +3,7 @@ import { describeError, EngineError } from '../../contract/errors.ts';
 import { ShareScheme } from '../../contract/recovery-keys.ts';
 import type { KitKey, OpenedKit } from '../../contract/kit.ts';
 import { joinWithAnd, pluralize } from '../../contract/wording.ts';
-import { openKit, type OpenRequest } from '../../engine/features/kit/set-up-kit.ts';
+import { openKit, type OpenRequest } from '../../engine/features/kit/open-kit.ts';
 import { readImportedKit } from '../../engine/data-folder/open/kit-status.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName, readKeyInput, readOrTypeShares } from '../keys-input.ts';
@@ -71,11 +71,12 @@ export async function openImportedKit(session: Session, options: OpenOptions): P
   if (status?.is_locked !== true || key === null || !session.terminal.interactive) return null;
   const questions = new Questions(session.io);
   questions.say(`The snapshots and secrets are encrypted. To open them, you need ${describeKitKey(key)}.`);
-  for (;;) {
+  // Sheets that were printed after the kit may have a higher threshold, so a second attempt takes any number.
+  for (let wanted: number | null = key.threshold; ; wanted = null) {
     const named = await askForShares(session, questions);
     if (named.length === 0) return null;
     try {
-      return await open(session, options, await readShares(session, named, key));
+      return await open(session, options, await readShares(session, named, key, wanted));
     } catch (thrown) {
       if (!(thrown instanceof EngineError) || !INPUT_ERRORS.includes(thrown.code)) throw thrown;
       questions.say(describeError(thrown));
@@ -104,11 +105,12 @@ export async function readShares(
   session: Session,
   named: readonly string[],
   key: KitKey | null,
+  wanted = key?.threshold ?? null,
 ): Promise<OpenRequest['brought']> {
   const sealed = key?.total === 1 ? await readSealedCopy(session, named[0] ?? '-', key.layout ?? undefined) : null;
   if (sealed !== null) return { whole: sealed };
   const scheme = ShareScheme.safeParse(key?.scheme).data ?? 'ssss';
-  const printed = key?.layout == null ? undefined : { layout: key.layout, wanted: key.threshold };
+  const printed = key?.layout == null ? undefined : { layout: key.layout, wanted };
   return { shares: await readOrTypeShares(session, named, scheme, printed) };
 }
 

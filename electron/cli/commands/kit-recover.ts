@@ -5,7 +5,7 @@ import type { IncidentView } from '../../contract/incident-view.ts';
 import { kitRoot } from '../../engine/base/files/kit-folder.ts';
 import { readImportedKit } from '../../engine/data-folder/open/kit-status.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
-import { bytesOf } from '../../engine/features/kit/set-up-kit.ts';
+import { bytesOf } from '../../engine/features/kit/open-kit.ts';
 import { locateKitBackups } from '../../engine/features/test-and-restore/locate-backups.ts';
 import { findKitFolder } from '../../engine/runbooks/kit/find-kit-folder.ts';
 import { readKitContents } from '../../engine/runbooks/kit/kit-contents.ts';

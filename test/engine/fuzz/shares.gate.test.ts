@@ -8,7 +8,7 @@ import { gfsplit } from '../../../electron/engine/keys/share/gfsplit.ts';
 import { hashicorpVault } from '../../../electron/engine/keys/share/hashicorp-vault.ts';
 import { horcrux } from '../../../electron/engine/keys/share/horcrux.ts';
 import { isShareFault, type Share, type ShareSchemeReader } from '../../../electron/engine/keys/share/share.ts';
-import { SLIP39_WORDS } from '../../../electron/engine/keys/share/slip39-words.ts';
+import { SLIP39_WORDS } from '../../../electron/contract/slip39-words.ts';
 import { slip39 } from '../../../electron/engine/keys/share/slip39.ts';
 import { ssss } from '../../../electron/engine/keys/share/ssss.ts';
 import { fuzz, oneDamaged } from '../../support/fuzz.ts';

@@ -6,7 +6,6 @@ import { EngineError } from '../../../contract/errors.ts';
 import { readKitFile } from '../../runbooks/kit/kit-files.ts';
 import { openKitManifest, readKitManifestNote } from '../../runbooks/kit/kit-manifest.ts';
 import { readTrustedKeys } from './trusted-keys.ts';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChainStep } from '../../../contract/key-register.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
@@ -20,7 +19,7 @@ import { afterSteps, endOfChain } from '../../keys/register/chain-steps.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { readLastPacked } from '../../runbooks/kit/kit-events.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
-import { decryptWithKey, findIdentity } from '../../snapshots/store/key.ts';
+import { unlockKit } from '../../snapshots/store/kit-keys.ts';
 import { createKitSecrets } from './kit-secrets.ts';
 import {
   type AccessSources,
@@ -64,12 +63,7 @@ async function findAlteration({ dataDir, journal }: AccessSources, root: string)
   }
 }
 
-async function openKit(
-  folder: AccessSources,
-  { name, root }: Kit,
-  system: string,
-  key: Uint8Array,
-): Promise<ChainStep> {
+async function tryKit(folder: AccessSources, { name, root }: Kit, system: string, key: Uint8Array): Promise<ChainStep> {
   const step = (verdict: ChainStep['verdict'], detail: string): ChainStep => ({ name, verdict, detail });
   const contents = readKitContents(root);
   if (contents === null) return step('cannot-tell', `it is not at ${root}. Connect its drive`);
@@ -78,13 +72,11 @@ async function openKit(
   const { recipient, systems } = contents;
   if (recipient === null || !systems.some((one) => one.system === system))
     return step('cannot-tell', `it lacks the secrets of ${system}. Pack it again`);
-  if ((await findIdentity(key, recipient)) === null) return step('refused', 'it is encrypted to another key');
-  const file = join(root, KIT_PATHS.snapshotSecrets);
-  const plain = isFile(file) ? await decryptWithKey(readFileSync(file), key, recipient).catch(() => null) : undefined;
-  plain?.fill(0);
-  return plain === null
-    ? step('refused', 'it is corrupt. Pack it again')
-    : step('opens', `the key opens it, at ${root}`);
+  return unlockKit(root, recipient, key).then(
+    (keys) =>
+      keys === null ? step('refused', 'it is encrypted to another key') : step('opens', `the key opens it, at ${root}`),
+    () => step('refused', 'it is corrupt. Pack it again'),
+  );
 }
 
 function keychainOfKit({ credentials }: AccessSources, { root }: Kit, key: Uint8Array): Keychain {
@@ -157,7 +149,7 @@ export async function tryThroughKit(
       place,
       positions,
     );
-  const steps = [await openKit(folder, kit, system.runbook.front.system, key)];
+  const steps = [await tryKit(folder, kit, system.runbook.front.system, key)];
   const isBroken = (): boolean => steps.some(({ verdict }) => verdict !== 'opens');
   const reach = { place, system, secrets: createSecretStore(), keychain: keychainOfKit(folder, kit, key) };
   try {

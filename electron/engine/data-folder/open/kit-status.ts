@@ -33,9 +33,16 @@ interface Folder {
   dataDir: string;
 }
 
-const SHARE_EVENTS = ['enrolled', 'custody', 'custodian-revoked', 'lost', 'destroyed', 'retired', 'copied'].map(
-  (name) => `escrow.${name}`,
-);
+const SHARE_EVENTS = [
+  'enrolled',
+  'custody',
+  'custodian-revoked',
+  'custodian-reinstated',
+  'lost',
+  'destroyed',
+  'retired',
+  'copied',
+].map((name) => `escrow.${name}`);
 
 export type KitSources = Folder & { library: { list(): LibraryEntry[] } };
 

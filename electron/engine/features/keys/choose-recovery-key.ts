@@ -11,7 +11,12 @@ import { toSentence } from '../../../contract/wording.ts';
 import { testKey } from '../../keys/quorum/ask-quorum.ts';
 import type { ShareInput } from '../../keys/quorum/quorum.ts';
 import { inspectNetwork } from '../../keys/register/network.ts';
-import { type RegisteredKey, currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
+import {
+  type KeyVersion,
+  type RegisteredKey,
+  currentGeneration,
+  currentVersion,
+} from '../../keys/register/register-state.ts';
 import { type KeyRegisterHost, requireKey, viewRecoveryKey } from '../../keys/register/register.ts';
 import { obtainVerifiedKey, wholeFormat } from '../../keys/register/verify.ts';
 import { trySheet } from '../../keys/sheet/read-sheet.ts';
@@ -19,7 +24,9 @@ import { KEY_FILE, type RestoreInstructions } from '../../keys/sheet/sheet-conte
 import { generateKey, keyOfFile, requirePrintableSize, warnOfWrapping } from '../../keys/sheet/split-key.ts';
 import { describeStockRestore, kindOfKey } from '../../restore/staging/sheet-instructions.ts';
 import { requireSnapshotKey } from '../refresh/snapshot-key.ts';
-import { findIdentity, snapshotRecipient } from '../../snapshots/store/key.ts';
+import { readNightlyServer } from '../../runbooks/kit/nightly-server-events.ts';
+import { rotateKitKey } from '../kit/stored-keys.ts';
+import { findIdentity, generateSnapshotKey, snapshotRecipient } from '../../snapshots/store/key.ts';
 import { SEALED_FILES } from '../../snapshots/store/paths.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { joinPages } from '../../../contract/join-pages.ts';
@@ -63,7 +70,8 @@ export interface ChosenKey extends Pick<KeyChoice, 'key' | 'as' | 'backups'> {
   /** Set if Blackstart generated the key. */
   made: { kind: NewKeyKind; recipient: string | null } | null;
   restore: RestoreInstructions;
-  opensKit?: true;
+  /** Set for the key of the kit. If it is a new one, this makes it the key that later kits are encrypted to. */
+  useForKit?: () => Promise<void>;
   /** This laptop's verifier key, if the key opens the kits that it signs. */
   kitSigner?: string | undefined;
   /** Each warning is a full sentence. */
@@ -77,18 +85,25 @@ export interface ChosenKey extends Pick<KeyChoice, 'key' | 'as' | 'backups'> {
  * register.
  */
 export async function chooseRecoveryKey(folder: DataFolder, choice: KeyChoice): Promise<ChosenKey> {
+  const { from } = choice;
+  const isOfKit = choice.as === 'rotate' && folder.escrow.host.registerState().keys.get(choice.key)?.opensKit === true;
+  return isOfKit || 'snapshots' in from ? chooseKitKey(folder, choice) : chooseKey(folder, { ...choice, from });
+}
+
+type GivenChoice = KeyChoice & { from: Exclude<KeyChoice['from'], { snapshots: true }> };
+
+async function chooseKey(folder: DataFolder, choice: GivenChoice): Promise<ChosenKey> {
   const { host } = folder.escrow;
-  if ('snapshots' in choice.from) return chooseSnapshotKey(folder, choice);
   try {
     const before = requireKeyForAction(host, choice);
     if (choice.backups !== null && !isAbsolute(choice.backups.at) && !isRemoteLocation(choice.backups.at))
       throw new EngineError('usage', `"${choice.backups.at}" is not an absolute path.`, {
         hint: 'Specify an absolute path.',
       });
-    const { secret, made } = await obtainSecret(host, { ...choice, from: choice.from }, before);
+    const { secret, made } = await obtainSecret(host, choice, before);
     requirePrintableSize(secret);
     const place = choice.backups ?? placeOfKey(before);
-    const isInUse = choice.as === 'new' && made === null && choice.isUnused !== true;
+    const isInUse = choice.as !== 'reshare' && made === null && choice.isUnused !== true;
     const controls = controlsOf(choice);
     const backup = place === null ? null : await recognise(folder, place, secret, isInUse, controls);
     const warnings = place !== null && isInUse ? await requireOpens(host, place, secret, controls) : [];
@@ -125,10 +140,28 @@ async function findKitSigner({ dataDir, journal }: DataFolder, secret: Buffer): 
   return recipient !== null && (await findIdentity(secret, recipient)) !== null ? journal.device.vkey : undefined;
 }
 
-async function chooseSnapshotKey(folder: DataFolder, choice: KeyChoice): Promise<ChosenKey> {
-  const given = await requireSnapshotKey(folder, choice.by ?? accountName());
+/** A rotation gets a new key, unless an interrupted one has left a key that was never on paper. */
+async function obtainKitKey(folder: DataFolder, choice: KeyChoice, by: string): Promise<Uint8Array> {
+  const { host } = folder.escrow;
+  if (!('snapshots' in choice.from))
+    throw new EngineError('usage', 'The key of the recovery kit can only be replaced by one that Blackstart stores.', {
+      hint: 'Use --snapshot-key --rotate, which generates that key.',
+    });
+  const current = await requireSnapshotKey(folder, by);
+  if (choice.as !== 'rotate') return current;
+  for (const version of requireKey(host.registerState(), choice.key).versions)
+    if ((await findEnrolledSpelling(host, version, [Buffer.from(current)])) !== null) {
+      current.fill(0);
+      return Buffer.from(await generateSnapshotKey());
+    }
+  return current;
+}
+
+async function chooseKitKey(folder: DataFolder, choice: KeyChoice): Promise<ChosenKey> {
+  const by = choice.by ?? accountName();
+  const given = await obtainKitKey(folder, choice, by);
   const title = choice.title ?? 'Recovery kit and snapshots';
-  const chosen = await chooseRecoveryKey(folder, { ...choice, title, backups: null, from: { given } });
+  const chosen = await chooseKey(folder, { ...choice, title, backups: null, isUnused: true, from: { given } });
   const restore = {
     place: null,
     packages: ['age'],
@@ -137,8 +170,21 @@ async function chooseSnapshotKey(folder: DataFolder, choice: KeyChoice): Promise
     advice: 'Each snapshot is a folder under snapshots/systems. In it, extract the configuration:',
     commands: [`mkdir config && age --decrypt -i ${KEY_FILE} ${SEALED_FILES.files} | tar -x -C config`],
   };
-  return { ...chosen, restore, opensKit: true, warnings: warnOfExposure(folder.escrow.host, choice) };
+  return {
+    ...chosen,
+    restore,
+    kitSigner: folder.journal.device.vkey,
+    useForKit: () => rotateKitKey(folder, chosen.secret, by),
+    warnings: choice.as === 'rotate' ? adviseAfterRotation(folder) : warnOfExposure(folder.escrow.host, choice),
+  };
 }
+
+const adviseAfterRotation = (folder: DataFolder): string[] => [
+  'The old sheets still open every kit that exists now. Update each drive before you destroy them.',
+  ...(readNightlyServer(folder) === null
+    ? []
+    : ['The nightly server keeps publishing kits with the old key until you remove it and set it up again.']),
+];
 
 /** Returns the enrolled key that is being reshared or rotated, or null for a new key. */
 export function requireKeyForAction(
@@ -159,7 +205,7 @@ export function requireKeyForAction(
 
 async function obtainSecret(
   host: KeyRegisterHost,
-  { key, as, from, by, isInWindow = false }: KeyChoice & { from: Exclude<KeyChoice['from'], { snapshots: true }> },
+  { key, as, from, by, isInWindow = false }: GivenChoice,
   before: RegisteredKey | null,
 ): Promise<Pick<ChosenKey, 'secret' | 'made'>> {
   const { reshare, rotate } = controlsOf({ isInWindow });
@@ -180,7 +226,7 @@ async function obtainSecret(
   }
   const secret = trySheet(from.given)?.key ?? keyOfFile(from.given);
   if (before === null) return { secret, made: null };
-  const same = await findEnrolledSpelling(host, before, [secret, Buffer.from(from.given)]);
+  const same = await findEnrolledSpelling(host, currentVersion(before), [secret, Buffer.from(from.given)]);
   if (as === 'reshare' && same === null)
     throw new EngineError('refused', `This key does not match the enrolled key ${key}.`, {
       hint: `Provide the enrolled key or its old share sheets. To replace it with this key, ${rotate}.`,
@@ -218,10 +264,10 @@ async function fromOldShares(
 
 async function findEnrolledSpelling(
   host: KeyRegisterHost,
-  before: RegisteredKey,
+  version: KeyVersion,
   spellings: readonly Buffer[],
 ): Promise<Buffer | null> {
-  const { scheme, commitment } = currentGeneration(currentVersion(before)).enrolled;
+  const { scheme, commitment } = currentGeneration(version).enrolled;
   for (const bytes of spellings) {
     const { key } = await testKey(
       { format: wholeFormat(scheme), bytes },

@@ -16,7 +16,7 @@ import {
   type EnrolmentDetails,
   type EnrolmentResult,
 } from '../../keys/register/enroll.ts';
-import { currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
+import { currentGeneration, currentVersion, isRevoked } from '../../keys/register/register-state.ts';
 import { type KeyRegisterHost, toKeyEvent } from '../../keys/register/register.ts';
 import { requireFolderForSheets, sendToPrinter, writeToFolder } from '../../keys/sheet/print-sheets.ts';
 import { type SheetContent, sheetContent, type SheetSecret } from '../../keys/sheet/sheet-content.ts';
@@ -63,10 +63,10 @@ export function requireSplitPlan(
       people.findIndex((other) => parsePersonName(other).toLowerCase() === parsePersonName(name).toLowerCase()) !== at
     )
       refuse(`"${name}" is listed twice.`, 'Assign each share sheet to a different person.');
-    if (host.registerState().revoked.has(name))
+    if (isRevoked(host.registerState(), name))
       refuse(
         `"${name}" was revoked as a custodian, so their share would not count towards the quorum.`,
-        'Choose a different custodian.',
+        'Choose a different custodian. To undo the revocation, use "blackstart keys custodian reinstate".',
       );
   }
 }
@@ -145,7 +145,7 @@ export class SharesDraft {
   /** Adds the shares to the register. Each share stays unverified until it is read back. */
   async enroll(): Promise<EnrolmentResult> {
     const host = this.#host;
-    const { key, title, as, secret, backups, opensKit } = this.chosen;
+    const { key, title, as, secret, backups, useForKit } = this.chosen;
     const { people, locations, by } = this.plan;
     const before = requireKeyForAction(host, this.chosen);
     const sets = (backups === null ? [] : [backups]).map(({ at, ...options }) =>
@@ -166,9 +166,11 @@ export class SharesDraft {
         }),
       ),
       ...sets.map((set) => toKeyEvent('escrow.set', { key, set, by })),
-      ...(opensKit ? [toKeyEvent('escrow.kit-key', { key })] : []),
+      ...(useForKit === undefined ? [] : [toKeyEvent('escrow.kit-key', { key })]),
     ];
     const details = { key, title, as, by, sheets: this.layout, alongside };
+    // In the other order, an interruption would leave sheets that open nothing.
+    await useForKit?.();
     const format = isAgeIdentity(secret) ? 'age' : isPlainKey(secret) ? 'passphrase' : 'raw';
     return people.length === 1
       ? enrollWholeKey(host, details, { format, bytes: secret })

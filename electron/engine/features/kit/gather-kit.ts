@@ -10,7 +10,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readDataFolder } from '../../data-folder/open/read-data-folder.ts';
 import { collectSeen } from '../../rds/records.ts';
 import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
-import type { PackedSources } from '../../runbooks/kit/kit-events.ts';
+import { listReplacedRecipients, type PackedSources } from '../../runbooks/kit/kit-events.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { idsOf } from '../../runbooks/own-runbooks/survey.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
@@ -35,7 +35,7 @@ import {
 import { addScripts } from './pack-scripts.ts';
 import { addImageIndex, addSnapshots } from './pack-snapshots.ts';
 import { collectTimings } from './pack-timings.ts';
-import { requireReplaceable, requireUnlockedStore } from './protect-kit.ts';
+import { refuseLossOfSheets, requireReplaceable, requireUnlockedStore } from './protect-kit.ts';
 import { collectRoutes } from './repository-access.ts';
 import { sealSecrets } from './seal-secrets.ts';
 import { type RunbookGroup, selectRunbooks } from './select-runbooks.ts';
@@ -99,6 +99,7 @@ export async function gatherKit(
   const copies = new BackupCopies(folder, { kit, identity, signal });
   await copies.plan(backups.wanted, announceTo(onProgress));
   const opener = recipient === null ? { key: null, gaps: [] } : await findKitKey(folder.escrow.host, identity);
+  if (recipient !== null && opener.key === null) refuseLossOfSheets(kit, opener.gaps);
   if (secrets.knownHosts.size > 0) draft.written.set(KIT_PATHS.knownHosts, `${[...secrets.knownHosts].join('\n')}\n`);
   const carried =
     recipient === null ? { secrets: [], storage: [] } : { secrets: secrets.secrets, storage: secrets.storage };
@@ -129,6 +130,7 @@ export async function gatherKit(
     contents: {
       format: 1,
       recipient,
+      replaced_recipients: listReplacedRecipients(folder.journal),
       opened_by: opener.key,
       systems,
       scripts,

@@ -1,6 +1,7 @@
 /** Stops a pack that would replace a kit with one that recovers less. The drive may hold the only copy. */
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import type { KitGap } from '../../../contract/kit.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import { describeMissingPaths } from '../../../contract/unloaded-words.ts';
 import { joinWithAnd } from '../../../contract/wording.ts';
@@ -55,6 +56,17 @@ export function requireReplaceable(folder: DataFolder, kit: string, systems: rea
       `${kit} holds another laptop's kit. Packing would delete ${joinWithAnd(unknown)} from it.`,
       { hint: TAKE_OVER },
     );
+}
+
+/**
+ * Call it if no sheets would open the new kit.
+ * @throws EngineError `refused`
+ */
+export function refuseLossOfSheets(kit: string, [gap]: readonly KitGap[]): void {
+  if (readKitContents(kit)?.opened_by != null)
+    throw new EngineError('refused', `Share sheets open the kit in ${kit}, but none would open the new one.`, {
+      hint: `Print them first with "${['blackstart', ...(gap?.command ?? [])].join(' ')}".`,
+    });
 }
 
 /** The manual tells users to put their own files into these folders. */

@@ -1,5 +1,4 @@
 /** Adds everything to a kit that is encrypted to the snapshot key. */
-import { z } from 'zod';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { KitGap } from '../../../contract/kit.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
@@ -10,11 +9,9 @@ import { decryptWithKey, encryptTo, findIdentity } from '../../snapshots/store/k
 import { saltPath } from '../../snapshots/store/paths.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { baselinesToPack } from '../../snapshots/store/kit-baselines.ts';
+import { SnapshotSecrets } from '../../snapshots/store/kit-keys.ts';
 import { KitCipher } from '../../snapshots/store/kit-cipher.ts';
 import type { KitDraft } from './kit-draft.ts';
-
-/** The salt is encrypted, because with it the digests in a snapshot would allow guessing a password. */
-export const SnapshotSecrets = z.object({ salt: z.string().nullable(), keys: z.array(z.string()) });
 
 export interface SealRequest {
   by: string;
@@ -89,7 +86,7 @@ async function encryptIfChanged(
   return isSame ? earlier : encryptTo(recipient, plaintext);
 }
 
-/** Snapshots that came from another laptop's kit are encrypted to that laptop's key. */
+/** Snapshots from before a rotation, or from another laptop's kit, are encrypted to another key. */
 async function listOtherKeys(
   snapshots: readonly Snapshot[],
   own: string,

@@ -20,7 +20,8 @@ import {
 } from '../../runbooks/kit/nightly-server-events.ts';
 import { ownReadOnlyLogin } from '../../snapshots/sources/source-request.ts';
 import { REPOSITORY_CREDENTIAL } from '../kit/repository-access.ts';
-import { openKit, setUpKit } from '../kit/set-up-kit.ts';
+import { openKit } from '../kit/open-kit.ts';
+import { setUpKit } from '../kit/set-up-kit.ts';
 import { downloadKit, openUploadedKit } from './download-kit.ts';
 import { withKitRepository } from './kit-repository.ts';
 import { PUBLISHING_CREDENTIAL, SetupFile } from './setup-file.ts';

@@ -101,6 +101,15 @@ export function revokeCustodian(
   return sharesOfCustodian(host.registerState(), custodian);
 }
 
+/** @throws EngineError `not-found` unless the custodian is revoked */
+export function reinstateCustodian(host: KeyRegisterHost, custodian: string, reason: string, by: string): void {
+  if (!host.registerState().revoked.has(custodian))
+    throw new EngineError('not-found', `No custodian "${custodian}" is revoked.`, {
+      hint: 'Spell the name as "blackstart keys status" shows it.',
+    });
+  host.journal.append(toKeyEvent('escrow.custodian-reinstated', { custodian, reason, by }));
+}
+
 /**
  * The share stops counting towards the quorum, and is treated as known to an outsider.
  * @throws EngineError `not-found`, or `refused` if the share is already recorded as lost or destroyed

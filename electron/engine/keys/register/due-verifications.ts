@@ -12,6 +12,7 @@ import {
   currentGeneration,
   hasCommitment,
   isUnchecked,
+  isRevoked,
 } from './register-state.ts';
 import { listOtherKeyUses } from './coverage-matrix.ts';
 import { isWholeKeyFormat } from '../../../contract/recovery-keys.ts';
@@ -63,7 +64,7 @@ export function shareDueDate(register: KeyRegisterState, version: KeyVersion, sh
 }
 
 export function isCustodianRevoked(register: KeyRegisterState, { custody }: RegisteredShare): boolean {
-  return custody !== null && register.revoked.has(custody.custodian);
+  return custody !== null && isRevoked(register, custody.custodian);
 }
 
 /** The regular intervals do not start until the enrollment has been verified. */

@@ -323,6 +323,7 @@ export const KEY_EVENTS = {
   'escrow.custody': CustodySetEvent,
   'escrow.away': CustodianAwayEvent,
   'escrow.custodian-revoked': CustodianRevokedEvent,
+  'escrow.custodian-reinstated': CustodianRevokedEvent,
   'escrow.lost': ShareLostEvent,
   'escrow.destroyed': SharesDestroyedEvent,
   'escrow.retired': VersionRetiredEvent,

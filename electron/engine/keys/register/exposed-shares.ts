@@ -1,6 +1,5 @@
 /** Raises alarms for shares that an outsider may know: lost shares, and those of custodians who have left. */
 import type { KeyAlarm } from '../../../contract/key-register.ts';
-import { SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
 import { capitalize, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { backupSetsOf, isFresh } from './coverage-matrix.ts';
 import {
@@ -12,6 +11,7 @@ import {
   currentGeneration,
   currentVersion,
   isOutstanding,
+  isRevoked,
   nameShares,
 } from './register-state.ts';
 
@@ -76,8 +76,8 @@ function listCauses(
   return causes;
 }
 
-function formerHolder({ revoked }: KeyRegisterState, { custody, knownTo }: RegisteredShare): string | undefined {
-  return custody !== null && revoked.has(custody.custodian) ? custody.custodian : knownTo;
+function formerHolder(register: KeyRegisterState, { custody, knownTo }: RegisteredShare): string | undefined {
+  return custody !== null && isRevoked(register, custody.custodian) ? custody.custodian : knownTo;
 }
 
 /** A re-split makes fewer old shares than the threshold useless. */
@@ -120,12 +120,18 @@ function respondToQuorum(key: RegisteredKey, version: KeyVersion, now: number): 
       advice: `this exposed key decrypted the latest backup of “${last.title}” when it was last tested, on ${last.at.slice(0, 10)}. Retiring it does not revoke it. ${removeAndTest}`,
     };
   }
-  // The kit's key encrypts every stored snapshot, and no command replaces it.
-  if (key.key === SNAPSHOT_ESCROW)
-    return {
-      severity: 'bad',
-      advice: 'they open every copy of the recovery kit. If a copy is missing too, rotate all the secrets in it',
-    };
+  const secrets = 'If a copy is missing too, rotate all the secrets in it';
+  if (key.opensKit)
+    return currentVersion(key) === version
+      ? {
+          severity: 'bad',
+          remedy: 'rotate',
+          advice: `rotate the key, because they open every copy of the recovery kit. ${secrets}`,
+        }
+      : {
+          severity: 'warning',
+          advice: `they open the kits from before the rotation. Update or erase each copy, and then retire this version. ${secrets}`,
+        };
   return currentVersion(key) === version
     ? {
         severity: 'bad',

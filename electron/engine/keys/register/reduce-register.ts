@@ -111,6 +111,12 @@ const TAKERS: EventReducers = {
         if (share.custody?.custodian === custodian) share.knownTo = custodian;
     }
   },
+  'escrow.custodian-reinstated': ({ revoked, keys }, { custodian }) => {
+    revoked.delete(custodian);
+    const splits = [...keys.values()].flatMap(({ versions }) => versions.flatMap(({ generations }) => generations));
+    for (const share of splits.flatMap(({ shares }) => [...shares.values()]))
+      if (share.knownTo === custodian) delete share.knownTo;
+  },
   'escrow.lost': (registerState, { key, version, generation, x }, { wall }) => {
     const found = findGeneration(registerState, key, version, generation);
     const share = found?.shares.get(x);

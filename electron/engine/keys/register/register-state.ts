@@ -1,4 +1,5 @@
 /** The state of recovery keys, shares and custodians, from which all views derive, and the questions that it answers. */
+import { nameKey } from '../../audit-log/people/person-name.ts';
 import {
   type KeyTestLevel,
   type ShareCommitment,
@@ -191,6 +192,10 @@ export function currentVersion(key: RegisteredKey): KeyVersion {
   if (current === undefined) throw new Error(`key ${key.key} has no versions`);
   return current;
 }
+
+/** A name counts in any letter case, and with or without its accents. */
+export const isRevoked = ({ revoked }: KeyRegisterState, custodian: string): boolean =>
+  revoked.keys().some((name) => nameKey(name) === nameKey(custodian));
 
 export const isOutstanding = ({ destroyed, lostAt }: RegisteredShare): boolean =>
   destroyed === null && lostAt === undefined;

@@ -30,10 +30,11 @@ export function withUnfinished(view: KeyVersionView, alarms: KeyAlarm[]): KeyAla
   const follows = ({ kind }: KeyAlarm): boolean =>
     kind === 'never-proven' || (isUnread && (kind === 'too-few' || kind === 'exactly-enough'));
   // The old sheets must be kept until the new ones are verified.
-  return [unfinished, ...alarms.filter((alarm) => !follows(alarm) && alarm.kind !== 'not-destroyed')];
+  const asksToDestroy = ({ kind }: KeyAlarm): boolean => kind === 'not-destroyed' || kind === 'mixed-generations';
+  return [unfinished, ...alarms.filter((alarm) => !follows(alarm) && !asksToDestroy(alarm))];
 }
 
-function unfinishedAlarm({ sheets, shares, version, quorum, total }: KeyVersionView): KeyAlarm | null {
+function unfinishedAlarm({ sheets, shares, version, state, quorum, total }: KeyVersionView): KeyAlarm | null {
   if (sheets === undefined || isEscrowFinished(sheets)) return null;
   const unread = shares
     .filter(({ x }) => sheets.unread.includes(x))
@@ -43,10 +44,11 @@ function unfinishedAlarm({ sheets, shares, version, quorum, total }: KeyVersionV
     ...(unread.length === 0 ? [] : [`read back ${which}`]),
     ...(sheets.is_proven ? [] : [`test decryption with the ${total === 1 ? 'sheet' : 'sheets'}`]),
   ];
+  const ofVersion = state === 'current' ? '' : ` of the replaced version ${version}`;
   const lead =
     sheets.is_from_kit === true
       ? `The key came from a recovery kit. To verify all its sheets on this laptop`
-      : `Share setup is not finished${sheets.is_proven ? '' : ', and the key is not verified'}. Next`;
+      : `Share setup${ofVersion} is not finished${sheets.is_proven ? '' : ', and the key is not verified'}. Next`;
   return {
     kind: 'unfinished',
     severity: quorum.state === 'bad' ? 'bad' : 'warning',

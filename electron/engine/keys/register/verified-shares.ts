@@ -1,4 +1,5 @@
 /** Builds the per-share results and the summary text of a verification. */
+import { SHARE_SUPERSEDED } from '../../../contract/share-sheets.ts';
 import { isStraySheet, sharesHold } from '../../../contract/judge-verification.ts';
 import { listChainSteps } from '../../../contract/key-register.ts';
 import type {
@@ -174,7 +175,7 @@ function detailOf(
       return fault?.detail ?? 'The share is unreadable.';
     case 'superseded':
       return hit?.version === version
-        ? 'The share was superseded when the key was re-split. Destroy it.'
+        ? SHARE_SUPERSEDED
         : `The share belongs to key version ${hit?.version ?? '?'}, not version ${version}.`;
     case 'destroyed':
       return 'The share is recorded as destroyed but still exists. Investigate why.';

@@ -191,7 +191,7 @@ function versionView(register: KeyRegisterState, key: RegisteredKey, version: Ke
     words: enrolled.commitment === null ? null : commitmentToWords(enrolled.commitment.digest),
     fingerprint: enrolled.fingerprint,
     shares,
-    generations: version.generations.map(generationRow),
+    generations: version.generations.map((generation) => generationRow(register, generation)),
     quorum: quorumView(version, shares),
     note: enrolled.kms === null ? null : enrolled.kms.detail,
     kms: enrolled.kms,
@@ -199,8 +199,13 @@ function versionView(register: KeyRegisterState, key: RegisteredKey, version: Ke
   };
 }
 
-function generationRow({ generation, enrolledAt, supersededAt, enrolled, shares }: ShareGeneration): GenerationRow {
+const hasTurnedUp = ({ last, destroyed }: RegisteredShare): boolean =>
+  last?.result === 'destroyed' && last.at > (destroyed?.at ?? '');
+
+function generationRow(register: KeyRegisterState, split: ShareGeneration): GenerationRow {
+  const { generation, enrolledAt, supersededAt, enrolled, shares } = split;
   const all = [...shares.values()];
+  const exposed = listExposedShares(register, split);
   return {
     generation,
     enrolled_at: enrolledAt,
@@ -208,7 +213,13 @@ function generationRow({ generation, enrolledAt, supersededAt, enrolled, shares 
     shares: enrolled.total,
     threshold: enrolled.threshold,
     destroyed: all.flatMap(({ x, destroyed }) => (destroyed === null ? [] : [{ x, ...destroyed }])),
-    outstanding: supersededAt === null ? [] : all.filter(isOutstanding).map(({ x }) => x),
+    outstanding:
+      supersededAt === null ? [] : all.filter((one) => isOutstanding(one) || hasTurnedUp(one)).map(({ x }) => x),
+    holders: all.flatMap((share) =>
+      share.custody === null
+        ? []
+        : { x: share.x, custodian: share.custody.custodian, has_left: exposed.includes(share) },
+    ),
   };
 }
 
@@ -274,7 +285,7 @@ const listHolders = (shares: readonly RegisteredShare[]): string =>
 function* generationAlarms(register: KeyRegisterState, version: KeyVersion, alarm: MakeAlarm): Iterable<KeyAlarm> {
   for (const generation of version.generations.filter(({ supersededAt }) => supersededAt !== null)) {
     const all = [...generation.shares.values()];
-    const seen = all.filter(({ last }) => last?.result === 'superseded' || last?.result === 'destroyed');
+    const seen = all.filter((share) => hasTurnedUp(share) || (share.last?.result === 'superseded' && !share.destroyed));
     const exposed = listExposedShares(register, generation);
     // Nobody can destroy what a former custodian took away. It counts as exposed instead.
     const left = all.filter((share) => isOutstanding(share) && !exposed.includes(share));
@@ -284,7 +295,7 @@ function* generationAlarms(register: KeyRegisterState, version: KeyVersion, alar
       yield alarm(
         'mixed-generations',
         'warning',
-        `${listHolders(seen)} was superseded by a re-split but still exists: destroy it`,
+        `${listHolders(seen)} of ${nameShares(generation)} was superseded by a re-split but still exists: destroy it`,
       );
     if (left.length > 0)
       yield alarm(

@@ -19,7 +19,7 @@ import {
   isShareFault,
   findOutliers,
 } from './share.ts';
-import { SLIP39_WORDS } from './slip39-words.ts';
+import { SLIP39_WORDS } from '../../../contract/slip39-words.ts';
 import { shareCandidates, readTypedText } from './typed-text.ts';
 
 const MAX_BYTES = 4096;

@@ -37,6 +37,8 @@ export const KitContents = z.object({
     .string()
     .regex(/^age1[a-z0-9]+$/u)
     .nullable(),
+  /** A laptop that still uses one of these public keys switches to the kit's when it opens the kit. */
+  replaced_recipients: z.array(z.string()).optional(),
   opened_by: KitKey.nullable(),
   systems: z.array(z.object({ system: Id, runbooks: z.array(z.string()) })),
   /** Two runbooks of a system can use one name for different secrets. */

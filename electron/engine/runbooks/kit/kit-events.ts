@@ -14,6 +14,7 @@ export const KIT_PACKED = 'kit.packed';
 export const KIT_VERIFIED = 'kit.verified';
 export const KIT_ADOPTED = 'kit.adopted';
 export const KIT_OPENED = 'kit.opened';
+export const KIT_KEY_REPLACED = 'kit.key-replaced';
 
 /** `modified` is Unix time in milliseconds. A secret's file has no digest, because that would allow guessing. */
 const SourceFile = z.object({ path: z.string(), modified: z.int(), sha256: z.string().nullable() });
@@ -125,14 +126,18 @@ export function readAdoption(journal: Events, name?: string): KitAdopted | null 
   return event === undefined ? null : KitAdopted.parse(event.data);
 }
 
+/** Returns the public keys that a rotation has replaced on this laptop. */
+export const listReplacedRecipients = (journal: Events): string[] =>
+  [...journal.events({ types: [KIT_KEY_REPLACED] })].map(({ data }) => z.string().parse(data['from']));
+
 /**
  * Returns true if the credential store should have the key for `recipient`. It does not open the store.
  * @param own The recipient of the snapshots that are taken here.
  */
 export function hasKitKey(journal: Events, recipient: string, own: string | null): boolean {
   let hasKey = recipient === own;
-  for (const { type, data } of journal.events({ types: [KIT_OPENED, CREDENTIAL_CHANGE_FINISHED] })) {
-    if (type === KIT_OPENED) hasKey ||= data['recipient'] === recipient;
+  for (const { type, data } of journal.events({ types: [KIT_OPENED, KIT_KEY_REPLACED, CREDENTIAL_CHANGE_FINISHED] })) {
+    if (type !== CREDENTIAL_CHANGE_FINISHED) hasKey ||= (data['recipient'] ?? data['from']) === recipient;
     else if (data['name'] === SNAPSHOT_CREDENTIAL && data['outcome'] === 'done')
       hasKey = data['action'] === 'set' && (hasKey || recipient === own);
   }

@@ -1,11 +1,11 @@
 /** The editor's footer. It saves the draft, and asks before unsaved changes are lost. */
 import type { Draft, Item } from '../../../../electron/contract/editor/draft.ts';
 import type { DraftProblem } from '../../../../electron/contract/editor/methods.ts';
+import { LeaveDialog } from '../../app/LeaveDialog.tsx';
 import { useLeaveGuard } from '../../app/leave-guard.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import type { Route } from '../../app/route.ts';
-import { Button, PrimaryButton } from '../../components/Buttons.tsx';
-import { DialogBox } from '../../components/DialogBox.tsx';
+import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
@@ -28,22 +28,6 @@ interface Props {
   isReviewed: boolean;
   from: Route;
   apply: Apply;
-}
-
-function LeaveDialog({ onLeave, onStay }: { onLeave(): void; onStay(): void }) {
-  const actions = (
-    <>
-      <Button look="danger" onPress={onLeave}>
-        {LEAVING.discard}
-      </Button>
-      <PrimaryButton id="keep editing" label={LEAVING.stay} onPress={onStay} />
-    </>
-  );
-  return (
-    <DialogBox role="alertdialog" title={LEAVING.title} actions={actions} onClose={onStay}>
-      <p>{LEAVING.detail}</p>
-    </DialogBox>
-  );
 }
 
 export function EditorFoot({ draft, items, shownIndex, isChanged, readOnly, error, isReviewed, from, apply }: Props) {
@@ -98,7 +82,7 @@ export function EditorFoot({ draft, items, shownIndex, isChanged, readOnly, erro
           {SAVING.saveAndRehearse}
         </button>
       </div>
-      {guard.pending !== null && <LeaveDialog onLeave={guard.pending.leave} onStay={guard.stay} />}
+      <LeaveDialog guard={guard} texts={LEAVING} />
     </div>
   );
 }

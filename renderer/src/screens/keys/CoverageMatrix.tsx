@@ -13,7 +13,7 @@ import { MoreMenu } from '../../components/MoreMenu.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
 import { formatHourMinute, formatShortDay } from '../../wording.ts';
-import { COVERAGE, coverageLabel, describeCoverage, spanOf } from './texts.ts';
+import { COVERAGE, coverageLabel, describeCoverage, spanOf, REMEDIES } from './texts.ts';
 
 function Cell({ cell }: { cell: CoverageCell }) {
   const now = useNow();
@@ -44,12 +44,12 @@ function Rotation({
   alarm,
   columns,
   title,
-  onEnroll,
+  keyId,
 }: {
   alarm: KeyAlarm;
   columns: number;
   title: string;
-  onEnroll(): void;
+  keyId: string;
 }) {
   const tone = alarm.severity === 'bad' ? 'red' : 'amber';
   return (
@@ -62,7 +62,9 @@ function Rotation({
         <div className="row">
           <Glyph shape={alarm.severity === 'bad' ? 'failed' : 'needs'} tone={tone} size={24} />
           <span className="grow semi">{alarm.words}</span>
-          {alarm.severity === 'bad' && <Button onPress={onEnroll}>{COVERAGE.enrolNewKey}</Button>}
+          {alarm.severity === 'bad' && (
+            <Button to={{ screen: 'make-escrow', key: keyId, as: 'rotate' }}>{REMEDIES.rotate}</Button>
+          )}
         </div>
       </td>
     </tr>
@@ -73,7 +75,6 @@ interface MatrixProps {
   view: RecoveryKeyView;
   chosen: number;
   onChoose(version: number): void;
-  onEnroll(): void;
   onSet(action: BackupSetAction, set: BackupSetView | null): void;
 }
 
@@ -103,7 +104,7 @@ function backupSetActions(sets: readonly BackupSetView[], act: MatrixProps['onSe
   ];
 }
 
-export function CoverageMatrix({ view, chosen, onChoose, onEnroll, onSet }: MatrixProps) {
+export function CoverageMatrix({ view, chosen, onChoose, onSet }: MatrixProps) {
   const now = useNow();
   const newest = view.versions[0];
   const rotations = view.alarms.filter(({ kind }) => kind === 'silent-rotation');
@@ -160,7 +161,7 @@ export function CoverageMatrix({ view, chosen, onChoose, onEnroll, onSet }: Matr
               alarm={alarm}
               columns={columns}
               title={titleOf(alarm.set)}
-              onEnroll={onEnroll}
+              keyId={view.key}
             />
           ))}
           {view.versions.map((version) => (

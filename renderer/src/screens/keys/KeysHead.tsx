@@ -131,7 +131,7 @@ function changes(
     make('rotate', KEYS_HEAD.replaceKey),
     isUnfinished && item('verify', KEYS_HEAD.startCeremony, { kind: 'start', version: version.version }),
     enrol,
-    item('rotate', KEYS_HEAD.rotateKey, { kind: 'enrol', as: 'rotate' }),
+    key.opens_kit !== true && item('rotate', KEYS_HEAD.rotateKey, { kind: 'enrol', as: 'rotate' }),
     item('reshare', KEYS_HEAD.resplitKey, { kind: 'enrol', as: 'reshare' }),
     (version.quorum.unchecked !== undefined || (version.total === 1 && version.kms === null)) &&
       item('correct', KEYS_HEAD.correctEnrolment, { kind: 'enrol', as: 'correct' }),

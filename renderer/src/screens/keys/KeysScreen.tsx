@@ -93,7 +93,6 @@ function Register({ escrow, view, route: { id: chosen, ceremonyFor } }: Register
               view={key}
               chosen={version.version}
               onChoose={setVersionNo}
-              onEnroll={() => setOpen({ kind: 'enrol', as: 'rotate' })}
               onSet={(action, set) => setOpen({ kind: 'set', action, set })}
             />
           )}

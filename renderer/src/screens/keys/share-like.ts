@@ -1,20 +1,19 @@
 /** Pure heuristics that detect text resembling a share or key, so it can be rejected outside the share field. */
+import { SLIP39_WORDS } from '../../../../electron/contract/slip39-words.ts';
 import { REFUSED_SHARE } from './texts.ts';
 
 /** Minimum length of an ungrouped share. Bag and seal numbers are shorter. */
 const PIECE = 32;
 /** Minimum number of four-character groups, as printed on custodian cards. */
 const GROUPS = 8;
-/**
- * Minimum run of consecutive words with four to eight letters, which prose breaks up with shorter words. SLIP-39 shares
- * have at least 20 words, and seed phrases at least 12.
- */
+/** Minimum run of words from the SLIP-39 list. A share has at least 20. */
 const WORDS = 10;
 
 const SSSS = /(?:^|[\s:=])(?:[A-Za-z0-9]{1,128}-)?\d{1,3}-[0-9a-f]{16,}/iu;
 const WHOLE_KEY = /AGE-SECRET-KEY-1|-----BEGIN [A-Z ]*PRIVATE KEY|"(?:d|k)"\s*:\s*"[A-Za-z0-9_-]{20,}/u;
 const HORCRUX = /THIS FILE IS A HORCRUX|"keyFragment"/iu;
-const MNEMONIC = new RegExp(`(?:\\b[a-z]{4,8}\\b[\\s,]+){${WORDS - 1}}[a-z]{4,8}\\b`, 'u');
+/** Only the first four letters of a word count. */
+const MNEMONIC_WORDS = new Set(SLIP39_WORDS.map((word) => word.slice(0, 4)));
 const GROUPED = new RegExp(
   `(?:(?:^|\\s)[A-Za-z0-9+/_-]{4}(?=\\s)){${GROUPS - 1},}\\s+[A-Za-z0-9+/=_-]{1,4}(?=\\s|$)`,
   'u',
@@ -27,7 +26,7 @@ export function describeShareLike(text: string): string | null {
   if (SSSS.test(text)) return REFUSED_SHARE.ssssShare;
   if (pieces(text).some(isHex)) return REFUSED_SHARE.shareInHex;
   if (pieces(text).some(isMixed)) return REFUSED_SHARE.shareInBase64;
-  if (MNEMONIC.test(text)) return REFUSED_SHARE.shareInWords;
+  if (isMnemonic(text)) return REFUSED_SHARE.shareInWords;
   const grouped = GROUPED.exec(text)?.[0].replace(/\s/gu, '') ?? '';
   return isHex(grouped) || isMixed(grouped) ? REFUSED_SHARE.shareInGroups : null;
 }
@@ -49,6 +48,12 @@ export function describeShareLikeIn(holds: 'answer' | 'path' | null, text: strin
     case null:
       return describeShareLike(text);
   }
+}
+
+function isMnemonic(text: string): boolean {
+  const words = text.toLowerCase().match(/[a-z]+/gu) ?? [];
+  const isListed = (word: string): boolean => MNEMONIC_WORDS.has(word.slice(0, 4));
+  return words.slice(WORDS - 1).some((_, start) => words.slice(start, start + WORDS).every(isListed));
 }
 
 function pieces(text: string): string[] {

@@ -73,7 +73,6 @@ export const COVERAGE = {
   showCustodians: 'Show custodians',
   version: (isRetired: boolean, period: string) => `${isRetired ? 'retired, ' : ''}${period}`,
   rotation: (isUnknown: boolean) => (isUnknown ? 'Unknown key' : 'Rotated'),
-  enrolNewKey: 'Enroll new key…',
   addBackupSet: 'Add backup…',
   changeSet: (title: string) => `Edit ${title}…`,
   removeSet: (title: string) => `Remove ${title}…`,

@@ -1,4 +1,5 @@
 /** What was packed for each system, and what the kit lacks. */
+import { useState } from 'react';
 import { isBackupAvailable, type KitGap } from '../../../../electron/contract/kit.ts';
 import type { KitSystem } from '../../../../electron/contract/kit-view.ts';
 import { systemName } from '../../../../electron/contract/wording.ts';
@@ -6,6 +7,7 @@ import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { Flag, Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
+import { AddCredentialDialog } from '../laptop/AddCredentialDialog.tsx';
 import { CONTENTS, STATES } from './texts.ts';
 
 function Backups({
@@ -66,6 +68,21 @@ export function DriveContents({ systems, isOnLaptop, now, onInclude }: ContentsP
 /** The page has a button for these, so their commands are not shown. */
 const FIXED_HERE: readonly KitGap['kind'][] = ['backup', 'key-shares'];
 
+function Remedy({ command }: { command: readonly string[] }) {
+  const [state, setState] = useState<'missing' | 'asking' | 'stored'>('missing');
+  const [group, action, credential = ''] = command;
+  if (group !== 'credentials' || action !== 'set') return <code>{CONTENTS.command(command)}</code>;
+  if (state === 'stored') return <b role="status">{CONTENTS.stored}</b>;
+  return (
+    <>
+      <Button onPress={() => setState('asking')}>{CONTENTS.store}</Button>
+      {state === 'asking' && (
+        <AddCredentialDialog wanted={credential} onClose={(isSaved) => setState(isSaved ? 'stored' : 'missing')} />
+      )}
+    </>
+  );
+}
+
 export function Gaps({ gaps }: { gaps: readonly KitGap[] }) {
   const { missing = [], notes = [] } = Object.groupBy(gaps, ({ is_note }) => (is_note === true ? 'notes' : 'missing'));
   return (
@@ -75,7 +92,7 @@ export function Gaps({ gaps }: { gaps: readonly KitGap[] }) {
           <h2 className="s13 semi">{CONTENTS.gaps}</h2>
           {missing.map(({ kind, text, command }) => (
             <Notice key={text} tone="amber">
-              {text} {!FIXED_HERE.includes(kind) && command !== null && <code>{CONTENTS.command(command)}</code>}
+              {text} {!FIXED_HERE.includes(kind) && command !== null && <Remedy command={command} />}
             </Notice>
           ))}
         </section>

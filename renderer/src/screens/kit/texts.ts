@@ -115,6 +115,8 @@ const withSize = (text: string, bytes: number | null): string =>
   bytes === null ? text : `${text} (${formatBytes(bytes)})`;
 
 export const CONTENTS = {
+  store: 'Store it…',
+  stored: 'It is stored now. Update the drive.',
   title: 'In the kit',
   columns: ['System', 'Images, config and secrets', 'Backups', { hidden: 'Action' }],
   noBackups: 'No backups defined',

@@ -3,7 +3,7 @@ import { type ReactNode, useRef, useState } from 'react';
 import type { KitLabel } from '../../../../electron/contract/kit-import.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { PassphraseField, usePassphrase } from '../../components/Fields.tsx';
+import { CheckField, PassphraseField, usePassphrase } from '../../components/Fields.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { NewPassphraseFields, useNewPassphrase } from '../../components/NewPassphrase.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
@@ -46,7 +46,10 @@ export function KitForm({ label, lock, onReady }: KitFormProps) {
           {key === null ? (
             <PassphraseField label={FROM_KIT.key} {...form.wholeKey.field} />
           ) : (
-            <SheetQuorum quorum={key} sheets={form.sheets} />
+            <>
+              <SheetQuorum quorum={key} sheets={form.sheets} />
+              {form.isShort && <CheckField label={FROM_KIT.otherThreshold} {...form.isComplete} />}
+            </>
           )}
         </Section>
       )}
@@ -129,6 +132,7 @@ function useKitForm(label: KitLabel | null, { opened_by: key }: KitLock) {
   const signer = useSigner(label, sheets);
   const [by, setBy] = useYourName();
   const [older, setOlder] = useState('');
+  const [isComplete, setComplete] = useState(false);
   const passphrase = useNewPassphrase();
   const [imported, setImported] = useState<MethodResult<'kit.import'> | null>(null);
   const [isSignedIn, setSignedIn] = useState(false);
@@ -181,8 +185,12 @@ function useKitForm(label: KitLabel | null, { opened_by: key }: KitLock) {
       )
     : undefined;
   const lacking = (key?.threshold ?? 0) - sheets.labels.length;
+  const isShort = lacking > 0 && sheets.labels.length > 0;
   const missingToOpen =
-    firstMissing([lacking <= 0, NEEDS.sheets(lacking)], [key !== null || wholeKey.isTyped, NEEDS.key]) ??
+    firstMissing(
+      [lacking <= 0 || (isShort && isComplete), NEEDS.sheets(lacking)],
+      [key !== null || wholeKey.isTyped, NEEDS.key],
+    ) ??
     missingToImport ??
     firstMissing([by, FORM.needName], [isSignedIn || passphrase.isComplete, NEEDS.passphrase]);
   return {
@@ -192,6 +200,8 @@ function useKitForm(label: KitLabel | null, { opened_by: key }: KitLock) {
     passphrase,
     name: { value: by, onChange: setBy },
     reason: { value: older, onChange: setOlder },
+    isShort,
+    isComplete: { value: isComplete, onChange: setComplete },
     imported,
     needsImport,
     isSignedIn,

@@ -5,7 +5,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { SLIP39_WORDS } from '../../../../electron/engine/keys/share/slip39-words.ts';
+import { SLIP39_WORDS } from '../../../../electron/contract/slip39-words.ts';
 import type { ShareScheme } from '../../../../electron/contract/recovery-keys.ts';
 import { commitShare } from '../../../../electron/engine/keys/quorum/commitment.ts';
 import { parseShares, withScheme } from '../../../../electron/engine/keys/quorum/read-shares.ts';

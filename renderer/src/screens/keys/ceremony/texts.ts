@@ -1,4 +1,5 @@
 /** UI strings for key ceremonies. */
+import { SHARE_SUPERSEDED } from '../../../../../electron/contract/share-sheets.ts';
 import type {
   CeremonyShare,
   CeremonyView,
@@ -86,7 +87,7 @@ export function describeShareResult(result: ShareResult, name: string, whole = f
       return {
         state: { word: 'Superseded', shape: 'stale', tone: 'amber' },
         title: `${name} is superseded`,
-        detail: 'The key has since been re-split, so this share is no longer valid. Destroy it.',
+        detail: SHARE_SUPERSEDED,
       };
     case 'destroyed':
       return {
@@ -284,7 +285,7 @@ export function verdictOfUnopened(all: readonly SampleTest[]): { title: string; 
   const backups = pluralize(proofs.length, 'backup', 'backups');
   if (shut > 0)
     return {
-      title: `The key matches the enrolled key but ${shut === proofs.length ? 'decrypts none' : `does not decrypt ${shut}`} of ${backups}`,
+      title: `The key matches the enrolled key but does not decrypt ${proofs.length === 1 ? 'the backup' : `${shut} of ${backups}`}`,
       state: EVIDENCE_LABELS.refused,
     };
   if (proofs.length > 0 && untried === 0) return null;

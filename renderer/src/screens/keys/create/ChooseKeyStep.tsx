@@ -44,7 +44,8 @@ const quorumOf = ({ scheme, threshold, sheets }: KeyVersionView): Quorum => ({
 });
 
 function sourcesFor(as: Props['as'], shares: number, isForKit: boolean): [Source, ...Source[]] {
-  if (isForKit && as !== 'new') return ['snapshots', ...sourcesFor(as, shares, false)];
+  if (isForKit && as === 'rotate') return ['snapshots'];
+  if (isForKit && as === 'reshare') return ['snapshots', ...sourcesFor(as, shares, false)];
   if (as === 'reshare') return shares > 1 ? ['shares', 'typed', 'file'] : ['typed', 'file'];
   const sources: [Source, ...Source[]] = ['typed', 'file', 'passphrase', 'age'];
   return as === 'new' ? [...sources, 'snapshots'] : sources;
@@ -81,7 +82,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
   const isMade = source === 'passphrase' || source === 'age';
   const isForSnapshots = source === 'snapshots';
   const isOwnKey = !isMade && !isForSnapshots;
-  const id = isForSnapshots ? SNAPSHOT_ESCROW : form.id.trim();
+  const id = isForSnapshots ? (before?.key ?? SNAPSHOT_ESCROW) : form.id.trim();
   const take = async (): Promise<From> => {
     if (isMade) return { generate: source };
     if (source === 'snapshots') return { snapshots: true };
@@ -152,8 +153,12 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
         <RadioField
           legend={CHOOSE_KEY.source}
           {...field('source')}
-          options={sources.map((value) => ({ value, label: CHOOSE_KEY.sources[value] }))}
+          options={sources.map((value) => ({
+            value,
+            label: value === 'snapshots' && as === 'rotate' ? CHOOSE_KEY.newKitKey : CHOOSE_KEY.sources[value],
+          }))}
         />
+        {isForSnapshots && as === 'rotate' && <p className="t2">{CHOOSE_KEY.kitRotation}</p>}
         {source === 'typed' && (
           <div className="two-fields">
             <PassphraseField label={CHOOSE_KEY.passphrase} {...typed.field} />
@@ -170,7 +175,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
         )}
         {source === 'shares' && version !== undefined && <SheetQuorum quorum={quorumOf(version)} sheets={old} />}
         {isMade && <p className="t2">{CHOOSE_KEY.shownOnce}</p>}
-        {isOwnKey && as === 'new' && <CheckField label={CHOOSE_KEY.isUnused} {...field('isUnused')} />}
+        {isOwnKey && as !== 'reshare' && <CheckField label={CHOOSE_KEY.isUnused} {...field('isUnused')} />}
       </div>
     </MakeFrame>
   );

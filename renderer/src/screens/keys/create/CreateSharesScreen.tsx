@@ -58,7 +58,7 @@ function Steps({ route, keys }: Pick<ScreenProps<'make-escrow'>, 'route'> & { ke
   const key = keys.find((one) => one.key === id) ?? null;
   const [plan, setPlan] = useState(() => firstPlan(key));
   const version = key?.versions.find(({ state }) => state === 'current');
-  const isForKit = id === SNAPSHOT_ESCROW;
+  const isForKit = id === SNAPSHOT_ESCROW || key?.opens_kit === true;
   const leave = (): void => go(isForKit ? { screen: 'kit' } : { screen: 'escrow', id: key?.key ?? null });
   if ((route.as === 'finish' || making.draft?.is_enrolled === true) && key !== null && version?.sheets !== undefined) {
     const { threshold, total, sheets } = version;

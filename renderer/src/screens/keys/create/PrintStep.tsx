@@ -7,8 +7,10 @@ import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { CopyField, RadioField } from '../../../components/Fields.tsx';
 import { Notice, SavedNotice } from '../../../components/StatusLabels.tsx';
 import { type Action, useAction, useCall, useEngine, useQuery } from '../../../engine-context.ts';
+import { LeaveDialog } from '../../../app/LeaveDialog.tsx';
+import { useLeaveGuard } from '../../../app/leave-guard.ts';
 import { MakeFrame, type WizardState } from './MakeFrame.tsx';
-import { MAKE, NEW_KEY, PRINT } from './texts.ts';
+import { LEAVING, MAKE, NEW_KEY, PRINT } from './texts.ts';
 
 /** Printer names cannot contain a slash, so this value never collides with one. */
 const PDF = '/pdf';
@@ -85,6 +87,7 @@ export function PrintStep({ way, making, onBack, onDone }: PrintProps) {
   const printing = usePrinting(making.chosen?.key ?? '');
   const { print, isPdf, done } = printing;
   const enrol = useCall('sheets.enroll', {}, onDone);
+  const guard = useLeaveGuard(done !== null);
   return (
     <MakeFrame
       way={way}
@@ -114,6 +117,7 @@ export function PrintStep({ way, making, onBack, onDone }: PrintProps) {
       <div className="make-form">
         <PrintChoice printing={printing} />
       </div>
+      <LeaveDialog guard={guard} texts={LEAVING} />
     </MakeFrame>
   );
 }

@@ -59,6 +59,9 @@ export const CHOOSE_KEY = {
     age: 'Generate an age identity',
     snapshots: 'Use the snapshot key, which opens the recovery kit',
   },
+  newKitKey: 'Generate a new key for the recovery kit and the snapshots',
+  kitRotation:
+    'The new key takes effect when you confirm the printout. The old sheets then open no later kit, and this laptop can still read all its snapshots.',
   passphrase: 'Passphrase',
   repeat: 'Confirm passphrase',
   differs: ['The passphrases do not match.', 'Enter the same passphrase twice.'] as const,
@@ -104,6 +107,13 @@ export const PRINT = {
   enrolling: 'Enrolling the sheets…',
   sampleTitle: 'Sample share sheet',
   close: 'Close',
+};
+
+export const LEAVING = {
+  title: 'Discard the printed sheets?',
+  detail: 'They are not enrolled until you confirm the printout. If you leave, destroy them and delete their file.',
+  discard: 'Discard sheets',
+  stay: 'Stay',
 };
 
 export const NEW_KEY = {

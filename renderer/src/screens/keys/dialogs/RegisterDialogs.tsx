@@ -200,7 +200,9 @@ export function SharesDestroyedDialog({
   generation,
   ...dialog
 }: VersionDialogProps & { generation: GenerationRow }) {
-  const [shares, setShares] = useState<readonly number[]>(generation.outstanding);
+  const holderOf = (x: number) => generation.holders.find((holder) => holder.x === x);
+  const atHand = generation.outstanding.filter((x) => holderOf(x)?.has_left !== true);
+  const [shares, setShares] = useState<readonly number[]>(atHand);
   const [how, setHow] = useState('');
   const [by, setBy] = useState('');
   const [witness, setWitness] = useState('');
@@ -230,7 +232,7 @@ export function SharesDestroyedDialog({
       <p>{DESTROYED.introduction}</p>
       <div className="ticks inline">
         {generation.outstanding.map((x) => (
-          <CheckField key={x} label={DESTROYED.share(x)} {...memberOf(shares, x, setShares)} />
+          <CheckField key={x} label={DESTROYED.share(x, holderOf(x))} {...memberOf(shares, x, setShares)} />
         ))}
       </div>
       <TextField {...DESTROYED.method} value={how} onChange={setHow} autoFocus />

@@ -183,7 +183,8 @@ export const RETIRE = {
 export const DESTROYED = {
   title: (version: number) => `Record destroyed shares of version ${version}`,
   introduction: 'Old shares can still reconstruct the key. Select the shares whose destruction was witnessed.',
-  share: (x: number) => `share ${x}`,
+  share: (x: number, holder?: { custodian: string; has_left: boolean }) =>
+    holder === undefined ? `share ${x}` : `share ${x} (${holder.custodian}${holder.has_left ? ', who has left' : ''})`,
   method: { label: 'Destruction method', placeholder: 'e.g. shredded and burned' },
   witness: 'Witness',
   chooseDestroyedShares: 'Select the destroyed shares.',
