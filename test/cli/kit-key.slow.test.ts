@@ -78,7 +78,7 @@ it('opens each kit with a quorum of any split, and records no failure for it', a
   const later = await printSheets(laptop, 'Nina,Aylin,Jonas,Mira', 3, '--reshare');
   const spare = freshLaptop();
   expect((await open(kit, [...later.slice(1), ...sheets.slice(0, 1)], spare)).status).toBe(0);
-  expect((await spare.run('keys', 'record', 'last', '--json')).json()).toHaveProperty('error.code', 'not-found');
+  expect(errorOf(await spare.run('keys', 'record', 'last', '--json')).code).toBe('not-found');
   expect(errorOf(await open(kit, later.slice(2))).reason).toBe('wrong-shares');
   await pack(laptop, kit);
   expect((await open(kit, sheets.slice(1))).status).toBe(0);

@@ -147,7 +147,7 @@ it('lifts an alarm that is accepted on the spare laptop', async () => {
 
 it('finds the last clean backup without a kit, three nights back', async () => {
   const tested = await freshLaptop().run('prove', join(first.folder, 'nas'), '--json');
-  expect(tested.json()).toMatchObject({
+  expect(z.object({ proofs: z.array(z.unknown()) }).parse(tested.json()).proofs[0]).toMatchObject({
     evidence: { fault: 'ransomware' },
     comparison: { before: { name: `members-${dayOf(2)}.db` } },
   });
@@ -156,5 +156,5 @@ it('finds the last clean backup without a kit, three nights back', async () => {
 it("compares with the kit's reference backup after every clean backup is gone", async () => {
   for (const night of [1, 2]) rmSync(backupOf(night));
   const checked = await (await setUpSpare({ isOpened: true })).run('ready', 'shop', '--json');
-  expect(checked.stdout).toContain('"fault": "ransomware"');
+  expect(checked.stdout).toContain('"fault":"ransomware"');
 });
