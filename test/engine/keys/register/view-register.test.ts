@@ -457,16 +457,16 @@ describe('a lost sheet and a leaver', () => {
     expect(advice()).toMatchObject([{ severity: 'bad', remedy: 'rotate' }]);
   });
 
-  it("offer no rotation of the kit's key, which cannot be replaced", () => {
+  it("advise a rotation of the kit's key, and say what the sheets open", () => {
     registerState = emptyRegisterState();
     enrol(BEGIN, { key: 'snapshots' });
+    say(BEGIN, toKeyEvent('escrow.kit-key', { key: 'snapshots' }));
     for (const x of [1, 2, 3])
       say(BEGIN, toKeyEvent('escrow.lost', { ...place, key: 'snapshots', x, reason: 'moved', by: 'x' }));
     const { alarms } = viewAt(BEGIN);
     expect(alarms).toContainEqual(
-      expect.objectContaining({ severity: 'bad', words: expect.stringContaining('every copy of the recovery kit') }),
+      expect.objectContaining({ remedy: 'rotate', words: expect.stringContaining('every copy of the recovery kit') }),
     );
-    expect(alarms.filter(({ remedy }) => remedy === 'rotate')).toEqual([]);
   });
 
   it('are not among the shares to destroy after a re-split, but are still counted', () => {
