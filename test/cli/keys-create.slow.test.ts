@@ -350,3 +350,13 @@ it('splits the snapshot key, and the sheet’s command opens a snapshot', LONG, 
   runAsPrinted(folder, pageOf(here, 1), SAMPLE_KEY);
   expect(readFileSync(join(folder, 'config/srv/shop/.env'), 'utf8')).toContain(SAMPLE_APP_KEY);
 });
+
+it('tests a new password on the backups before it prints the sheets of a rotation', async () => {
+  const here = open();
+  const repository = resticRepository(here.folder, 'first password');
+  const keyed = (password: string) => ['--secret-file', here.write('password', password), '--folder', password];
+  await create(here, '--backups', repository, ...TWO_OF_THREE, ...keyed('first password'));
+  expect(errorOf(await create(here, '--rotate', ...keyed('mistyped'))).code).toBe('bad');
+  expect(existsSync(join(here.folder, 'mistyped'))).toBe(false);
+  expect((await create(here, '--rotate', '--unused-key', ...keyed('not used yet'))).json).toMatchObject({ version: 2 });
+});

@@ -142,14 +142,7 @@ it('stops asking to destroy an old sheet once that is recorded, and asks again i
   const { laptop, sheets } = await packFirstKit();
   const later = await printSheets(laptop, 'Nina,Aylin,Jonas', 2, '--reshare');
   const showOldSheet = () =>
-    laptop.run(
-      'keys',
-      'verify-share',
-      '--key',
-      'snapshots',
-      '--share',
-      ...writeSheets(laptop, sheets.slice(0, 1)),
-    );
+    laptop.run('keys', 'verify-share', '--key', 'snapshots', '--share', ...writeSheets(laptop, sheets.slice(0, 1)));
   const asksToDestroy = async (): Promise<boolean> =>
     (await laptop.run('keys', 'status', '--json')).stdout.includes('mixed-generations');
   const destroy = ['--key', 'snapshots', '--generation', '1', '--share', '1', '2', '3', '--how', 'Shredded'];
@@ -157,6 +150,11 @@ it('stops asking to destroy an old sheet once that is recorded, and asks again i
   expect(await asksToDestroy()).toBe(false);
   await runWell(laptop, 'keys', 'read-back', '--key', 'snapshots', '--sheets', ...writeSheets(laptop, later));
   expect(await asksToDestroy()).toBe(true);
+  await runWell(laptop, 'keys', 'custodian', 'revoke', 'Tomas', '--reason', 'Left');
+  expect((await laptop.run('keys', 'status', '--json')).json()).toHaveProperty(
+    'keys.0.versions.0.generations.0.holders.1',
+    { x: 2, custodian: 'Tomas', has_left: true },
+  );
   await runWell(laptop, 'keys', 'mark-destroyed', ...destroy);
   expect(await asksToDestroy()).toBe(false);
   await showOldSheet();

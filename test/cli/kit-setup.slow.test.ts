@@ -67,7 +67,7 @@ it('leaves out a backup next to its runbook if it cannot be encrypted', async ()
   const runbook = wikiRunbook(`${CHECK.replace('/nas/', './')}## Work\n${step}`);
   await laptop.run('runbook', 'add', laptop.write('wiki/wiki.runbook.md', runbook), '--sign');
   const { stdout } = await laptop.run('kit', 'pack', join(laptop.folder, 'kit'), '--no-program', '--with-backups');
-  expect(stdout).toContain('The kit has no secrets or backups');
+  expect(stdout).toContain('The kit has no secrets or files');
   expect(existsSync(join(laptop.folder, 'kit/runbooks/added/wiki/wiki.tar'))).toBe(false);
 });
 
@@ -136,9 +136,9 @@ it('enrols people with their existing passphrases, and revokes them with a later
   expect(await laptop.run('audit-log', 'verify')).toMatchObject({ status: 0 });
 });
 
-it('reports that a source checkout cannot pack, update or open itself', async () => {
-  const statuses = [['kit', 'pack', stick], ['kit', 'update'], ['window'], ['setup']];
+it('reports that a source checkout cannot update or open itself', async () => {
+  const statuses = [['kit', 'update'], ['window'], ['setup']];
   const ended = [];
   for (const command of statuses) ended.push((await first.run(...command)).status);
-  expect(ended).toEqual([4, 4, 2, 2]);
+  expect(ended).toEqual([4, 2, 2]);
 });

@@ -156,7 +156,6 @@ describe('the plan', () => {
         expect.objectContaining({ code: 'key', text: expect.stringContaining('snapshot key of Login') }),
         expect.objectContaining({ code: 'not-rehearsed', systems: ['shop'] }),
         expect.objectContaining({ code: 'contacts', systems: ['login'] }),
-        expect.objectContaining({ code: 'steps', systems: ['shop'], text: expect.stringContaining('no commands') }),
         expect.objectContaining({ code: 'status', systems: ['shop'], fix: expect.stringContaining(SHOP_TITLE) }),
       ]),
     );
@@ -197,7 +196,6 @@ describe('the printed copy', () => {
   });
 
   it.each([
-    ['steps', () => edit('wiki/wiki.runbook.md', '/srv/wiki', '/srv/pages')],
     ['objectives', () => edit('login/system.yaml', 'rpo: 24h', 'rpo: 12h')],
     ['order', () => edit('shop/system.yaml', 'login', 'wiki')],
     ['secrets', sealSnapshotKey],
@@ -239,7 +237,6 @@ it('names the kit and the secrets that it carries, and outlasts later kits and r
   };
   const pack = (...args: string[]) =>
     own.run('kit', 'pack', 'usb', '--no-program', '--vault-passphrase-env', 'VAULT', '--by', 'Kim Lee', ...args);
-  // The steps are final once a restore test has recorded the format, which a nightly run does for an older backup.
   await night('2026-10-01');
   await night('2026-10-02');
   await pack('--kept-at', 'The safe in room 2');

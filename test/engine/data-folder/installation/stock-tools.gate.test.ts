@@ -18,7 +18,6 @@ beforeAll(async () => {
   const dataDir = join(folder, 'first');
   mkdirSync(join(dataDir, 'toolbox'), { recursive: true });
   writeFileSync(join(dataDir, 'toolbox', 'wrapped'), '#!/bin/sh\nexec true\n', { mode: 0o755 });
-  mkdirSync(join(kit, STOCK_TOOLS_PATH, 'lib', 'no-longer-needed'), { recursive: true });
   const env = withToolbox({ PATH: process.env['PATH'] ?? '' }, dataDir);
   const programs = ['ssss-combine', 'age', 'restic', 'dash', 'age', 'wrapped', 'not-installed', '../sh'];
   result = await packStockTools(kit, programs, { env, dataDir, signal });

@@ -16,6 +16,7 @@ const VECTORS = [
 
 const PROSE = [
   'B-20418',
+  'main office third floor locked steel cabinet behind server room door',
   'C-30411',
   'seal 7F3A-2291, whole',
   'Mei Tanaka',
