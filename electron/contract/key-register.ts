@@ -130,7 +130,7 @@ export const GenerationRow = z.object({
   destroyed: z.array(
     z.object({ x: z.int(), at: Instant, by: z.string(), witness: z.string().nullable(), how: z.string() }),
   ),
-  /** Superseded shares that are neither destroyed nor lost, or that have turned up since. */
+  /** Superseded or retired shares that are neither destroyed nor lost, or that have turned up since. */
   outstanding: z.array(z.int()),
   /** `has_left` is set if that custodian may have taken the share away. */
   holders: z.array(z.object({ x: z.int(), custodian: z.string(), has_left: z.boolean() })),

@@ -53,7 +53,7 @@ export const SHARE_SUPERSEDED =
   'This share is from before the key was re-split. Destroy it once the new sheets are verified.';
 
 export const OLD_SHEETS_STILL_WORK =
-  'The old share sheets can still reconstruct the key until they are destroyed or the key is rotated. Keep them until the new sheets have decrypted a backup, then collect and destroy them. If you cannot collect them, rotate the key.';
+  'The old share sheets can still reconstruct the key until they are destroyed or the key is rotated. Keep them until the new sheets are verified, then collect and destroy them. If a quorum of them is missing, rotate the key.';
 
 export const NEW_KEY_ADVICE: Readonly<Record<NewKeyKind, string>> = {
   passphrase:

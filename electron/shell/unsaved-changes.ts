@@ -4,8 +4,8 @@ import { type BrowserWindow, dialog } from 'electron';
 const QUESTION = {
   type: 'warning' as const,
   message: 'Close without saving?',
-  detail: 'Your changes to the runbook will be lost.',
-  buttons: ['Keep editing', 'Discard changes'],
+  detail: 'The work on this page will be lost.',
+  buttons: ['Stay', 'Discard'],
   defaultId: 0,
   cancelId: 0,
 };

@@ -136,8 +136,8 @@ describe('prove --all', () => {
     expect(isStored('91851852.1')).toBe(false);
   });
 
-  it('warns of a check that would pass an old, empty database, and names what is skipped', async () => {
-    makeCopy(30, 0);
+  it('warns of a check that would pass an old database, and names what is skipped', async () => {
+    makeCopy(30, 12);
     cli.write(
       'own/wiki.runbook.md',
       read('own/wiki.runbook.md')

@@ -91,6 +91,10 @@ it('encrypts all of the next kit to a rotated key, and a spare laptop follows it
   expect((await listOpenedBySampleKey(kit)).length).toBeGreaterThan(3);
 
   const later = await printSheets(laptop, 'Jonas,Mira,Ines', 2, '--rotate');
+  expect((await laptop.run('kit', 'status', '--json')).json()).toHaveProperty(
+    'kit.status.packed.lacks_key_shares',
+    true,
+  );
   await pack(laptop, kit);
   expect(await listOpenedBySampleKey(kit)).toEqual([]);
   expect(errorOf(await open(kit, sheets.slice(1))).code).toBe('bad');

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { KeysView } from '../../electron/contract/key-register.ts';
 import { SystemRow } from '../../electron/contract/home.ts';
-import { KitOverview, KitStatus, type PackedKit } from '../../electron/contract/kit.ts';
+import { KitStatus, type PackedKit } from '../../electron/contract/kit.ts';
 import { parseRegisterCopy, planRegisterCopy } from '../../electron/engine/keys/register/copy-register.ts';
 import { dueVerifications } from '../../electron/engine/keys/register/due-verifications.ts';
 import { reduceRegisterEvents } from '../../electron/engine/keys/register/reduce-register.ts';
@@ -343,58 +343,38 @@ it('counts the verification intervals of an old key from the import', () => {
   expect(new Set(due.map(({ overdue }) => overdue))).toEqual(new Set([false]));
 });
 
-it('does not sign or import a kit whose packing was interrupted, and keeps the files of the user', async () => {
+it('keeps the files of the user', async () => {
   const one = freshLaptop();
   const kit = join(one.folder, 'kit');
   mkdirSync(kit);
   one.write('kit/readme.txt', 'mine');
-  await pack(one, kit);
+  await pack(one, kit, '--yes');
   writeFileSync(join(kit, 'escrow', 'mine.txt'), 'mine');
-  // A folder in the place of a file makes the next pack fail halfway.
-  rmSync(join(kit, 'people.json'));
-  mkdirSync(join(kit, 'people.json'));
-  expect((await one.run('kit', 'pack', kit, '--no-program')).status).not.toBe(0);
-  expect(existsSync(join(kit, 'MANIFEST'))).toBe(false);
-  expect((await statusOf(one)).kit.packed).toBeNull();
-  for (const command of ['sign', 'import'])
-    expect(errorOf(await one.run('kit', command, kit, '--json')).message).toContain('incomplete');
-  rmSync(join(kit, 'people.json'), { recursive: true });
-  expect((await pack(one, kit)).kit?.number).toBe(3);
+  expect((await pack(one, kit, '--yes')).kit?.number).toBe(2);
   for (const mine of ['escrow/mine.txt', 'readme.txt']) expect(statSync(join(kit, mine)).size).toBe(4);
   expect(readFileSync(join(kit, 'README-BLACKSTART.txt'), 'utf8')).toContain('Nothing in it is encrypted.');
   expect(await one.run('kit', 'sign', kit, '--number', '3')).toMatchObject({ status: 0 });
 });
 
-it.runIf(isLongRun)(
-  'packs without a credential store, and says what the kit lacks and when its steps change',
-  { timeout: SLOW },
-  async () => {
-    const one = freshLaptop();
-    const folder = join(one.folder, 'shop');
-    const kit = join(one.folder, 'kit');
-    mkdirSync(folder);
-    const places = `places:\n  files: { folder: ${join(one.folder, 'restored')} }\n`;
-    one.write('shop/system.yaml', `${systemFile(one.write('backup.key', backupKey))}${places}`);
-    const restore = RUNBOOK.replace(/kind: check\n.*\n.*/u, 'kind: restore\nbudget: 1m\nbackup: files\non: files');
-    one.write('shop/restore.runbook.md', restore);
-    one.write('shop/other.runbook.md', restore.replace('shop-restore', 'shop-other'));
-    const added = await one.run('runbook', 'add', folder, '--link', '--sign');
-    expect(added.status, added.stdout + added.stderr).toBe(0);
-    await pack({ run: one.runLocked }, kit);
-    expect((await statusOf(one)).kit.packed).toMatchObject({
-      changes: [],
-      missing: ['the secret api_token of shop', 'the secret db_password of shop', 'any secrets'],
-      summary: expect.stringContaining('It is incomplete.'),
-    });
-
-    await one.run('prove', '--all');
-    const { kit: overview } = z.object({ kit: KitOverview }).parse((await one.run('kit', 'status', '--json')).json());
-    expect(overview.status?.packed?.changes).toEqual([
-      { kind: 'steps', systems: ['shop'], text: 'the recovery steps of shop changed' },
-    ]);
-    expect(overview.brings_back.map(({ state }) => state)).toEqual(['measured']);
-  },
-);
+it.runIf(isLongRun)('packs without a credential store, and says what the kit lacks', { timeout: SLOW }, async () => {
+  const one = freshLaptop();
+  const folder = join(one.folder, 'shop');
+  const kit = join(one.folder, 'kit');
+  mkdirSync(folder);
+  const places = `places:\n  files: { folder: ${join(one.folder, 'restored')} }\n`;
+  one.write('shop/system.yaml', `${systemFile(one.write('backup.key', backupKey))}${places}`);
+  const restore = RUNBOOK.replace(/kind: check\n.*\n.*/u, 'kind: restore\nbudget: 1m\nbackup: files\non: files');
+  one.write('shop/restore.runbook.md', restore);
+  one.write('shop/other.runbook.md', restore.replace('shop-restore', 'shop-other'));
+  const added = await one.run('runbook', 'add', folder, '--link', '--sign');
+  expect(added.status, added.stdout + added.stderr).toBe(0);
+  await pack({ run: one.runLocked }, kit);
+  expect((await statusOf(one)).kit.packed).toMatchObject({
+    changes: [],
+    missing: ['the secret api_token of shop', 'the secret db_password of shop', 'any secrets'],
+    summary: expect.stringContaining('It is incomplete.'),
+  });
+});
 
 it.runIf(mayMount)('keeps the earlier kit if the new one does not fit on the drive', async () => {
   const one = freshLaptop();

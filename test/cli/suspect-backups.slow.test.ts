@@ -102,7 +102,7 @@ it('marks the later backups of both systems everywhere, and proposes the last cl
 
   const kit = await pack(cli, join(cli.folder, 'kit'), '--with-backups', 'wiki', '--vault-passphrase-env', 'PASS');
   expect(kit.systems.find(({ system }) => system === 'wiki')?.backups).toMatchObject([{ copy: null }]);
-  expect(kit.gaps[0]?.text).toMatch(/pages of wiki was not copied\. Signs of ransomware/u);
+  expect(kit.gaps[0]?.text).toMatch(/“pages” of wiki was not copied\. Signs of ransomware/u);
 
   const folder = openFolder(cli);
   const request = { runbooks: ['shop-restore', 'wiki-restore'], mode: 'live' as const, params: {} };

@@ -3,7 +3,7 @@ import { describeError, EngineError } from '../../contract/errors.ts';
 import { ShareScheme } from '../../contract/recovery-keys.ts';
 import type { KitKey, OpenedKit } from '../../contract/kit.ts';
 import { joinWithAnd, pluralize } from '../../contract/wording.ts';
-import { openKit, type OpenRequest } from '../../engine/features/kit/open-kit.ts';
+import { bytesOf, openKit, type OpenRequest } from '../../engine/features/kit/open-kit.ts';
 import { readImportedKit } from '../../engine/data-folder/open/kit-status.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName, readKeyInput, readOrTypeShares } from '../keys-input.ts';
@@ -71,12 +71,15 @@ export async function openImportedKit(session: Session, options: OpenOptions): P
   if (status?.is_locked !== true || key === null || !session.terminal.interactive) return null;
   const questions = new Questions(session.io);
   questions.say(`The snapshots and secrets are encrypted. To open them, you need ${describeKitKey(key)}.`);
-  // Sheets that were printed after the kit may have a higher threshold, so a second attempt takes any number.
-  for (let wanted: number | null = key.threshold; ; wanted = null) {
+  let wanted: number | null = key.threshold;
+  for (;;) {
     const named = await askForShares(session, questions);
     if (named.length === 0) return null;
     try {
-      return await open(session, options, await readShares(session, named, key, wanted));
+      const given = await readShares(session, named, key, wanted);
+      // Sheets that were printed after the kit may have a higher threshold, so the next attempt takes any number.
+      if (bytesOf(given).length >= key.threshold) wanted = null;
+      return await open(session, options, given);
     } catch (thrown) {
       if (!(thrown instanceof EngineError) || !INPUT_ERRORS.includes(thrown.code)) throw thrown;
       questions.say(describeError(thrown));

@@ -14,6 +14,7 @@ import { awaitsDecryption } from '../../runbooks/kit/encrypted-files.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import {
   hasKitKey,
+  isKeyReplaced,
   isOnlyOnLaptop,
   type KitPacked,
   PackedSources,
@@ -39,7 +40,6 @@ const SHARE_EVENTS = [
   'custodian-revoked',
   'custodian-reinstated',
   'lost',
-  'destroyed',
   'retired',
   'copied',
 ].map((name) => `escrow.${name}`);
@@ -236,8 +236,11 @@ function listSecretChanges({ journal }: Folder, sources: PackedSources, after: n
   );
   const files = sources.secret_files.filter(hasChanged).map(({ path }) => path);
   const shares = [...journal.events({ after, types: SHARE_EVENTS })];
+  const text = isKeyReplaced(journal, after)
+    ? 'its key was rotated, so only the old sheets open it'
+    : 'key shares or custodians changed';
   return [
     ...describe('credentials', [...stored, ...files], (names) => `${names} changed`),
-    ...(shares.length === 0 ? [] : [{ kind: 'key-shares', text: 'key shares or custodians changed' } as const]),
+    ...(shares.length === 0 ? [] : [{ kind: 'key-shares', text } as const]),
   ];
 }

@@ -141,7 +141,7 @@ async function combineShares(
   const refuse = (...reasons: string[]): EngineError =>
     new EngineError('bad', ['The key shares do not open the kit.', ...reasons].join(' '), {
       reason: 'wrong-shares',
-      hint: "Provide a quorum of sheets of the kit's key that were printed together.",
+      hint: 'Provide a quorum of sheets that were printed together. Sheets from after a key rotation open only later kits.',
     });
   if (request === null || known === null) throw refuse();
   const purpose = { secret: SNAPSHOT_CREDENTIAL, for: 'opening the recovery kit' };

@@ -93,7 +93,7 @@ export function refuseOtherFiles(
   if (others.length === 0 || acceptsOtherFiles) return;
   throw new EngineError(
     'waiting',
-    `${kit} has files that are not part of a kit: ${listPaths(others)}. Packing would add them without encryption, and replace those that have the name of a kit's file.`,
+    `${kit} has files that are not part of a kit: ${listPaths(others)}. Packing would add them without encryption, and may replace one that has the name of a kit's file.`,
     { reason: 'other-files', hint: 'Select an empty folder. To use this one anyway, add --yes.' },
   );
 }

@@ -42,7 +42,8 @@ function judgeKit(source: ListSource, { items }: ReturnToNormal, { system, opene
   if (!systems.some((one) => one.system === system && one.snapshot === latest))
     return open(`${name} lacks the latest snapshot.`);
   if (missing.length > 0) return open(`${name} is incomplete.`);
-  if (kit.lacks_key_shares) return open(`${name} cannot be opened without this laptop. Create key shares first.`);
+  if (kit.lacks_key_shares)
+    return open(`${name} cannot be opened without this laptop. Create key shares, and pack it again.`);
   if (readVerification(journal, kit)?.problem != null) return open(`${name} failed its verification.`);
   if (isOnlyOnLaptop(journal, kit)) return open(`${name} is only on this laptop. Pack it onto a drive.`);
   return done(`${name} was packed on ${formatMinute(kit.wall)}.`);

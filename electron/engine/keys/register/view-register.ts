@@ -65,7 +65,7 @@ const NEXT_STEPS: Readonly<Partial<Record<KeyAlarm['kind'], string>>> = {
 };
 
 function nextStepOf({ kind, version }: KeyAlarm, { versions, opens_kit }: RecoveryKeyView): string {
-  if (kind === 'never-proven' && opens_kit === true) return '. Pack the kit, then start a ceremony';
+  if (kind === 'never-proven' && opens_kit === true) return '. Start a ceremony with a packed kit';
   const isUnchecked = versions.some((one) => one.version === version && one.quorum.unchecked !== undefined);
   return isUnchecked && kind === 'share-wrong' ? `. Type it again. ${IF_SHARE_IS_RIGHT}` : (NEXT_STEPS[kind] ?? '');
 }
@@ -191,7 +191,7 @@ function versionView(register: KeyRegisterState, key: RegisteredKey, version: Ke
     words: enrolled.commitment === null ? null : commitmentToWords(enrolled.commitment.digest),
     fingerprint: enrolled.fingerprint,
     shares,
-    generations: version.generations.map((generation) => generationRow(register, generation)),
+    generations: version.generations.map((generation) => generationRow(register, version, generation)),
     quorum: quorumView(version, shares),
     note: enrolled.kms === null ? null : enrolled.kms.detail,
     kms: enrolled.kms,
@@ -202,7 +202,7 @@ function versionView(register: KeyRegisterState, key: RegisteredKey, version: Ke
 const hasTurnedUp = ({ last, destroyed }: RegisteredShare): boolean =>
   last?.result === 'destroyed' && last.at > (destroyed?.at ?? '');
 
-function generationRow(register: KeyRegisterState, split: ShareGeneration): GenerationRow {
+function generationRow(register: KeyRegisterState, { retired }: KeyVersion, split: ShareGeneration): GenerationRow {
   const { generation, enrolledAt, supersededAt, enrolled, shares } = split;
   const all = [...shares.values()];
   const exposed = listExposedShares(register, split);
@@ -214,7 +214,9 @@ function generationRow(register: KeyRegisterState, split: ShareGeneration): Gene
     threshold: enrolled.threshold,
     destroyed: all.flatMap(({ x, destroyed }) => (destroyed === null ? [] : [{ x, ...destroyed }])),
     outstanding:
-      supersededAt === null ? [] : all.filter((one) => isOutstanding(one) || hasTurnedUp(one)).map(({ x }) => x),
+      supersededAt === null && retired === null
+        ? []
+        : all.filter((one) => isOutstanding(one) || hasTurnedUp(one)).map(({ x }) => x),
     holders: all.flatMap((share) =>
       share.custody === null
         ? []

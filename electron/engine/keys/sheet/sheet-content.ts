@@ -83,7 +83,12 @@ export const hasLargeCode = ({ code, isWide }: Pick<LineTable, 'code' | 'isWide'
 
 export function sheetContent(facts: SheetFacts, number: number, secret: SheetSecret): SheetContent {
   const { organisation, people, printedAt, restore } = facts;
-  const day = new Date(printedAt).toLocaleDateString('en-GB', { dateStyle: 'medium', timeZone: 'UTC' });
+  // The time tells the sheets of one day's splits apart.
+  const time = new Date(printedAt).toLocaleString('en-GB', {
+    dateStyle: 'medium',
+    timeStyle: 'short',
+    timeZone: 'UTC',
+  });
   const isShare = 'share' in secret;
   const tables = isShare ? shareTables(number, secret) : keyTables('K', secret.key);
   const steps = [...(isShare ? shareSteps(facts, number, secret) : sealedSteps(facts, secret)), ...restoreSteps(facts)];
@@ -92,7 +97,7 @@ export function sheetContent(facts: SheetFacts, number: number, secret: SheetSec
   const custodian = people[number - 1] ?? '';
   return {
     toSign: [`${label} (${facts.id}) read back on (date)`, `Received by ${custodian} (signature)`],
-    top: organisation === null ? `Printed on ${day}` : `${organisation} · printed on ${day}`,
+    top: organisation === null ? `Printed on ${time} UTC` : `${organisation} · printed on ${time} UTC`,
     number: label,
     title: `Recovery key sheet for ${custodian}`,
     lead: [...leadOf(facts, secret), ...(restore.preferred === undefined ? [] : [{ runs: [restore.preferred] }])],

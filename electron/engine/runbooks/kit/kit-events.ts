@@ -78,8 +78,12 @@ export function readLastPacked(journal: Events): (KitPacked & Pick<JournalEvent,
         last = { ...packed, number };
     }
   }
-  return last;
+  // The sheets that the register counts do not open a kit from before a rotation.
+  return last !== null && isKeyReplaced(journal, last.seq) ? { ...last, lacks_key_shares: true, key: null } : last;
 }
+
+export const isKeyReplaced = (journal: Events, after: number): boolean =>
+  [...journal.events({ after, types: [KIT_KEY_REPLACED] })].length > 0;
 
 const KitPacking = z.object({ folder: z.string(), with_backups: z.array(z.string()).default([]) });
 

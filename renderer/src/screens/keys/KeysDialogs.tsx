@@ -28,10 +28,11 @@ export type KeysDialog =
   | { kind: 'enrol'; as: EnrolmentKind }
   | { kind: 'start'; version: number }
   | { kind: 'share'; action: ShareAction; share: ShareRow }
-  | { kind: 'destroyed'; generation: GenerationRow }
+  | { kind: 'destroyed'; version: KeyVersionView; generation: GenerationRow }
+  | { kind: 'retire'; version: KeyVersionView }
   | { kind: 'set'; action: BackupSetAction; set: BackupSetView | null }
   | { kind: 'report'; id: string }
-  | { kind: 'cards' | 'retire' };
+  | { kind: 'cards' };
 
 interface DialogsProps {
   open: KeysDialog;
@@ -88,9 +89,9 @@ export function KeysDialogs({ open, view, version, escrow, onClose, onKey, onSta
     case 'cards':
       return <CustodianCardDialog {...common} x={null} />;
     case 'retire':
-      return <RetireKeyVersionDialog {...common} />;
+      return <RetireKeyVersionDialog {...common} version={open.version} />;
     case 'destroyed':
-      return <SharesDestroyedDialog {...common} generation={open.generation} />;
+      return <SharesDestroyedDialog {...common} version={open.version} generation={open.generation} />;
     case 'share':
       return <ShareDialog {...common} action={open.action} share={open.share} />;
   }

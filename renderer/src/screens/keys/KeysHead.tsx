@@ -118,7 +118,18 @@ function changes(
   const enrol = item('new', KEYS_HEAD.enrolAnotherKey, { kind: 'enrol', as: 'new' }, { letter: 'E' });
   if (key === null) return [];
   if (version === null) return [enrol];
-  const old = version.generations.find(({ outstanding }) => outstanding.length > 0);
+  const oldSplits = key.versions.flatMap((one) =>
+    one.generations.flatMap((generation) => (generation.outstanding.length > 0 ? { version: one, generation } : [])),
+  );
+  const recordDestroyed = oldSplits.map((split, at) => {
+    const label = KEYS_HEAD.recordDestroyedShares(oldSplits.length > 1 ? split : null);
+    return item(`destroyed ${at}`, label, { kind: 'destroyed', ...split });
+  });
+  const retire = key.versions
+    .filter((one) => one.state === 'kept' || (one === version && one.state === 'current'))
+    .map((one) =>
+      item(`retire ${one.version}`, KEYS_HEAD.retire(one.version), { kind: 'retire', version: one }, { danger: true }),
+    );
   const make = (as: 'new' | 'rotate' | 'reshare', label: string): MoreItem => ({
     id: `make ${as}`,
     label,
@@ -135,9 +146,8 @@ function changes(
     item('reshare', KEYS_HEAD.resplitKey, { kind: 'enrol', as: 'reshare' }),
     (version.quorum.unchecked !== undefined || (version.total === 1 && version.kms === null)) &&
       item('correct', KEYS_HEAD.correctEnrolment, { kind: 'enrol', as: 'correct' }),
-    old !== undefined && item('destroyed', KEYS_HEAD.recordDestroyedShares, { kind: 'destroyed', generation: old }),
-    version.state !== 'retired' &&
-      item('retire', KEYS_HEAD.retire(version.version), { kind: 'retire' }, { danger: true }),
+    ...recordDestroyed,
+    ...retire,
   ];
 }
 

@@ -36,7 +36,8 @@ export const KEYS_HEAD = {
   rotateKey: 'Enroll a rotated key…',
   resplitKey: 'Enroll externally re-split shares…',
   correctEnrolment: 'Correct enrollment…',
-  recordDestroyedShares: 'Record destroyed shares…',
+  recordDestroyedShares: (of: { version: { version: number }; generation: { generation: number } } | null) =>
+    `Record destroyed shares${of === null ? '' : ` of v${of.version.version}, split ${of.generation.generation}`}…`,
   retire: (version: number) => `Retire v${version}…`,
   saveTitle: 'Save fingerprints',
 };

@@ -68,18 +68,20 @@ export function DriveContents({ systems, isOnLaptop, now, onInclude }: ContentsP
 /** The page has a button for these, so their commands are not shown. */
 const FIXED_HERE: readonly KitGap['kind'][] = ['backup', 'key-shares'];
 
-function Remedy({ command }: { command: readonly string[] }) {
+function Gap({ gap: { kind, text, command } }: { gap: KitGap }) {
   const [state, setState] = useState<'missing' | 'asking' | 'stored'>('missing');
-  const [group, action, credential = ''] = command;
-  if (group !== 'credentials' || action !== 'set') return <code>{CONTENTS.command(command)}</code>;
-  if (state === 'stored') return <b role="status">{CONTENTS.stored}</b>;
+  const [group, action, credential = ''] = command ?? [];
+  const canStore = group === 'credentials' && action === 'set';
+  const showsCommand = command !== null && !canStore && !FIXED_HERE.includes(kind);
+  const store = <Button onPress={() => setState('asking')}>{CONTENTS.store}</Button>;
   return (
-    <>
-      <Button onPress={() => setState('asking')}>{CONTENTS.store}</Button>
+    <Notice tone="amber" action={canStore ? store : undefined}>
+      {text} {showsCommand && <code>{CONTENTS.command(command)}</code>}
+      {state === 'stored' && <b role="status">{CONTENTS.stored}</b>}
       {state === 'asking' && (
         <AddCredentialDialog wanted={credential} onClose={(isSaved) => setState(isSaved ? 'stored' : 'missing')} />
       )}
-    </>
+    </Notice>
   );
 }
 
@@ -90,10 +92,8 @@ export function Gaps({ gaps }: { gaps: readonly KitGap[] }) {
       {missing.length > 0 && (
         <section className="stack anywhere">
           <h2 className="s13 semi">{CONTENTS.gaps}</h2>
-          {missing.map(({ kind, text, command }) => (
-            <Notice key={text} tone="amber">
-              {text} {!FIXED_HERE.includes(kind) && command !== null && <Remedy command={command} />}
-            </Notice>
+          {missing.map((gap) => (
+            <Gap key={gap.text} gap={gap} />
           ))}
         </section>
       )}

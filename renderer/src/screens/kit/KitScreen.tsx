@@ -67,7 +67,12 @@ export function KitScreen({ home }: ScreenProps<'kit'>) {
         {packing === null && <TaskCard task={task} />}
         {packed !== null && imported !== null && <Notice tone="grey">{imported.summary}</Notice>}
         <div className="kit-cards">
-          <SharesCard keyId={keyId} now={now} onVerified={query.reload} />
+          <SharesCard
+            keyId={keyId}
+            needsUpdate={view.status.packed?.lacks_key_shares === true}
+            now={now}
+            onVerified={query.reload}
+          />
           <DriveCard view={view} now={now} />
           <PlanCard />
         </div>
@@ -90,18 +95,26 @@ export function KitScreen({ home }: ScreenProps<'kit'>) {
 
 interface SharesProps {
   keyId: string | null;
+  /** The sheets do not open the kit that is on the drive. */
+  needsUpdate: boolean;
   now: number;
   onVerified(): void;
 }
 
-function PrintedShares({ keyId, now, onVerified, version }: SharesProps & { keyId: string; version: KeyVersionView }) {
+function PrintedShares({
+  keyId,
+  needsUpdate,
+  now,
+  onVerified,
+  version,
+}: SharesProps & { keyId: string; version: KeyVersionView }) {
   const { quorum, shares, sheets } = version;
   const verified = shares.flatMap(({ last }) => (last?.ok === true ? last.at : []));
   const isUnread = sheets !== undefined && sheets.unread.length > 0;
   return (
     <Card title={SHARES.title} action={<StatusWord state={SHARES.state(quorum)} />}>
       <div className="body">
-        <p>{SHARES.printed(quorum)}</p>
+        <p>{SHARES.printed(quorum, needsUpdate)}</p>
         <p className="t2">{SHARES.verified(verified.sort().at(-1), now)}</p>
         <div className="row wrap">
           {isUnread && <Button to={{ screen: 'make-escrow', key: keyId, as: 'finish' }}>{SHARES.finish}</Button>}

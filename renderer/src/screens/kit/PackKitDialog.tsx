@@ -72,10 +72,15 @@ export function PackKitDialog({ view, include, onClose }: { view: KitView; inclu
   const [acceptedFolder, setAcceptedFolder] = useState<string | null>(null);
   const accepts_other_files = acceptedFolder === to;
   const pack = useCall('kit.pack', { ...form, to, by, backups, accepts_other_files }, setResult);
-  const otherFiles = pack.error?.reason === 'other-files' ? pack.error.message : null;
+  const question = pack.error?.reason === 'other-files' ? pack.error.message : null;
+  // The error ends with the next edit, but the question must stay next to its answer.
+  const [asked, setAsked] = useState<{ to: string; text: string } | null>(null);
+  if (question !== null && asked?.text !== question) setAsked({ to, text: question });
+  const otherFiles = asked?.to === to ? asked.text : null;
+  const submit = question === null ? pack : { ...pack, error: null };
   const stage =
     result === null
-      ? { id: 'pack kit', title: PACK.title(isUpdate), label: PACK.submit(isUpdate), submit: pack }
+      ? { id: 'pack kit', title: PACK.title(isUpdate), label: PACK.submit(isUpdate), submit }
       : { id: 'kit packed', title: PACKED.title(result.packed), label: KIT.done, submit: { ...pack, run: onClose } };
   return (
     <FormDialog
@@ -83,7 +88,6 @@ export function PackKitDialog({ view, include, onClose }: { view: KitView; inclu
       {...stage}
       escape={pack.busy ? CONTROLS.escapeContinues : CONTROLS.escapeCloses}
       missing={firstMissing([form.to, PACK.needFolder], [by, FORM.needName])}
-      error={otherFiles === null ? pack.error : null}
       onClose={onClose}
     >
       {result !== null ? (

@@ -50,8 +50,9 @@ export const HEADLINE = {
   unusable: {
     corrupt: { title: 'The drive failed its verification', detail: 'Update it, or create the kit on another drive.' },
     'key-shares': {
-      title: 'Without this laptop, nobody can open the kit',
-      detail: 'It was packed without key shares, or too few are left. Once they are printed, update the drive.',
+      title: 'Without this laptop, a colleague cannot open the kit',
+      detail:
+        'It was packed without key shares or before a rotation, or too few shares are left. Once you have new ones, update the drive.',
     },
     incomplete: {
       title: 'A recovery from this kit may fail',
@@ -79,8 +80,8 @@ export const SHARES = {
     ...(reachable.length < threshold ? STATES.incomplete : STATES.current),
     word: `${reachable.length} of ${total} verified`,
   }),
-  printed: ({ threshold, total }: QuorumView) =>
-    total === 1 ? 'One sealed sheet opens the kit.' : `${total} printed, any ${threshold} open the kit.`,
+  printed: ({ threshold, total }: QuorumView, needsUpdate: boolean) =>
+    `${total === 1 ? 'One sealed sheet opens' : `${total} printed, any ${threshold} open`} the kit${needsUpdate ? ' once the drive is updated' : ''}.`,
   verified: (at: string | undefined, now: number) =>
     at === undefined ? 'Not verified on this laptop.' : `Last verified ${formatAgo(at, now)}.`,
   finish: 'Read back sheets…',

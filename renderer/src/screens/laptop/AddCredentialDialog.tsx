@@ -38,8 +38,21 @@ export function AddCredentialDialog({ wanted = '', onClose }: { wanted?: string;
       )}
       submit={send}
     >
-      <TextField {...ADD_CREDENTIAL.name} mono value={name} onChange={setName} suggestions={NAMES} autoFocus />
-      <SecretField label={ADD_CREDENTIAL.value} field={field} bytes={bytes} onBytes={setBytes} />
+      <TextField
+        {...ADD_CREDENTIAL.name}
+        mono
+        value={name}
+        onChange={setName}
+        suggestions={NAMES}
+        autoFocus={wanted === ''}
+      />
+      <SecretField
+        label={ADD_CREDENTIAL.value}
+        field={field}
+        bytes={bytes}
+        onBytes={setBytes}
+        autoFocus={wanted !== ''}
+      />
       <SelectField
         label={ADD_CREDENTIAL.saveItIn}
         value={place}

@@ -185,7 +185,7 @@ function useKitForm(label: KitLabel | null, { opened_by: key }: KitLock) {
       )
     : undefined;
   const lacking = (key?.threshold ?? 0) - sheets.labels.length;
-  const isShort = lacking > 0 && sheets.labels.length > 0;
+  const isShort = lacking > 0 && sheets.labels.length > 1;
   const missingToOpen =
     firstMissing(
       [lacking <= 0 || (isShort && isComplete), NEEDS.sheets(lacking)],

@@ -23,7 +23,7 @@ function describeOpening(key: KitKey | null): string {
 }
 
 export const FROM_KIT = {
-  otherThreshold: 'These sheets are newer than the kit, and say that this many are enough',
+  otherThreshold: 'My sheets say that this many are enough',
   title: 'Recover from a kit',
   introduction: 'Import the kit to this laptop. You then select the restore point and the new server.',
   button: 'Recover from a kit…',

@@ -122,8 +122,8 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
     <MakeFrame
       way={way}
       step="key"
-      title={CHOOSE_KEY.title[as]}
-      lead={CHOOSE_KEY.lead}
+      title={isForSnapshots && as === 'rotate' ? CHOOSE_KEY.kitTitle : CHOOSE_KEY.title[as]}
+      lead={isForSnapshots ? CHOOSE_KEY.kitLead : CHOOSE_KEY.lead}
       error={choose.error}
       actions={
         <PrimaryButton

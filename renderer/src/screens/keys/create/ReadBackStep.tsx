@@ -74,6 +74,9 @@ export function ReadBackStep({ way, view, version, sheets, making, onMaking }: P
         {list}
         <div className="make-form">
           {result}
+          {way.isForKit && version.version > 1 && version.generation === 1 && (
+            <Notice tone="amber">{PROVE.updateDrives}</Notice>
+          )}
           {version.generations.some(({ outstanding }) => outstanding.length > 0) && (
             <Notice tone="amber">{OLD_SHEETS_STILL_WORK}</Notice>
           )}

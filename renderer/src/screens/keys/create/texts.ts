@@ -59,6 +59,8 @@ export const CHOOSE_KEY = {
     age: 'Generate an age identity',
     snapshots: 'Use the snapshot key, which opens the recovery kit',
   },
+  kitTitle: 'Rotate the kit’s key',
+  kitLead: 'Blackstart keeps this key in the credential store, because it encrypts the snapshots.',
   newKitKey: 'Generate a new key for the recovery kit and the snapshots',
   kitRotation:
     'The new key takes effect when you confirm the printout. The old sheets then open no later kit, and this laptop can still read all its snapshots.',
@@ -111,7 +113,8 @@ export const PRINT = {
 
 export const LEAVING = {
   title: 'Discard the printed sheets?',
-  detail: 'They are not enrolled until you confirm the printout. If you leave, destroy them and delete their file.',
+  detail:
+    'They already reconstruct the key, but Blackstart does not track them until you confirm the printout. If you leave, destroy them and delete their file.',
   discard: 'Discard sheets',
   stay: 'Stay',
 };
@@ -146,6 +149,8 @@ export const PROVE = {
   needBackups: 'Enter the backup location',
   unproven: 'The key is not verified yet. If it is new, finish this step after the backup job has used it.',
   doneTitle: 'Share setup complete',
+  updateDrives:
+    'These sheets do not open a kit from before the rotation. Update every drive before you destroy the old sheets.',
   doneLead: 'Hand out the share sheets and delete all files and photos of them.',
   by: 'unnamed user',
 };

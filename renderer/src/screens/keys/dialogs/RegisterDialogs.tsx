@@ -180,12 +180,12 @@ export function ReasonDialog<M extends RegisterMethod>({
   );
 }
 
-export function RetireKeyVersionDialog({ keyId, version: { version }, ...dialog }: VersionDialogProps) {
+export function RetireKeyVersionDialog({ keyId, version: { version, state }, ...dialog }: VersionDialogProps) {
   return (
     <ReasonDialog
       title={RETIRE.title(version)}
       label={RETIRE.title(version)}
-      consequence={`${RETIRE.consequence} ${RETIRING_DOES_NOT_REVOKE}`}
+      consequence={`${state === 'current' ? RETIRE.isCurrent : ''} ${RETIRE.consequence} ${RETIRING_DOES_NOT_REVOKE}`.trim()}
       method="escrow.retire"
       params={(given) => ({ key: keyId, version, ...given })}
       word={{ label: RETIRE.confirm(version), expected: `v${version}`, missing: RETIRE.needVersion(version) }}

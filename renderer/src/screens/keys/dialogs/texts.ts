@@ -102,7 +102,7 @@ export const LOST = {
   title: (slot: string) => `Mark ${slot} as lost`,
   label: 'Mark as lost',
   consequence:
-    'It will no longer count as available, unless it is found and verified again. Someone else may have it, so re-split the key.',
+    'It will no longer count as available, unless it is found and verified again. Someone else may have it, so Blackstart will advise a re-split, or a rotation if a quorum is missing.',
 };
 
 export const BACKUP_SET = {
@@ -175,7 +175,8 @@ export const GOAL_LABELS: Readonly<Record<CeremonyGoal, string>> = {
 export const RETIRE = {
   title: (version: number) => `Retire version ${version}`,
   consequence:
-    'Blackstart will stop verifying this version. If its shares are lost, backups that only this version decrypts become unrecoverable. Check which backups it decrypts first.',
+    'Blackstart will stop verifying this version. If its shares are lost, backups and kits that only this version decrypts become unrecoverable. Check which it decrypts first.',
+  isCurrent: 'This is the current version, which new backups or kits use.',
   confirm: (version: number) => `Type “v${version}” to confirm`,
   needVersion: (version: number) => `Type “v${version}” to confirm.`,
 };
