@@ -10,7 +10,7 @@ import { stageForStep } from '../../../electron/engine/restore/step/stage-for-st
 import { plainRestore, type StepRestore } from '../../../electron/engine/restore/step/step-restore.ts';
 import { createSecretStore } from '../../../electron/engine/base/secrets/secret-store.ts';
 import { recogniseOwnBackup } from '../../../electron/engine/data-folder/open/list-restore-points.ts';
-import { findFirstNewBackup } from '../../../electron/engine/features/status/first-new-backup.ts';
+import { judgeNewBackups } from '../../../electron/engine/features/status/first-new-backup.ts';
 import { hostsOfSystem } from '../../../electron/engine/snapshots/store/catalog.ts';
 import { CheckedSystem, hoursAgo } from '../../support/checked-system.ts';
 import { FolderReceiver } from '../../support/folder-receiver.ts';
@@ -89,7 +89,8 @@ async function movingShop(tool: keyof typeof JOBS, stanza?: string) {
     async check() {
       const { checks } = await system.run(['backup-all'], { known: { password: PASSWORD } });
       const { outcome, summary } = checks.find(({ id }) => id === 'backup-all') ?? {};
-      return { outcome, summary, first: findFirstNewBackup(folder, [runbook], hoursAgo(8)).state };
+      const tests = folder.readiness.view(runbook).checks.filter(({ kind }) => kind === 'backup');
+      return { outcome, summary, first: judgeNewBackups(tests, hoursAgo(8)).state };
     },
     /** Returns the text of the staged file, and the folders that were extracted. */
     restore(copy: string) {
