@@ -240,12 +240,12 @@ describe('Kim, with no terminal and one passphrase', () => {
     await page.getByLabel(ADD.SETTINGS.url, { exact: true }).fill(`https://${SHOP.hostName}/`);
     await text.fill('Set up your shop');
     await button(ADD.ADD_SYSTEM.add).click();
-    await choosePassphrase(PASSPHRASES.kim);
-    await enterToHide(page, page.getByLabel(FIELDS.repeatPassphrase));
     await page.getByRole('alertdialog', { name: ADD.SETTINGS.unverified }).waitFor(SLOW);
     await page.keyboard.press('Escape');
     await text.fill(SHOP.order);
     await button(ADD.ADD_SYSTEM.add).click();
+    await choosePassphrase(PASSPHRASES.kim);
+    await enterToHide(page, page.getByLabel(FIELDS.repeatPassphrase));
 
     // The rehearsal is still running.
     await page.getByRole('button', { name: /^Sign as/u }).click(SLOW);
