@@ -22,12 +22,13 @@ const OPTIONS = { timeout: FIRST_START_MS };
 const DRIVE = '/media/usb/kit';
 const PASSPHRASE = 'the passphrase of a colleague';
 const START = {
+  'Incident start (UTC)': 'now',
   'secrets must be rotated?': 'no',
   'p and a number to test one): ': '',
   'Type yes to accept this key: ': 'yes',
   'Ctrl-C to cancel): ': 'The server is lost',
 };
-const CUTOVER = 'Type yes to confirm (? for more options): ';
+const CUTOVER = 'Type yes to confirm';
 
 let lab: HostLab;
 let computer: Host;
@@ -104,7 +105,7 @@ it("recovers the server with the plan's two lines, and resumes with the same com
       env: { PATH: process.env['PATH'] ?? '' },
       cwd: lab.folder,
       as: () => [...computer.console, 'runuser', '-u', 'sam', '--', 'bash', '-c', line],
-      patienceMs: 600_000,
+      patienceMs: 240_000,
     });
 
   const first = runScript();
@@ -113,9 +114,8 @@ it("recovers the server with the plan's two lines, and resumes with the same com
   await first.at('Confirm new passphrase: ', PASSPHRASE);
   await first.at('open the kit later): ', '-');
   for (const { label, groups, check } of sheets.flat()) await first.at(`Line ${label}: `, `${groups} ${check}`);
-  await first.at('New host (', target.url);
-  await first.at('Incident start (UTC): ', 'now');
-  await answerUntil(first, START, 'Start the recovery? (yes/no) ');
+  await first.at('New server (', target.url);
+  await answerUntil(first, START, 'Start the recovery?');
   first.press('yes\r');
   await first.at(CUTOVER, '\u0003');
   expect((await first.end()).status).not.toBe(0);
