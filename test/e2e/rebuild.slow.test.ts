@@ -28,7 +28,7 @@ import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/target/texts
 import { CONFIRM, ESTIMATE, LOCATE, MODES, OUTAGE, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { countClicks } from '../support/count-clicks.ts';
-import { readPrompt, tabTo } from '../support/drive-console.ts';
+import { goAnywhere, readPrompt, tabTo } from '../support/drive-console.ts';
 import { assignCustodians, saveSheets, scanOfPdf, selectSheets } from '../support/drive-sheets.ts';
 import { answerCredentialPrompt, credentialPrompt } from '../support/credential-prompt.ts';
 import { answerOpenDialogs, answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
@@ -397,6 +397,9 @@ describe('later, on the same laptop', () => {
     await fresh.startDaemon('squatter', '/usr/sbin/sshd -D -p 443 -o PidFile=/run/squatter.pid');
 
     await launch();
+    // With one system, the form opens at once, and its checks need the snapshot key.
+    await goAnywhere(page, 'Start recovery');
+    await answerCredentialPrompt(page, PASSPHRASES.kim);
     outage = new Date().toISOString().slice(0, 19).replace('T', ' ');
     const form = await answerStart(page, { runbook: 'shop', mode: 'live', outage });
     await choose(page, form.locator('.server-choice'), 'Original server');
