@@ -25,7 +25,7 @@ import { generateKey, keyOfFile, requirePrintableSize, warnOfWrapping } from '..
 import { describeStockRestore, kindOfKey } from '../../restore/staging/sheet-instructions.ts';
 import { requireSnapshotKey } from '../refresh/snapshot-key.ts';
 import { readNightlyServer } from '../../runbooks/kit/nightly-server-events.ts';
-import { rotateKitKey } from '../kit/stored-keys.ts';
+import { rotateKitKey } from '../refresh/stored-keys.ts';
 import { findIdentity, generateSnapshotKey, snapshotRecipient } from '../../snapshots/store/key.ts';
 import { SEALED_FILES } from '../../snapshots/store/paths.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -70,8 +70,9 @@ export interface ChosenKey extends Pick<KeyChoice, 'key' | 'as' | 'backups'> {
   /** Set if Blackstart generated the key. */
   made: { kind: NewKeyKind; recipient: string | null } | null;
   restore: RestoreInstructions;
-  /** Set for the key of the kit. If it is a new one, this makes it the key that later kits are encrypted to. */
-  useForKit?: () => Promise<void>;
+  opensKit?: true;
+  /** Set for a new key of the kit. Makes it the key that later kits are encrypted to. */
+  activate?: (() => Promise<void>) | undefined;
   /** This laptop's verifier key, if the key opens the kits that it signs. */
   kitSigner?: string | undefined;
   /** Each warning is a full sentence. */
@@ -174,7 +175,8 @@ async function chooseKitKey(folder: DataFolder, choice: KeyChoice): Promise<Chos
     ...chosen,
     restore,
     kitSigner: folder.journal.device.vkey,
-    useForKit: () => rotateKitKey(folder, chosen.secret, by),
+    opensKit: true,
+    activate: choice.as === 'rotate' ? () => rotateKitKey(folder, chosen.secret, by) : undefined,
     warnings: choice.as === 'rotate' ? adviseAfterRotation(folder) : warnOfExposure(folder.escrow.host, choice),
   };
 }

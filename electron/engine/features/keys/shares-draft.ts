@@ -145,7 +145,7 @@ export class SharesDraft {
   /** Adds the shares to the register. Each share stays unverified until it is read back. */
   async enroll(): Promise<EnrolmentResult> {
     const host = this.#host;
-    const { key, title, as, secret, backups, useForKit } = this.chosen;
+    const { key, title, as, secret, backups, opensKit, activate } = this.chosen;
     const { people, locations, by } = this.plan;
     const before = requireKeyForAction(host, this.chosen);
     const sets = (backups === null ? [] : [backups]).map(({ at, ...options }) =>
@@ -166,11 +166,11 @@ export class SharesDraft {
         }),
       ),
       ...sets.map((set) => toKeyEvent('escrow.set', { key, set, by })),
-      ...(useForKit === undefined ? [] : [toKeyEvent('escrow.kit-key', { key })]),
+      ...(opensKit ? [toKeyEvent('escrow.kit-key', { key })] : []),
     ];
     const details = { key, title, as, by, sheets: this.layout, alongside };
     // In the other order, an interruption would leave sheets that open nothing.
-    await useForKit?.();
+    await activate?.();
     const format = isAgeIdentity(secret) ? 'age' : isPlainKey(secret) ? 'passphrase' : 'raw';
     return people.length === 1
       ? enrollWholeKey(host, details, { format, bytes: secret })

@@ -28,7 +28,7 @@ import { type KitKeys, unlockKit } from '../../snapshots/store/kit-keys.ts';
 import { saltPath, snapshotsFolder } from '../../snapshots/store/paths.ts';
 import { decryptKit } from './decrypt-kit.ts';
 import { checkImportedSigner } from './kit-signer.ts';
-import { readStoredKeys, rotateKitKey, storeKeys } from './stored-keys.ts';
+import { readStoredKeys, rotateKitKey, storeKeys } from '../refresh/stored-keys.ts';
 
 export interface OpenRequest {
   by: string;

@@ -60,7 +60,7 @@ export type KitPacked = z.infer<typeof KitPacked>;
 
 /** `opened_by` has the id of the key on this laptop, which differs from the kit's if that id was taken. */
 const KitAdopted = z.object({ name: z.string(), opened_by: KitKey.nullable(), alarms: KitContents.shape.alarms });
-export type KitAdopted = z.infer<typeof KitAdopted>;
+type KitAdopted = z.infer<typeof KitAdopted>;
 
 /** Returns the last kit that was both packed and signed, with the number of its latest signature. */
 export function readLastPacked(journal: Events): (KitPacked & Pick<JournalEvent, 'seq' | 'wall'>) | null {

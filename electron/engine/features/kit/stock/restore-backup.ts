@@ -25,7 +25,7 @@ import { logIn, withoutRestAddress } from './log-in.ts';
 import { decrypt, enterNewFolder, KEYS, KIT, type StockStep, WORK } from './work-folders.ts';
 
 /** One restore point, and what is known about its format. */
-export type KnownPoint = Pick<RestoreTest, 'backup' | 'copy' | 'evidence'>;
+type KnownPoint = Pick<RestoreTest, 'backup' | 'copy' | 'evidence'>;
 
 export interface PackedFacts {
   contents: Pick<KitContents, 'systems' | 'secrets' | 'storage'>;

@@ -51,6 +51,14 @@ function sourcesFor(as: Props['as'], shares: number, isForKit: boolean): [Source
   return as === 'new' ? [...sources, 'snapshots'] : sources;
 }
 
+function textsOf(as: Props['as'], source: Source): { title: string; lead: string; note: string | null } {
+  const title = CHOOSE_KEY.title[as];
+  if (source === 'passphrase' || source === 'age') return { title, lead: CHOOSE_KEY.lead, note: CHOOSE_KEY.shownOnce };
+  if (source !== 'snapshots') return { title, lead: CHOOSE_KEY.lead, note: null };
+  if (as !== 'rotate') return { title, lead: CHOOSE_KEY.kitLead, note: null };
+  return { title: CHOOSE_KEY.kitTitle, lead: CHOOSE_KEY.kitLead, note: CHOOSE_KEY.kitRotation };
+}
+
 /** Editing the location discards the endpoint and credentials of the selected system. */
 function useSystemBackup(location: string, setLocation: (location: string) => void) {
   const [picked, setPicked] = useState<BackupSetView | undefined>();
@@ -81,6 +89,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
   const { source } = form;
   const isMade = source === 'passphrase' || source === 'age';
   const isForSnapshots = source === 'snapshots';
+  const texts = textsOf(as, source);
   const isOwnKey = !isMade && !isForSnapshots;
   const id = isForSnapshots ? (before?.key ?? SNAPSHOT_ESCROW) : form.id.trim();
   const take = async (): Promise<From> => {
@@ -122,8 +131,8 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
     <MakeFrame
       way={way}
       step="key"
-      title={isForSnapshots && as === 'rotate' ? CHOOSE_KEY.kitTitle : CHOOSE_KEY.title[as]}
-      lead={isForSnapshots ? CHOOSE_KEY.kitLead : CHOOSE_KEY.lead}
+      title={texts.title}
+      lead={texts.lead}
       error={choose.error}
       actions={
         <PrimaryButton
@@ -158,7 +167,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
             label: value === 'snapshots' && as === 'rotate' ? CHOOSE_KEY.newKitKey : CHOOSE_KEY.sources[value],
           }))}
         />
-        {isForSnapshots && as === 'rotate' && <p className="t2">{CHOOSE_KEY.kitRotation}</p>}
+        {texts.note !== null && <p className="t2">{texts.note}</p>}
         {source === 'typed' && (
           <div className="two-fields">
             <PassphraseField label={CHOOSE_KEY.passphrase} {...typed.field} />
@@ -174,7 +183,6 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
           </div>
         )}
         {source === 'shares' && version !== undefined && <SheetQuorum quorum={quorumOf(version)} sheets={old} />}
-        {isMade && <p className="t2">{CHOOSE_KEY.shownOnce}</p>}
         {isOwnKey && as !== 'reshare' && <CheckField label={CHOOSE_KEY.isUnused} {...field('isUnused')} />}
       </div>
     </MakeFrame>
