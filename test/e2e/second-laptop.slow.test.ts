@@ -1,7 +1,7 @@
 // @needs ssss
 /** What can go wrong with a kit: it is incomplete, corrupt or outdated, its signer is unknown, or the backups moved. */
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, renameSync, rmSync, truncateSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
@@ -92,6 +92,14 @@ it('says when a kit lacks a backup, is corrupt or is out of date', SLOW, async (
   await pressEnter(page);
   await dialog().getByText('overlaps with the data folder').waitFor();
   await dialog().getByLabel(PACK.folder.label, { exact: true }).fill(join(drive, 'kit'));
+  mkdirSync(join(drive, 'kit'), { recursive: true });
+  writeFileSync(join(drive, 'kit', 'inventory.txt'), 'One USB drive');
+  await button(PACK.submit(false)).click();
+  const acceptance = dialog().getByLabel(PACK.acceptOtherFiles);
+  await acceptance.press('Space');
+  expect(await acceptance.isChecked()).toBe(true);
+  expect(await dialog().innerText()).not.toContain('--yes');
+  await look('kit-other-files');
   await button(PACK.submit(false)).click();
   await answerCredentialPrompt(page, VAULT);
   await button(KIT.done).click();
