@@ -40,7 +40,7 @@ function pack(site: string, age: number, change = ':'): string {
 
 afterAll(() => place.remove());
 
-it('a runbook’s check without queries warns of a database without rows', async () => {
+it('a runbook’s check without queries fails a database without rows', async () => {
   shell('sqlite3 hollow.db "CREATE TABLE orders(id)"');
   const check =
     '{ id: dump, title: The dump, kind: backup, engine: sqlite, at: hollow.db, level: restored, severity: blocker, expires: 1d, remedy: Fetch it again. }';
@@ -49,7 +49,7 @@ it('a runbook’s check without queries warns of a database without rows', async
     'hollow.runbook.md',
     wikiRunbook(`\`\`\`yaml check\n${check}\n\`\`\`\n\n## Work\n${step}`),
   );
-  expect((await place.run('ready', runbook, '--json')).json()).toMatchObject({ checks: [{ outcome: 'warn' }] });
+  expect((await place.run('ready', runbook, '--json')).json()).toMatchObject({ checks: [{ outcome: 'fail' }] });
 });
 
 describe('a backup compared with the previous one', () => {

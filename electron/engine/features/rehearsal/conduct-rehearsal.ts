@@ -161,8 +161,9 @@ function isFaultless(view: RunView): boolean {
 
 function describeProblem({ view, outcome: { state, why } }: Ended): string | null {
   const { steps, rebuild } = view;
-  if (isFaultless(view)) return rebuild?.lacking === undefined ? null : describeDataOnly(rebuild.lacking);
-  if (state === 'succeeded') return toSentence(why);
+  const dataOnly = rebuild?.lacking === undefined ? null : describeDataOnly(rebuild.lacking);
+  if (isFaultless(view)) return dataOnly;
+  if (state === 'succeeded') return [toSentence(why), dataOnly ?? []].flat().join(' ');
   const failed = steps.find((step) => step.state === 'failed');
   const missing = steps.flatMap((step) => step.missing);
   const reason =
