@@ -77,7 +77,7 @@ it('names a failed dependency, and does not blame the system that needs it', asy
   const dataOnly = folder.runs.summaries().filter(({ id }) => id === results[1]?.run);
   const runbooks = dataOnly.map(({ runbook }) => folder.library.find(runbook.id).runbook);
   // The sample backup is older than the RPO.
-  const recent = dataOnly.map((run) => ({ ...run, rpo: { ...run.rpo, met: true } }));
+  const recent = dataOnly.map((run) => ({ ...run, flaws: run.flaws?.filter((flaw) => flaw !== 'missed-objective') }));
   expect(lastExercise(runbooks, recent)?.status).toBe('unmeasured');
 });
 
