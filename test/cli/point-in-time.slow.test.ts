@@ -168,6 +168,21 @@ it('replays a base backup that a parameter names only to the incident start', as
   expect(run.events('rpo.measured')).toMatchObject([{ newest_at: first, newest_of: 'wal' }]);
 });
 
+it('restores the rows before a gap in the archive, and does not call that complete', async () => {
+  const bench = new RestoreBench();
+  onTestFinished(bench.cli.remove);
+  history.run('sh', '-ec', `cp -al wal wal-with-gap; rm wal-with-gap/${history.middleSegment} wal-with-gap/00000002*`);
+  const system = {
+    backups: { database: { at: at('base'), wal: at('wal-with-gap') } },
+    places: { data: { folder: bench.at('pgdata') } },
+  };
+  bench.write(system, [{ backup: 'database', on: 'data' }]);
+  const run = await bench.run('live');
+  expect([run.status, run.steps.map(({ state }) => state)], run.why).toEqual([1, ['succeeded']]);
+  const { proof } = await proveIn(bench.cli, 'pgdata');
+  expect(rowsOf(proof), proof.summary).toEqual({ orders: 3 });
+});
+
 describe('in a bucket with a private CA', () => {
   it('asks for the CA, and prints pgBackRest commands that read the bucket', async () => {
     const cli = laptop();

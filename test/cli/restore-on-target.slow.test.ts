@@ -385,7 +385,24 @@ it('knows which folders were swapped before the link was lost, and restores the 
   expect(sh('cat live/team-?/file')).toBe('team-0\nteam-1\nteam-2');
 });
 
-it('names the work folder that an aborted run leaves', async () => {
+it('stops the restore of an aborted run, and removes its work folder', async () => {
+  backUpWithRestic();
+  const endlessRestic = `#!/bin/sh
+    case $* in *--target*) echo $$ > ${bench.at('pid')}; exec sleep 600 ;; esac
+    exec /usr/bin/restic "$@"`;
+  sh('mkdir endless');
+  writeFileSync(bench.at('endless/restic'), endlessRestic, { mode: 0o755 });
+  setOnTarget(`PATH=${bench.at('endless')}:$PATH`);
+  writeFolders(['media'], undefined, { timeout: '10s' });
+  await bench.run('live', '--fetch-on-target');
+  const listRunning = 'ps -o stat= -p "$(cat pid)" | grep -v Z || :';
+  expect(sh(listRunning)).not.toBe('');
+  const aborted = await bench.cli.run('abort', 'last', '--reason', 'A test', '--by', 'Kim');
+  expect([sh(listRunning), sh(LIST_WORK), sh('ls live')], aborted.stderr).toEqual(['', '', 'media']);
+  expect(aborted.stdout).not.toContain('may still have restored data');
+});
+
+it('names the work folder that an abort cannot remove, and lets the next run use it', async () => {
   sh('mkdir old/films live/films; echo one > old/films/one');
   backUpWithRestic();
   writeFolders(['media', 'films']);
@@ -393,9 +410,16 @@ it('names the work folder that an aborted run leaves', async () => {
   await bench.run('live', '--fetch-on-target');
   const work = join(sh('stat -c %m live'), sh(LIST_WORK));
   expect(work).toMatch(/\/\.blackstart-restore_\w+$/u);
-  onTestFinished(() => rmSync(work, { recursive: true }));
+  onTestFinished(() => rmSync(work, { recursive: true, force: true }));
+  sh("mkdir broken; echo 'exit 1' > broken/rm; chmod +x broken/rm");
+  setOnTarget(`PATH=${bench.at('broken')}:$PATH`);
   const aborted = await bench.cli.run('abort', 'last', '--reason', 'A test', '--by', 'Kim');
   expect(aborted.stdout, aborted.stderr).toContain(`may still have restored data in ${work},`);
+
+  rmSync(join(host.home, '.bashrc'));
+  writeFolders(['media', 'films']);
+  await recover();
+  expect([sh('cat live/films/one'), existsSync(work)]).toEqual(['one', false]);
 });
 
 it('does not call the live folder unchanged if the link is lost during the swap', async () => {

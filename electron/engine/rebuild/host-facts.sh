@@ -2,13 +2,17 @@
 # Prints KEY VALUE lines about a rebuild's target, and changes nothing. A platform's inspection follows it.
 export LC_ALL=C
 
-# Prints the device, free KiB and mount point for a path that does not have to exist. Arguments: LABEL PATH
+# Prints the device, free KiB and mount point for a path that does not have to exist, and whether an earlier run has
+# left data there. Arguments: LABEL PATH
 disk() {
   existing=$2
   while [ ! -e "$existing" ] && [ -n "$existing" ]; do
     existing=$(dirname -- "$existing")
   done
   echo "disk $1 $(stat -L -c %d -- "$existing") $(df -Pk -- "$existing" | awk 'END { print $(NF - 2), $NF }')"
+  for work in "$(stat -c %m -- "$existing/.")"/.blackstart-restore_* "$2".blackstart-new_* "$2"/.blackstart-new_*; do
+    [ ! -d "$work" ] || echo "earlier-work $1"
+  done
 }
 
 # BusyBox has no findmnt.

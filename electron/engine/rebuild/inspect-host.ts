@@ -57,7 +57,7 @@ export async function inspectHost(
       ...judgeTargetClock(facts, Date.now()),
       ...judgeProcessor(inspected),
       ...offer.findings,
-      ...judgeDisks(disks, wasEmpty),
+      ...judgeDisks(disks, wasEmpty || facts.all('earlier-work').length > 0),
       ...judgeProvisions(provisions, facts),
       ...judgePorts(inspected, report, map),
       ...findings,

@@ -21,7 +21,7 @@ it('gives the accounts of an older snapshot the passwords of a dump', async () =
     `ALTER USER 'o''b)'@'10.0.0.7' IDENTIFIED BY 'two'; DROP USER gone@'%'; CREATE USER hired IDENTIFIED BY 'x'`,
   );
   const later = readHashes();
-  const filter = new StatementFilter({ kind: 'one', database: 'shop' });
+  const filter = new StatementFilter({ kind: 'one', database: 'shop' }, () => null);
   for (const statement of new MysqlSplitter().push(server.dump(['--all-databases']))) filter.take(statement);
 
   const { roles, sql, missing } = findLaterAccounts(filter.logins, hashes, 'root');

@@ -34,9 +34,24 @@ describe('with a baseline', () => {
     for (const owner of [owned(0), owned(77, 0o4711)]) expect(match('mail/4', owner, FILE)).toEqual(owner);
   });
 
-  it('restores lost execute bits, except for a setuid file', () => {
-    const match = matchOwners(production, (path) => production.get(path));
-    expect([0o640, 0o4600].map((mode) => match('web/a', owned(33, mode), FILE).mode)).toEqual([0o750, 0o4600]);
+  it.each([
+    ['owner', owned(1500, 0o600)],
+    ['mode', owned(33, 0o600)],
+  ])('keeps the %s that a file got after the listing', (_, changed) => {
+    const match = matchOwners(production, (path) => (path === 'web/a' ? changed : production.get(path)));
+    expect(match('web/a', changed, FILE)).toEqual(changed);
+  });
+
+  it('keeps the new owner of the only file in a folder', () => {
+    const listing = new Map(['', 'key'].map((path) => [path, owned(0)]));
+    const match = matchOwners(listing, (path) => owned(path === '' ? 0 : 1500, 0o600));
+    expect(match('key', owned(1500, 0o600), FILE)).toEqual(owned(1500, 0o600));
+  });
+
+  it('restores lost execute bits for those who may read the file, except for a setuid file', () => {
+    const match = matchOwners(production, () => owned(33));
+    const modes = [0o640, 0o600, 0o4600].map((mode) => match('web/a', owned(33, mode), FILE).mode);
+    expect(modes).toEqual([0o750, 0o700, 0o4600]);
   });
 
   it('does not make a program setuid for its new owner', () => {

@@ -78,9 +78,7 @@ export interface BackupContext {
   defersLoad?: boolean | undefined;
   /** If true, a lost store is awaited for minutes, because the read could not be resumed later. */
   awaitsStore?: boolean;
-  /** If true, the extended attributes of a plain folder are read, which only a step can restore. */
-  keepsAttributes?: boolean;
-  /** If true, the restored files are kept, so modes and links are preserved, as are owners when running as root. */
+  /** If true, the restored files are kept, so modes, attributes and links are preserved, as are owners when running as root. */
   keepsFiles?: boolean;
   /**
    * Lists files outside a git repository that may be its LFS objects. `isPart` is true if they belong to the enclosing

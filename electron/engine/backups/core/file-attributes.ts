@@ -48,7 +48,7 @@ export function selectAttributes(records: ReadonlyMap<string, string>): FileAttr
 
 export const escapeName = (name: string): string => name.replace(/[%=]/gu, (sign) => encodeURIComponent(sign));
 
-const unescapeName = (name: string): string =>
+export const unescapeName = (name: string): string =>
   name.replace(/(?:%[\dA-F]{2})+/gu, (codes) => Buffer.from(codes.replaceAll('%', ''), 'hex').toString());
 
 /** bsdtar and Borg append the id to an entry that has a name. */

@@ -74,6 +74,8 @@ export type RestoreOnTarget = (source: RepositorySource, facts: BackupFacts) => 
 export interface TargetPolicy {
   /** The same for all steps that restore one backup on this host, also after a resume. */
   name: string;
+  /** Names the work folder after the system and the backup, so that a later run finds it. */
+  workName: string;
   /** Identifies the run in this process. */
   run: object;
   /** The prefix of the step's own request. */

@@ -50,6 +50,8 @@ export interface DatabaseExport {
    * file.
    */
   write(file: string, database: string, table: string | null): Promise<void>;
+  /** Keeps the owners and privileges. Only a server from a physical backup has the original ones. */
+  writeWithOwners?(file: string, database: string): Promise<void>;
 }
 
 /** A restored backup that can be queried. */

@@ -38,8 +38,11 @@ export interface LaterLogins {
 }
 
 export type DumpSelection =
-  /** It loads under any name. A dump that names no database is taken whatever the name. */
-  | { kind: 'one'; database: string }
+  /**
+   * It loads under any name, and ends up as `target`. A dump that names no database is taken whatever the name.
+   * `isAtomic` is set if the client loads it in one transaction.
+   */
+  | { kind: 'one'; database: string; target?: string; isAtomic?: boolean }
   /** For an empty server. */
   | { kind: 'all' }
   /** The data will be discarded, so no statement is refused. */

@@ -79,7 +79,6 @@ function passOverFolder(top: string): FilePass<BackupInspection> {
   let entries: PassedEntry[] | null = null;
   const listForRestore = async (context: BackupContext): Promise<PassedEntry[]> => {
     const all = listTree(top, false);
-    if (context.keepsAttributes !== true) return all;
     const attributed = await readAttributes(top, context);
     pass.hasUnreadAttributes = attributed.hasUnreadAttributes === true;
     for (const entry of all) entry.owner = attributed.get(entry.name) ?? entry.owner;

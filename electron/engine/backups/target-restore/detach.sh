@@ -7,4 +7,4 @@ secrets=$(cat)
 lock
 # printf is built into the shell, so its arguments are not visible to other processes.
 printf '%s\n\n' "$secrets" |
-  setsid -f env -u BLACKSTART_STEP sh -c "$script" sh "${staging:?}" "${name:?}" "$@" > /dev/null 2>&1
+  setsid -f env -u BLACKSTART_STEP BLACKSTART_WORK="${work:?}:" sh -c "$script" sh "${staging:?}" "${name:?}" "$@" > /dev/null 2>&1

@@ -10,7 +10,7 @@ import { NOT_LITERAL } from '../formats/plan-extraction.ts';
 import { matchesPath } from '../names/selection.ts';
 import { idOfPath, indexListing, type ListingIndex } from './listing-index.ts';
 import { type BackupFolder, requireConsent, restoreFolders, takeTurn } from './restore-folders.ts';
-import { TargetCommands, TargetUnable, workNameOf } from './target-commands.ts';
+import { TargetCommands, TargetUnable } from './target-commands.ts';
 
 export interface FileOnTarget {
   /** A regular file in a private folder on the target's host. */
@@ -42,8 +42,9 @@ export async function restoreFileOnTarget(
   if (file === undefined || !isPlainFile(file)) throw new TargetUnable('the dump is not one file of the repository');
   await requireConsent(source, policy);
 
-  const name = `${workNameOf(policy)}-dumps`;
-  const commands = new TargetCommands(receiver, `${PARENT}/.blackstart_${name}`, name);
+  const name = `${policy.name} dumps`;
+  const workName = `${policy.workName}-dumps`;
+  const commands = new TargetCommands(receiver, `${PARENT}/.blackstart_${workName}`, workName);
   const released = releasedSteps.get(policy.run) ?? new Set<string>();
   releasedSteps.set(policy.run, released);
   const keyOf = (prefix: string): string => `${name} ${prefix}`;

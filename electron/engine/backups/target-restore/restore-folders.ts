@@ -27,7 +27,7 @@ const RECEIVE_PROGRAM = scriptFile(new URL('./receive-program.sh', import.meta.u
 const RESTORE = scriptFile(new URL('./restore.sh', import.meta.url));
 const STORE_SECRET = /KEY|SECRET|PASS|TOKEN|SAS|REPOSITORY/u;
 
-/** The first step restores the data of all, and the others find theirs ready. The key is the name of the work folder. */
+/** The first step restores the data of all, and the others find theirs ready. The key is the name of their policy. */
 export const takeTurn = createTurns();
 
 /** A folder, or one file. */

@@ -128,8 +128,9 @@ mkdir -p tree ready
 while read -r id size path; do
   needed=$((needed + size))
   path=${path#/}
-  # From 0.17, restic verifies the files that exist, and fetches only what is missing.
-  if [ "$program" = restic ] && has_option --overwrite && [ -d "tree/$path" ]; then
+  # From 0.17, restic verifies the files that exist, and fetches only what is missing. Before 0.20, it empties a file
+  # that has several names first, and so leaves zeros in it.
+  if [ "$program" = restic ] && has_option --overwrite && find "tree/$path" -type f -links +1 -delete 2> /dev/null; then
     needed=$((needed - $(du -sk "tree/$path" | cut -f 1) * 1024))
   else
     remove "tree/$path"

@@ -1,13 +1,13 @@
 /** Runs this folder's scripts on a step's target. They share a private work folder there. */
-import { hash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { DataReceiver, ReceiverCommand } from '../core/data-receiver.ts';
-import type { TargetPolicy } from '../core/repository-source.ts';
 import { bytesOfName } from '../transfer/exact-names.ts';
 
 const COMMON = scriptFile(new URL('./common.sh', import.meta.url));
+const DISCARD_WORK = scriptFile(new URL('./discard-work.sh', import.meta.url));
+export const STOP_WORK = scriptFile(new URL('./stop-work.sh', import.meta.url));
 const REMOVE = scriptFile(new URL('./remove.sh', import.meta.url));
 export const MATCHES_PACKAGE = scriptFile(new URL('./matches-package.sh', import.meta.url));
 const RUN_PERL = '{ cd "$work/ready" && gzip -d | perl -e "$1"; } | gzip -1';
@@ -28,7 +28,11 @@ export const inputOf = (bytes: Uint8Array): NonNullable<ReceiverCommand['input']
 
 export const withCommonPart = (script: string): string => `${COMMON}\n${script}`;
 
-export const workNameOf = ({ name }: TargetPolicy): string => hash('sha256', name).slice(0, 12);
+export const discardWork = (folder: string): ReceiverCommand => ({
+  title: 'Stop the restore on the target, and remove its work folder',
+  script: `${STOP_WORK}\n${DISCARD_WORK}`,
+  args: [folder],
+});
 
 /** @throws TargetUnable if the script reports an obstacle */
 export async function readPrinted(

@@ -28,14 +28,18 @@ const name = (template: string): string => `\`${quoteTemplate(template, '|mysqln
 const ofDatabase = (database: string): string =>
   `FROM information_schema.schemata WHERE schema_name = ${text(database)}`;
 const UTF8 = '--default-character-set=utf8mb4';
-/** MySQL 8.4 keeps a foreign key to a non-unique column through an upgrade, but rejects it in a dump. MariaDB skips the comment. */
-export const ALLOW_OLD_KEYS = '--init-command=/*!80400 SET restrict_fk_on_non_standard_key = OFF */';
+/**
+ * A server must accept the tables that production has. MySQL 8.4 keeps a foreign key to a non-unique column through an
+ * upgrade, but rejects it in a dump. MariaDB rejects a wide table in strict mode. Each skips the other's comment.
+ */
+export const ALLOW_OLD_TABLES =
+  '--init-command=/*!80400 SET restrict_fk_on_non_standard_key = OFF */ /*M! SET innodb_strict_mode = OFF */';
 const LOAD_OPTIONS = [
   '--skip-force',
   '--binary-mode',
   '--loose-skip-print-query-on-error',
   '--max-allowed-packet=1G',
-  ALLOW_OLD_KEYS,
+  ALLOW_OLD_TABLES,
 ];
 /** Every user can connect to this database. */
 const NO_DATABASE = 'information_schema';

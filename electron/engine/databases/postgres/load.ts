@@ -47,7 +47,10 @@ const COPY_SETTINGS = inOneLine(`DO $$ DECLARE r record; old pg_database; BEGIN
       CASE WHEN r.name ~ '^search_path$|_tablespaces$|_libraries$' AND r.value <> '""' THEN r.value ELSE quote_literal(r.value) END);
   END LOOP; END $$`);
 
-/** Skips objects that belong to an extension or another object. They keep their owner or follow their parent. */
+/**
+ * Skips objects that belong to an extension or another object. They keep their owner or follow their parent. Each commit
+ * releases the object's locks.
+ */
 const GIVE_TO_OWNER = inOneLine(`DO $$ DECLARE r record; BEGIN
   FOR r IN SELECT (pg_identify_object(class, o.oid, 0)).* FROM (
     SELECT tableoid AS class, oid FROM pg_namespace WHERE nspname !~ '^pg_' UNION ALL SELECT tableoid, oid FROM pg_proc
@@ -56,6 +59,7 @@ const GIVE_TO_OWNER = inOneLine(`DO $$ DECLARE r record; BEGIN
     WHERE o.oid >= 16384 AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = class AND objid = o.oid AND objsubid = 0
       AND (deptype IN ('e', 'i') OR deptype = 'a' AND refobjsubid > 0)) LOOP
     EXECUTE format('ALTER %s %s OWNER TO %s', r.type, r.identity, (SELECT datdba::regrole FROM pg_database WHERE datname = current_database()));
+    IF current_setting('server_version_num')::int >= 110000 THEN COMMIT; END IF;
   END LOOP; END $$`);
 
 /** A client that reconnects immediately makes the rename fail, so it is attempted up to five times. */
@@ -87,11 +91,14 @@ function commandsOf(target: LoadTarget) {
     run: target.client(argv, true),
     stdin: stagedFile(target, file),
   });
+  // One transaction locks every table, and a default server has locks for about two thousand. A new database is dropped
+  // after a failure, so it needs none.
+  const isAtomic = mode === 'add';
+  const commits = isAtomic ? '--single-transaction' : '--command=SET synchronous_commit = off';
   const restoreArchive = (database: string) => {
-    const restore = (option: string): string[] => [...PG_RESTORE, '--no-tablespaces', option, `--dbname=${database}`];
-    const inOrder = restore('--single-transaction');
+    const inOrder = [...PG_RESTORE, '--no-tablespaces', ...(isAtomic ? [commits] : []), `--dbname=${database}`];
     // Several jobs need a file that they can seek in.
-    const inParallel = [...restore('--jobs=4'), '/dev/stdin'];
+    const inParallel = [...inOrder, '--jobs=4', '/dev/stdin'];
     return readingDump(target, inOrder, target.isInContainer === true ? inOrder : inParallel);
   };
   // A user who only adds tables may not have access to other databases.
@@ -129,7 +136,7 @@ function commandsOf(target: LoadTarget) {
         title: 'Load the dump (if it is plain SQL)',
         only_if: { name: named('form'), is: 'sql' },
         hides_rows: 'postgres',
-        ...readingDump(target, [...PSQL, '--single-transaction', `--dbname=${database}`, '--file=-']),
+        ...readingDump(target, [...PSQL, commits, `--dbname=${database}`, '--file=-']),
       },
     ],
     count: (database: string): StepAction => ({
@@ -241,7 +248,7 @@ function loadAndSwap(target: LoadTarget): StepAction[] {
       {
         title: 'Assign all objects to the database owner (if the dump assigns it none)',
         only_if: { name: named('owners'), is: 'place' },
-        run: psql(loaded, GIVE_TO_OWNER),
+        run: psql(loaded, 'SET synchronous_commit = off', GIVE_TO_OWNER),
       },
       timescale.end(loaded),
       count(loaded),

@@ -206,7 +206,14 @@ function restoreDatabase(
       only: part,
       database: undefined,
       takesOwners: () => true,
-      delivery: { receiver: runner, folder: context.scratchDir, owner: '', undo: 'discard', accepts: () => true },
+      delivery: {
+        receiver: runner,
+        folder: context.scratchDir,
+        database: name,
+        owner: '',
+        undo: 'discard',
+        accepts: () => true,
+      },
     };
     const staging = await stagePart(request, spec, order, { ...context, awaitsStore: true }).catch(
       async (thrown: unknown) => {

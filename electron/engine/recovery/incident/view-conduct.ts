@@ -62,7 +62,8 @@ function needOfRun({ id: run, steps, current }: RunView): OperatorNeed | undefin
   const waiting = steps.filter(({ waiting_for }) => waiting_for !== null);
   const step = waiting.find(({ id }) => id === current) ?? waiting[0];
   if (step?.waiting_for == null) return undefined;
-  const why = step.state === 'failed' && step.reason !== undefined ? `: ${step.reason}` : '';
+  const cause = [step.reason ?? [], step.said?.split('\n').at(-1) ?? []].flat().join(' ');
+  const why = step.state === 'failed' && cause !== '' ? `: ${cause}` : '';
   return { kind: step.waiting_for, run, step: step.id, text: `${step.title}${why}` };
 }
 

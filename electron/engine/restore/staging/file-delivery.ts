@@ -12,6 +12,8 @@ export interface DeliveredFiles {
   paths: string[];
   /** For a step, hands the files to its remaining actions. Call it once the whole backup has been verified. */
   finish?: (() => Promise<PreparedInput>) | undefined;
+  /** What the files lack. */
+  fault?: string | undefined;
 }
 
 export interface DeliveryRequest {

@@ -19,7 +19,8 @@ export function putInFolder(staged: readonly Staged[], target: string): Delivery
   try {
     for (const { kind, folder, way } of staged)
       moveTree(folder, kind === 'files' ? join(target, partOf(way)) : target, () => true);
-    return DONE;
+    const faults = staged.flatMap((one) => (one.kind === 'files' ? (one.fault ?? []) : []));
+    return { ...DONE, fault: faults[0] ?? null };
   } catch (thrown) {
     const fault = `Some files could not be moved to the target: ${errorMessage(thrown)}. Delete ${target} and run the restore again.`;
     return { written: 'some', fault, notes: [] };

@@ -13,6 +13,7 @@ import {
   drain,
   type DumpFindings,
   type DumpPass,
+  type DumpSelection,
   ExportNeeded,
   type PassOpener,
 } from '../../backups/formats/dump-pass.ts';
@@ -149,8 +150,9 @@ class BufferedPass {
 /** @param database Null for all databases. */
 async function sendSelected(transfer: DumpTransfer, database: string | null): Promise<Result> {
   const { delivery, context } = transfer;
-  const open = async (): Promise<BufferedPass> =>
-    new BufferedPass(await transfer.open(database === null ? { kind: 'all' } : { kind: 'one', database }), delivery);
+  const ofTarget = { target: delivery.database, isAtomic: delivery.undo === 'impossible' };
+  const selection: DumpSelection = database === null ? { kind: 'all' } : { kind: 'one', database, ...ofTarget };
+  const open = async (): Promise<BufferedPass> => new BufferedPass(await transfer.open(selection), delivery);
   let reader = await open();
   try {
     await reader.readHead();

@@ -45,6 +45,7 @@ export class ServerLoad {
     return {
       receiver: this.runner,
       folder: this.#context.scratchDir,
+      database: this.#target.server.database,
       owner: '',
       undo: this.#target.isPresent ? 'impossible' : 'discard',
       accepts: (_, madeMs) => time === undefined || madeMs === null || madeMs < Date.parse(time),

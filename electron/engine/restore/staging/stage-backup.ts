@@ -3,14 +3,14 @@
  * modified.
  */
 import { join } from 'node:path';
-import { readdirSync } from 'node:fs';
+import { localDestination } from './local-destination.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
-import { concatenate, namesOfFiles } from '../../backups/core/file-list.ts';
+import { concatenate } from '../../backups/core/file-list.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { RestoreOnTarget } from '../../backups/core/repository-source.ts';
-import type { RestoredFiles, FileOwner } from '../../backups/core/restored-files.ts';
+import type { RestoredFiles } from '../../backups/core/restored-files.ts';
 import { FILES } from '../../backups/contents/content.ts';
 import { toDisplayName } from '../../backups/contents/count-tables.ts';
 import { FORMATS } from '../../detection/formats/registry.ts';
@@ -28,13 +28,8 @@ import type { ContentOrigin } from '../../backups/core/content-origin.ts';
 import type { Enclosure } from '../open/origin-of.ts';
 import { kindOfExtension } from '../../backups/names/extensions.ts';
 import { folderOfInput } from '../../backups/core/backup-input.ts';
-import { moveTree } from '../../backups/contents/copy-tree.ts';
-import { isRoot } from '../../backups/streamed/file-owners.ts';
-import type { ListedPath } from '../../backups/transfer/file-listing.ts';
-import { FileTransfer } from '../../backups/transfer/file-transfer.ts';
-import { LocalFolder, OWN_ID, planLocalFolder } from '../../backups/transfer/local-folder.ts';
 import { chooseParts, contentOf, type InnerBackup, listParts, needsCheck } from './choose-parts.ts';
-import { FileDelivery, type CreateDestination } from './file-delivery.ts';
+import { FileDelivery } from './file-delivery.ts';
 import { DumpStaging, stagePlain } from './stage-dump.ts';
 import type { BackupRestoreRequest, Staged, StagedContent } from './staged.ts';
 
@@ -102,7 +97,6 @@ export async function stageBackup(
     passwordSecret,
     needsData: true,
     keepsFiles: order.target.kind === 'folder',
-    keepsAttributes: order.step !== undefined,
   };
   const stage = async (extractsAll: boolean, mayDeferLoad = true): Promise<Work> => {
     const work: Work = {
@@ -166,8 +160,9 @@ async function stageLevel(
   const isSelective = order.step !== undefined || order.destination !== undefined;
   const paths = isSelective && order.only !== null ? [order.only] : [];
   const only = work.extractsAll ? undefined : paths[0];
-  // A repository's own program writes straight to a local folder, and unlike Node it can set extended attributes.
-  const isTapped = format.content === FILES && (order.destination !== undefined || !('repository' in format));
+  // A repository's own program writes straight to a local folder. Borg would fail for an attribute that it cannot set.
+  const extractsItself = order.destination === undefined && 'repository' in format && level.engine !== 'borg';
+  const isTapped = format.content === FILES && !extractsItself;
   const tapped = delivery !== null && isTapped ? { tap: delivery.tap, accept: () => delivery.accept() } : {};
   level.isFolder ||= level.engine === 'folder';
   const restoreOnTarget = chooseTargetRestore(inWork);
@@ -193,32 +188,6 @@ async function stageLevel(
 function chooseTargetRestore({ work, way, delivery }: LevelInWork): RestoreOnTarget | undefined {
   return way.length === 1 ? (delivery?.restoreOnTarget ?? work.order.delivery?.onTarget?.restore) : undefined;
 }
-
-const ownerOf = ({ recorded, mode }: ListedPath): FileOwner =>
-  recorded !== undefined && isRoot() ? recorded : { uid: OWN_ID, gid: OWN_ID, mode };
-
-/** The `restore` command stages files on the target's own disk, under their paths in the backup. */
-const localDestination: CreateDestination = ({ folder, isWanted }, context) => {
-  const staging = new LocalFolder(folder);
-  return {
-    start(pass) {
-      const transfer = new FileTransfer(pass, staging, (path, file) => (isWanted(path) ? ownerOf(file) : null));
-      return {
-        transfer,
-        async settle(paths) {
-          await transfer.settle(planLocalFolder(transfer.listing, ownerOf, isWanted), context);
-          return { paths };
-        },
-      };
-    },
-    async takeExtracted(files) {
-      // A pass may have been given up halfway.
-      staging.remove(readdirSync(folder));
-      const extracted = await files.onDisk([...namesOfFiles(files.list)]);
-      return { paths: moveTree(extracted, folder, isWanted) };
-    },
-  };
-};
 
 function deliveryOf({ order, context }: Work, way: readonly Level[], folder: string): FileDelivery | null {
   if (order.target.kind !== 'folder') return null;
@@ -272,8 +241,8 @@ async function stageFiles(
             enclosure: { outer, found: part.found },
           }),
         );
-    const { paths, finish } = await delivery.complete(files, outer.savedPaths);
-    if (paths.length > 0) return keep({ kind: 'files', paths: order.only === null ? null : paths, finish });
+    const { paths, ...delivered } = await delivery.complete(files, outer.savedPaths);
+    if (paths.length > 0) return keep({ kind: 'files', paths: order.only === null ? null : paths, ...delivered });
   }
   const before = work.staged.length;
   for (const group of chooseParts(parts, above, order)) {

@@ -7,7 +7,14 @@ import { toDisplayName } from '../../backups/contents/count-tables.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { OpenBackupFile } from '../../backups/core/reading.ts';
-import { type RestoredContent, type RestoredDatabase, RestoreFailed } from '../../backups/core/restored.ts';
+import { drain, type OwnedDump } from '../../backups/formats/dump-pass.ts';
+import { FORMATS } from '../../detection/formats/registry.ts';
+import {
+  type DatabaseExport,
+  type RestoredContent,
+  type RestoredDatabase,
+  RestoreFailed,
+} from '../../backups/core/restored.ts';
 import type { Format } from '../../backups/formats/format.ts';
 import { isTable } from '../../backups/names/selection.ts';
 import { askLatestRow } from './latest-row.ts';
@@ -58,18 +65,37 @@ export async function stageDatabase(staging: DatabaseStaging, asked: string | nu
       },
     );
   context.progress('exporting the data from the temporary database');
-  await exported.write(join(folder, file), name, table);
+  const owned = table === null ? await exportWithOwners(staging, exported, name, join(folder, file)) : undefined;
+  if (owned === undefined) await exported.write(join(folder, file), name, table);
   const names = dialect.client === undefined ? [] : (await query(dialect.client.names)).split('\n');
   return {
     kind: 'database',
     table,
     tables,
     file,
+    owned,
     database: exported.isNamed ? name : null,
     names: names.filter((one) => one !== '' && (table === null || isTable(one, table, name))),
     foreignKeys: table === null ? undefined : await exported.listForeignKeys?.(name, table),
     newest: await askLatestRow(query, order.step?.newest),
   };
+}
+
+/** Returns undefined unless the backup has owners, and the target takes them. */
+async function exportWithOwners(
+  { order, context }: DatabaseStaging,
+  exported: DatabaseExport,
+  database: string,
+  file: string,
+): Promise<OwnedDump | undefined> {
+  if (exported.writeWithOwners === undefined || order.target.kind !== 'server') return undefined;
+  await exported.writeWithOwners(file, database);
+  const owned = await FORMATS['postgres-plain'].transfer?.(file, context, async (open) => {
+    const pass = await open({ kind: 'one', database });
+    await drain(pass.data);
+    return pass.findings().owned;
+  });
+  return owned !== undefined && order.takesOwners(owned) ? owned : undefined;
 }
 
 async function stageAllDatabases({ format, copy, order, folder, context }: DatabaseStaging): Promise<StagedDatabase> {

@@ -24,6 +24,8 @@ export interface DumpDelivery {
   receiver: DataReceiver;
   /** The folder from which the plan's actions read their input files. */
   folder: string;
+  /** The name that a single database has on the target. */
+  database: string;
   /** Empty to keep the owners from the backup. */
   owner: string;
   /** How live data survives a failed load: by a swap at the end, or because the load can simply be discarded. */
@@ -94,7 +96,7 @@ export interface StagedDatabase extends TakenDatabase {
   newest?: LatestRow | undefined;
 }
 
-export type StagedContent = (Exclude<Taken, TakenDatabase> & Pick<DeliveredFiles, 'finish'>) | StagedDatabase;
+export type StagedContent = (Exclude<Taken, TakenDatabase> & Omit<DeliveredFiles, 'paths'>) | StagedDatabase;
 
 export type Staged = StagedContent & {
   /** Temporary folder that contains the staged data. */

@@ -151,6 +151,12 @@ export function createOwnerRule(top: string, owners: RecordedOwners, { request, 
   // The folder alone says too little about its content.
   const match = production != null && production.size > 1 ? matchOwners(production, recordedAt) : null;
   const seen: Seen = { reassigned: 0, attributed: 0, capable: [] };
+  function modeOfTop(): number | undefined {
+    const recorded = recordedAt('');
+    // The top of an archive is often the private folder in which the job has collected the files.
+    if (recorded === undefined || top === '' || match === null) return (production?.get('') ?? recorded)?.mode;
+    return match('', recorded, { mode: recorded.mode, isFolder: true }).mode;
+  }
   return {
     onTarget(path, listed) {
       const name = relativeTo(top, path);
@@ -172,7 +178,7 @@ export function createOwnerRule(top: string, owners: RecordedOwners, { request, 
       const ofBackup = main === undefined ? 'present' : 'backup';
       const withoutProduction = request.owner === '' || isTranslated ? ofBackup : 'place';
       const facts = {
-        mode: (production?.get('') ?? recordedAt(''))?.mode.toString(8) ?? '',
+        mode: modeOfTop()?.toString(8) ?? '',
         main_owner: String(main?.uid ?? 0),
         owners: match === null ? withoutProduction : 'production',
         attributes: String(seen.attributed > 0),

@@ -14,7 +14,7 @@ import { buildSpec, type SpecRequest } from '../../detection/recognise/build-spe
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
 import { indexListing } from '../../backups/target-restore/listing-index.ts';
 import { type ListSshFiles, requireConsent, startFolders } from '../../backups/target-restore/restore-folders.ts';
-import { TargetCommands, workNameOf } from '../../backups/target-restore/target-commands.ts';
+import { TargetCommands } from '../../backups/target-restore/target-commands.ts';
 import { NO_TARGET } from './discarding-target.ts';
 import { selectOtherFolders } from './select-folders.ts';
 import { stageForStep } from './stage-for-step.ts';
@@ -81,7 +81,7 @@ async function start(
   const [own, ...others] = folders;
   if (own === undefined) return;
   // Only the shared work folder is of use. This path has no parent, so no other can be created beside it.
-  const commands = new TargetCommands(receiver, `${own.destination}/.blackstart-ahead/none`, workNameOf(policy));
+  const commands = new TargetCommands(receiver, `${own.destination}/.blackstart-ahead/none`, policy.workName);
   await requireConsent(source, policy);
   await startFolders({ source, policy, commands, own, others, isShared: true }, listSshFiles, context);
 }

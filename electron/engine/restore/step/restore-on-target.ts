@@ -11,7 +11,7 @@ import type { RepositorySource, TargetPolicy } from '../../backups/core/reposito
 import { type InspectedFolder, inspectFolders } from '../../backups/target-restore/inspect-folders.ts';
 import { indexListing, type ListingIndex } from '../../backups/target-restore/listing-index.ts';
 import { type BackupFolder, requireConsent, takeTurn } from '../../backups/target-restore/restore-folders.ts';
-import { TargetCommands, TargetUnable, workNameOf } from '../../backups/target-restore/target-commands.ts';
+import { TargetCommands, TargetUnable } from '../../backups/target-restore/target-commands.ts';
 import { TargetFiles } from '../../backups/target-restore/target-files.ts';
 import type { RestoredOnTarget } from '../staging/file-delivery.ts';
 import {
@@ -75,7 +75,7 @@ async function restoreAndVerify(
   const { rules, policy, receiver } = step;
   if ((rules.namespaces ?? []).length > 0) throw new TargetUnable('the ids of a rootless engine must be translated');
   const own = selectOwnFolder(source, rules);
-  const inspected = await takeTurn(workNameOf(policy), () => claimFolder(source, own, step, context), context.signal);
+  const inspected = await takeTurn(policy.name, () => claimFolder(source, own, step, context), context.signal);
   // Each name of the file would translate its ids again.
   if (listChangedIds(rules.request).some((id) => inspected.samples.tree.linkedIds.has(id))) {
     await (await openCommands(step)).remove([own.id]);
@@ -100,7 +100,7 @@ async function claimFolder(
   const claimed = claims.get(policy.run) ?? new Map<string, TargetPolicy>();
   claims.set(policy.run, claimed);
   // Steps on several hosts can restore the same folder.
-  const keyOf = (id: string): string => `${workNameOf(policy)} ${id}`;
+  const keyOf = (id: string): string => `${policy.name} ${id}`;
   if (!known.has(keyOf(own.id))) {
     await requireConsent(source, policy);
     const others = selectOtherFolders(source, own, policy.listNeighbours(), rules.savedPaths);
@@ -139,7 +139,7 @@ async function inspect(
 /** The step's first actions refuse a folder that must be empty, and select the file system. */
 async function openCommands({ policy, receiver, folder }: StepOnTarget): Promise<TargetCommands> {
   await folder.open();
-  return new TargetCommands(receiver, folder.shell.staging, workNameOf(policy));
+  return new TargetCommands(receiver, folder.shell.staging, policy.workName);
 }
 
 function describeRestore({ program }: RepositorySource, { outcome }: InspectedFolder, files: TargetFiles): string {

@@ -156,6 +156,8 @@ interface Selection {
   isLatest?: boolean;
   /** How far the archive is behind production, if it reaches beyond the start of a rehearsal. */
   lagMs?: number | undefined;
+  /** True if the time is that of a gap, after which the archive continues. */
+  endsAtGap?: boolean;
 }
 
 async function select(
@@ -177,20 +179,32 @@ async function select(
   return { backup, ...selection, isCutoff: limit.isCutoff, isLatest };
 }
 
+/** The steps that restore one backup share its listing. */
+const coverageOf = new WeakMap<RecognisedBackup, RecognisedBackup>();
+
 /**
- * Production keeps archiving during a rehearsal, but a real outage would have ended that. If the archive does not lead
- * to the start, the selection stays as it is, so that the restore reports the fault.
+ * Without a time, a WAL archive is replayed to its end or to its first gap. Production keeps archiving during a rehearsal,
+ * but a real outage would have ended that. So a rehearsal also stops at its start.
  */
-async function stopAtRehearsalStart(selection: Selection, startMs: number, context: BackupContext): Promise<Selection> {
+async function stopWithinArchive(
+  selection: Selection,
+  { rehearsalStartMs: startMs }: StepRestore,
+  context: BackupContext,
+): Promise<Selection> {
   const { backup, copies } = selection;
   if (selection.time !== undefined || !hasWalArchive(backup.engine, backup.source.wal)) return selection;
-  const covered = await withCoverage(backup, context);
-  const own = covered.coverage?.filter(({ copy }) => copy === copies[0].name);
-  const stopped = selectForTime(covered, copies, { at: startMs, isCutoff: true });
-  if ('problem' in stopped || own?.some(({ ends_at_gap }) => ends_at_gap) === true) return selection;
-  const endMs = endOfRanges(own ?? []);
-  const lagMs = endMs > startMs ? Math.max(0, context.clock.now() - endMs) : undefined;
-  return { backup, ...stopped, isCutoff: true, isLatest: true, lagMs };
+  const covered = (startMs === undefined && coverageOf.get(backup)) || (await withCoverage(backup, context));
+  coverageOf.set(backup, covered);
+  const own = covered.coverage?.filter(({ copy }) => copy === copies[0].name) ?? [];
+  const endMs = endOfRanges(own);
+  const endsAtGap = own.some(({ to, ends_at_gap }) => ends_at_gap && Date.parse(to) === endMs);
+  const at = endsAtGap ? Math.min(endMs, startMs ?? endMs) : startMs;
+  const stopped = at === undefined ? null : selectForTime(covered, copies, { at, isCutoff: true });
+  if (stopped === null || 'problem' in stopped) return selection;
+  const lagMs = !endsAtGap && endMs > (startMs ?? endMs) ? Math.max(0, context.clock.now() - endMs) : undefined;
+  // Backup programs expire the WAL between older backups.
+  const isLoss = endsAtGap && copies[0] === backup.copies[0];
+  return { backup, ...stopped, isCutoff: true, isLatest: !endsAtGap, lagMs, endsAtGap: isLoss };
 }
 
 /** The other location may have an older dump, so that case counts as a missing backup. */
@@ -211,8 +225,7 @@ async function stageSource(
 ): Promise<PreparedInput | CheckVerdict> {
   const selected = await select(request, limit, context);
   if ('outcome' in selected) return selected;
-  const { rehearsalStartMs: startMs } = restore;
-  const selection = startMs === undefined ? selected : await stopAtRehearsalStart(selected, startMs, context);
+  const selection = await stopWithinArchive(selected, restore, context);
   const { backup, copies, time, isCutoff, isLatest, lagMs } = selection;
   const isReplayed = time !== undefined && hasWalArchive(backup.engine, backup.source.wal);
   for (const copy of copies) {
@@ -221,6 +234,7 @@ async function stageSource(
     const input =
       restore.refuseCopy(copy) ?? (await stageRestorePoint({ order, restore, backup, copy, time, isCutoff }, context));
     if ('outcome' in input || time === undefined) return input;
+    if (selection.endsAtGap === true) return withGap(input, time);
     if (isReplayed) return lagMs === undefined ? input : withArchiveLag(input, lagMs);
     // A full read may reveal that the backup is more recent than its name suggests.
     if (Date.parse(input.facts.made_at ?? '') < Date.parse(time))
@@ -228,6 +242,11 @@ async function stageSource(
   }
   const problem = `The restore point ${copies[0].name} was not created before ${formatUtcDateTime(time ?? '')}. Select another restore point.`;
   return refuseTime(request, backup, problem);
+}
+
+function withGap(input: PreparedInput, time: string): PreparedInput {
+  const loss = `The WAL archive has a gap at ${formatUtcDateTime(time)}, so later transactions are missing. If you can put the missing segment back, restore again.`;
+  return { ...input, notes: [...input.notes, loss], loss: [input.loss ?? [], loss].flat().join(' ') };
 }
 
 function withArchiveLag(input: PreparedInput, lagMs: number): PreparedInput {

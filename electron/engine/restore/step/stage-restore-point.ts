@@ -158,6 +158,7 @@ function deliveryOf({ order, restore, time }: Choice, folder: string): DumpDeliv
     beforeLoading: restore.beforeLoading,
     updateLogins: restore.updateLogins,
     folder,
+    database: order.target,
     owner: order.owner,
     undo: isDisposable ? 'discard' : undo,
     accepts(tables, madeMs) {

@@ -19,6 +19,7 @@ import { tarHeaders, tarOfFiles, tarPadding } from '../../backups/transfer/write
 
 /** No file has this mode, so its owner and mode are always set afterwards. */
 const UNKNOWN_MODE = -1;
+const MIN_HOLE_BYTES = 1024 ** 2;
 
 export class TargetFolder implements StagingFolder {
   readonly tree = new StagedTree();
@@ -33,6 +34,8 @@ export class TargetFolder implements StagingFolder {
   /** The digests that the files must have whose content was not sent in full. */
   readonly #unverified = new Map<string, string>();
   readonly #markers: string[] = [];
+  /** The files whose holes were sent as zeros. */
+  readonly #filled = new Set<string>();
 
   /**
    * @param source Identifies the restore point. Files of any other are removed.
@@ -77,12 +80,14 @@ export class TargetFolder implements StagingFolder {
     // Resuming takes two commands, which is too slow for all the files of a disk that rounds their times.
     if (left !== undefined && left.size < size && left.size >= KEPT_BLOCK_BYTES) return this.#resume(path, file, left);
     this.tree.add(path, file);
-    return this.#archive().addFile(this.#nameOf(path), file);
+    return this.#notingHoles(path, size, await this.#archive().addFile(this.#nameOf(path), file));
   }
 
   async flush(): Promise<void> {
     await this.#endArchive();
     this.#leftovers.clear();
+    if (this.#filled.size > 0) await this.shell.digHoles(this.#filled);
+    this.#filled.clear();
     if (this.#unverified.size === 0) return;
     for (const path of await this.shell.findDifferent(this.#unverified)) this.tree.add(path, null);
     this.#unverified.clear();
@@ -130,6 +135,20 @@ export class TargetFolder implements StagingFolder {
       write: (chunk, at) => rest.write(chunk.subarray(Math.max(0, from - at))),
       end: () => rest.end(),
     });
+  }
+
+  #notingHoles(path: string, size: number, output: FileOutput): FileOutput {
+    let holes = size;
+    return {
+      write: (chunk, at) => {
+        holes -= chunk.length;
+        return output.write(chunk, at);
+      },
+      end: () => {
+        if (holes >= MIN_HOLE_BYTES) this.#filled.add(path);
+        return output.end();
+      },
+    };
   }
 
   #withDigest(path: string, size: number, output: FileOutput): FileOutput {

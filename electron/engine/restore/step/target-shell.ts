@@ -13,6 +13,7 @@ const SET_OWNER = scriptFile(new URL('./set-owner.sh', import.meta.url));
 const PROMOTE = scriptFile(new URL('./promote-staged.sh', import.meta.url));
 /** The paths would exceed the size limit of arguments, and do not belong in the journal. */
 const RUN_INPUT = 'cd -- "$1" && LC_ALL=C exec sh -e';
+const DIG_HOLES = 'time=$(stat -c %Y "$file") && fallocate -d "$file" && touch -d "@$time" "$file" || :';
 const MAX_LINE_LENGTH = 24_000;
 const MAX_GROUPED = 50_000;
 /** `sha256sum` prints these characters differently in each implementation. */
@@ -102,6 +103,12 @@ export class TargetShell {
     }
     await this.#runLines('Verify the checksums of the files of the earlier attempt', lines(), onOutput);
     return different;
+  }
+
+  /** Frees the blocks that only have zeros. A target that cannot do so keeps them. */
+  digHoles(paths: Iterable<string>): Promise<void> {
+    const lines = Array.from(inLines(paths), (words) => `for file in ${words}; do ${DIG_HOLES}; done 2> /dev/null`);
+    return this.#runLines('Restore the holes of sparse files', lines);
   }
 
   remove(paths: Iterable<string>): Promise<void> {

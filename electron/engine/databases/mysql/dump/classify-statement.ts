@@ -1,4 +1,5 @@
 /** Recognises the statements that dump tools write. Each of them only affects the session or the current database. */
+import { unquote } from '../own-database.ts';
 import { isLeftOut } from '../server/adapt-dump.ts';
 import { findHeldRows } from '../../../backups/core/held-rows.ts';
 import type { MysqlStatement } from './split-mysql.ts';
@@ -48,8 +49,6 @@ const OF_SESSION = startsWith(
 );
 const OTHER_ROWS = /\bENGINE=(?!InnoDB|MyISAM|Aria|MEMORY|CSV)|SYSTEM VERSIONING|\sSELECT\s/iu;
 const OWN_DEFINER = new RegExp(String.raw`^([^(\x60'"]*?)${DEFINER}`, 'iu');
-
-const unquote = (name = ''): string => (/^[`"]/u.test(name) ? name.slice(1, -1).replaceAll('``', '`') : name);
 
 /** Outside a block, a semicolon starts another statement, which the server also runs. */
 const endsWithBlock = (sql: Buffer): boolean =>

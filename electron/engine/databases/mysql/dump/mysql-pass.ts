@@ -1,4 +1,6 @@
 /** Passes MySQL or MariaDB SQL from any dump tool to the target's client. */
+import { toDisplayName } from '../../../backups/contents/count-tables.ts';
+import { listSome } from '../../../backups/contents/list-some.ts';
 import { Readable } from 'node:stream';
 import { DumpText } from '../server/adapt-dump.ts';
 import { canRestoreDumpOf, type MysqlServer, parseServerVersion } from '../server/mysql-server.ts';
@@ -35,7 +37,7 @@ export function mysqlPass(
   judge: (text: MysqlText, counted: DumpSummary) => BackupInspection,
 ): DumpPass {
   const notes = new MysqlNotes();
-  const filter = new StatementFilter(selection);
+  const filter = new StatementFilter(selection, () => notes.text.nameInHeader);
   let target: MysqlServer | null = null;
   const findForeign = (): MysqlServer | undefined =>
     notes.text.servers.find((source) => target === null || !canRestoreDumpOf(target, source));
@@ -76,7 +78,7 @@ export function mysqlPass(
     },
     inspection: () => judge(notes.text, filter),
     lateLogins: () => filter.logins,
-    warnings: () => notes.text.encoding.warnings(),
+    warnings: () => [...notes.text.encoding.warnings(), ...warnOfOriginal(filter.usingOriginal)],
     async adapt(bytes, query) {
       target = await query('SELECT version()').then(parseServerVersion, (thrown: unknown) => {
         // The load uses the same connection, and reports what is wrong with it.
@@ -94,6 +96,12 @@ export function mysqlPass(
       return OF_THE_TARGET.test(printed) || !/^ERROR/mu.test(printed) ? 'target' : 'unclear';
     },
   };
+}
+
+function warnOfOriginal(objects: readonly string[]): string[] {
+  if (objects.length === 0) return [];
+  const names = listSome(objects.map(toDisplayName));
+  return [`A text in ${names} names the original database, so the copy may read or change it. Edit that text`];
 }
 
 function describeServer({ createdDatabases: databases, definers }: MysqlText): OwnedDump {

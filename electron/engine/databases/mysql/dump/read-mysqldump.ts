@@ -1,4 +1,5 @@
 /** Scans a MySQL dump to the end and collects its metadata. */
+import { databaseInHeader } from '../own-database.ts';
 import type { Transform } from 'node:stream';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { MYSQL_8_OR_NEWER, type MysqlServer, parseServerVersion, serverSeries } from '../server/mysql-server.ts';
@@ -32,6 +33,8 @@ export interface MysqlText {
   servers: MysqlServer[];
   /** Character set of the rows. If there are several, this is the narrowest. */
   charset: string | null;
+  /** The database that the latest header names. */
+  nameInHeader: string | null;
   /** Unquoted names, excluding the system database. */
   createdDatabases: readonly string[];
   /** Quoted names of the databases that the dump uses but does not create. */
@@ -98,6 +101,7 @@ export class MysqlNotes {
   #filteredTables = 0;
   #names: string | null = null;
   #charset: string | null = null;
+  #nameInHeader: string | null = null;
   #hasMysqlCollation = false;
   readonly #adminer = new AdminerExport();
   readonly #encoding = new EncodingCheck();
@@ -144,6 +148,7 @@ export class MysqlNotes {
       servers: servers.length === 0 && this.#hasMysqlCollation ? [MYSQL_8_OR_NEWER] : servers,
       // Adminer reads in utf8mb4 but only declares it before the first table that needs it.
       charset: this.#adminer.isSeen ? null : this.#charset,
+      nameInHeader: this.#nameInHeader,
       createdDatabases: [...this.#created]
         .map((name) => name.slice(1, -1).replaceAll('``', '`'))
         .filter((name) => name !== 'mysql'),
@@ -216,6 +221,7 @@ export class MysqlNotes {
   #noteComment(line: string): void {
     if (/^-- (?:MySQL|MariaDB) dump \d/u.test(line)) this.#beginPart(true);
     this.#adminer.take(line, this.#number);
+    this.#nameInHeader = databaseInHeader(line) ?? this.#nameInHeader;
     if (/^-- WHERE: +(?!(?:1|1 ?= ?1|true)$)\S/iu.test(line)) this.#filteredTables += 1;
     const server = /^-- Server version:?\s+(\S+)/u.exec(line)?.[1];
     if (server !== undefined) this.#servers.push(server);

@@ -6,6 +6,7 @@ import { InconclusiveError } from '../../../backups/core/outcome.ts';
 import { type DumpSelection, ExportNeeded } from '../../../backups/formats/dump-pass.ts';
 import { classifyStatement, type StatementKind, withoutDefiner } from './classify-statement.ts';
 import { ACCOUNT_TABLES, readLogins } from './dump-logins.ts';
+import { isDefinition, namesInText, withoutOwnDatabase } from '../own-database.ts';
 import type { MysqlStatement } from './split-mysql.ts';
 
 export const SYSTEM_DATABASES = new Set(['mysql', 'sys', 'information_schema', 'performance_schema']);
@@ -17,16 +18,21 @@ export class StatementFilter {
   readonly names = new Set<string>();
   /** The accounts that the selection leaves out. */
   readonly logins = new Map<string, string>();
+  /** The objects of a copy under another name that may still use the original. */
+  readonly usingOriginal: string[] = [];
   selected: string | null = null;
   hasReachedRows = false;
   readonly #selection: DumpSelection;
+  readonly #nameInHeader: () => string | null;
   #database = UNNAMED;
 
-  constructor(selection: DumpSelection) {
+  constructor(selection: DumpSelection, nameInHeader: () => string | null) {
     this.#selection = selection;
+    this.#nameInHeader = nameInHeader;
   }
 
-  take(statement: MysqlStatement): Buffer[] {
+  take(written: MysqlStatement): Buffer[] {
+    const statement = this.#withoutOwnDatabase(written);
     const found = classifyStatement(statement);
     if (found.kind === 'use') this.#database = found.name;
     if (!SYSTEM_DATABASES.has(this.#database)) this.#count(found);
@@ -39,6 +45,23 @@ export class StatementFilter {
     const { delimiter } = statement;
     if (delimiter === ';') return [sql, Buffer.from(';\n')];
     return [Buffer.from(`DELIMITER ${delimiter}\n`), sql, Buffer.from(`${delimiter}\nDELIMITER ;\n`)];
+  }
+
+  /** Returns the original's name if the selected database is loaded under another. */
+  #findOriginal(): string | null {
+    const name = this.#ownName();
+    return this.#selection.kind === 'one' && name !== this.#selection.target ? name : null;
+  }
+
+  #ownName(): string | null {
+    return this.#database === UNNAMED ? this.#nameInHeader() : this.#database;
+  }
+
+  #withoutOwnDatabase(statement: MysqlStatement): MysqlStatement {
+    if (this.#selection.kind !== 'one' || !isDefinition(statement.sql)) return statement;
+    const name = this.#ownName();
+    const isRenamed = name !== this.#selection.target;
+    return { ...statement, sql: withoutOwnDatabase(statement.sql, { name, isRenamed }) };
   }
 
   #noteLogins(sql: Buffer, found: StatementKind): void {
@@ -67,7 +90,10 @@ export class StatementFilter {
     if (found.kind === 'unknown') throw new ExportNeeded();
     if (found.kind === 'table') this.selected = this.#database;
     if ('name' in found) this.names.add(found.name);
-    return found.kind === 'object' ? withoutDefiner(sql) : sql;
+    if (found.kind !== 'object') return sql;
+    const original = this.#findOriginal();
+    if (original !== null && namesInText(sql, original)) this.usingOriginal.push(found.name);
+    return withoutDefiner(sql);
   }
 
   #count(found: StatementKind): void {

@@ -40,6 +40,7 @@ const HEAD_BYTES = 16_384;
 const NEEDS_ROWS = /^(?:ALTER\s+TABLE\s[^]*\b(?:ADD|MODIFY)\b|CREATE\s+(?:\w+\s+)?INDEX\b|ANALYZE\b)/iu;
 const TRIGGER_TABLE = /\bTRIGGER\s[^]*?\b(?:INSERT|UPDATE|DELETE)\s+ON\s+`?([^\s`.]+)`?\s+FOR\b/iu;
 const INDEX = /^ {2}(KEY (`(?:[^`]|``)+`) \(.*?),?$/gmu;
+const COUNTER = /^ {2}(`(?:[^`]|``)+`) .*\bAUTO_INCREMENT\b/mu;
 /** A foreign key needs its index, and the other kinds would change their place in the table's definition. */
 const KEEPS_INDEXES = /^ {2}(?:CONSTRAINT .* FOREIGN|FOREIGN|SPATIAL|FULLTEXT|VECTOR) KEY/mu;
 
@@ -118,12 +119,13 @@ class TableFinder {
   }
 }
 
-/** Unique indexes stay, because they decide which rows are accepted. */
+/** Unique indexes stay, because they decide which rows are accepted. InnoDB needs a key that starts with the counter. */
 function deferIndexes(definition: string): Pick<TableRange, 'dropIndexes' | 'addIndexes'> {
   const [, table] = /^CREATE TABLE (?:IF NOT EXISTS )?(`(?:[^`]|``)+`) \($/mu.exec(definition) ?? [];
   const isPlain = /^ {2}PRIMARY KEY /mu.test(definition) && /^\) ENGINE=InnoDB\b/mu.test(definition);
-  const indexes =
-    table !== undefined && isPlain && !KEEPS_INDEXES.test(definition) ? [...definition.matchAll(INDEX)] : [];
+  const counter = COUNTER.exec(definition)?.[1];
+  const all = table !== undefined && isPlain && !KEEPS_INDEXES.test(definition) ? [...definition.matchAll(INDEX)] : [];
+  const indexes = all.filter(([, index = '', name]) => !index.startsWith(`KEY ${name} (${counter}`));
   const alter = (changes: string[]): Buffer =>
     Buffer.from(changes.length === 0 ? '' : `ALTER TABLE ${table} ${changes.join(', ')};\n`, 'latin1');
   return {

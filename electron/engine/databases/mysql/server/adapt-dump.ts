@@ -4,12 +4,14 @@
  * MariaDB, it also maps MySQL collations to the closest match and drops functional indexes. Row data is passed through
  * unchanged.
  */
+import { databaseInHeader, withoutOwnDatabase } from '../own-database.ts';
 import { Transform } from 'node:stream';
 import { type MysqlServer, isSameSystem, parseServerVersion } from './mysql-server.ts';
 
 /** Matching lines are dropped through to the end of the statement. */
 const LEFT_OUT =
   /^(?:\/\*M?![\d ]*)?\s*(?:SET @@GLOBAL\.GTID_PURGED|CHANGE (?:MASTER|REPLICATION SOURCE) |(?:START|STOP) (?:ALL )?(?:SLAVE|REPLICA)|SET GLOBAL (?:gtid_slave_pos|innodb_stats_auto_recalc)|FLUSH PRIVILEGES|(?:CREATE|ALTER|DROP|RENAME) (?:OR REPLACE )?(?:USER|ROLE)\b|GRANT\b|REVOKE\b|SET (?:DEFAULT )?ROLE\b|SET PASSWORD\b)|^\/\*M?!999999\\- /iu;
+const STARTS_DEFINITION = /^(?:\/\*M?!\d+ )?CREATE\b(?! TABLE)/u;
 const ROWS = /^(?:INSERT|REPLACE)\b/iu;
 /** Matches a functional index in CREATE TABLE. Only MySQL supports these. */
 export const INDEX_ON_EXPRESSION =
@@ -45,6 +47,11 @@ export class DumpText {
   #inSystem = false;
   /** True between `DELIMITER ;;` and `DELIMITER ;`. */
   #inRoutine = false;
+  /** The lines of a trigger, view, routine or event that has not ended yet. */
+  readonly #definition: Buffer[] = [];
+  /** The name of a database that is loaded under another, because its dump does not select it. */
+  #original: string | null = null;
+  #selectsDatabase = false;
 
   constructor(laptop: MysqlServer) {
     this.#laptop = laptop;
@@ -67,7 +74,7 @@ export class DumpText {
         this.#begun = Buffer.from(line);
         break;
       }
-      out.push(this.#line(line));
+      out.push(this.#underAnyName(this.#line(line)));
       this.#isInside = end === 0;
       at += line.length;
     }
@@ -75,7 +82,22 @@ export class DumpText {
   }
 
   end(): Buffer {
-    return this.#begun.length === 0 ? this.#begun : this.#line(this.#begun);
+    const last = this.#begun.length === 0 ? this.#begun : this.#line(this.#begun);
+    return Buffer.concat([...this.#definition, last]);
+  }
+
+  /** Holds a definition back until its last line. */
+  #underAnyName(line: Buffer): Buffer {
+    const isHeld = this.#definition.length > 0;
+    if (
+      this.#selectsDatabase ||
+      (!isHeld && (this.#isInside || !STARTS_DEFINITION.test(line.toString('latin1', 0, 40))))
+    )
+      return line;
+    this.#definition.push(line);
+    const ending = this.#inRoutine ? /(?:;;|\$\$|\/\/)\s*$/u : /;\s*$/u;
+    if (!ending.test(line.subarray(-8).toString('latin1'))) return Buffer.alloc(0);
+    return withoutOwnDatabase(Buffer.concat(this.#definition.splice(0)), { name: this.#original, isRenamed: true });
   }
 
   /** Processes a complete line, or the next chunk of a long line. */
@@ -102,6 +124,8 @@ export class DumpText {
     if (this.#inRoutine) return;
     if (ROWS.test(head)) this.#statement = 'rows';
     else if (LEFT_OUT.test(head)) this.#statement = 'left out';
+    this.#original = databaseInHeader(head) ?? this.#original;
+    this.#selectsDatabase ||= /^USE\s/iu.test(head);
     const version = /^-- Server version:?\s+(\S+)/u.exec(head)?.[1];
     if (version !== undefined) this.#server = parseServerVersion(version);
     const database = /^-- Current Database: `(.*)`\s*$/u.exec(head)?.[1];

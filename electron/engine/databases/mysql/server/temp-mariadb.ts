@@ -20,7 +20,7 @@ import {
 } from '../../../backups/contents/server-runtime.ts';
 import { mariaDbLaptopFault } from '../../../backups/core/laptop-faults.ts';
 import type { ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
-import { ALLOW_OLD_KEYS } from '../load.ts';
+import { ALLOW_OLD_TABLES } from '../load.ts';
 import {
   type TempServer,
   readServerLog,
@@ -141,7 +141,7 @@ export async function startTempMariaDb(
       server: version,
       isIsolated: isIsolatedIn(runtime),
       feed: (text, database) =>
-        client(parts, ['--binary-mode', '--batch', '--show-warnings', ALLOW_OLD_KEYS, `--database=${database}`], {
+        client(parts, ['--binary-mode', '--batch', '--show-warnings', ALLOW_OLD_TABLES, `--database=${database}`], {
           stdin: text,
         }),
       provideDefiners: (accounts) => provideDefiners(parts, accounts),

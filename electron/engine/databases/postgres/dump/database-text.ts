@@ -29,12 +29,9 @@ const FORBID_COMMIT = Buffer.from(
 );
 const ALLOW_COMMIT = Buffer.from('CLOSE incomplete_dump;\n');
 
-/** @param sql A statement without its semicolon. */
-export const isCommitGuard = (sql: Buffer): boolean =>
-  [FORBID_COMMIT, ALLOW_COMMIT].some((guard) => guard.subarray(0, -';\n'.length).equals(sql));
-
 export class DatabaseText {
   readonly #wanted: string;
+  readonly #isAtomic: boolean;
   readonly #survey: DumpSurvey;
   #selected: string | null = null;
   /** The statements before the first table. Until then, they may belong to the server instead of a database. */
@@ -44,8 +41,9 @@ export class DatabaseText {
   #knownRoles: Set<string> | null = null;
   readonly #lateRoles: string[] = [];
 
-  constructor(wanted: string, survey: DumpSurvey) {
-    this.#wanted = wanted;
+  constructor({ database, isAtomic = false }: { database: string; isAtomic?: boolean }, survey: DumpSurvey) {
+    this.#wanted = database;
+    this.#isAtomic = isAtomic;
     this.#survey = survey;
   }
 
@@ -68,7 +66,7 @@ export class DatabaseText {
   }
 
   beforeRows(): Buffer[] {
-    const start = this.#selected === null ? [FORBID_COMMIT] : [];
+    const start = this.#selected === null && this.#isAtomic ? [FORBID_COMMIT] : [];
     this.#selected = this.#survey.database;
     const pending = this.#pending.text.splice(0);
     return this.#pending.database === this.#selected ? [...start, ...pending] : start;
@@ -77,7 +75,7 @@ export class DatabaseText {
   end(): Buffer[] {
     if (this.#isInTransaction)
       throw new RestoreFailed('the dump is truncated: a transaction is never committed', 'cut-off');
-    return [ALLOW_COMMIT];
+    return this.#isAtomic ? [ALLOW_COMMIT] : [];
   }
 
   describe(): Pick<DumpFindings, 'owned' | 'lateRoles'> {
@@ -87,7 +85,7 @@ export class DatabaseText {
     return { owned: { form: 'sql', database: name === UNNAMED ? null : name, ...roles }, lateRoles: this.#lateRoles };
   }
 
-  /** A new database has nothing to drop, but it already has the public schema. The load is a single transaction. */
+  /** A new database has nothing to drop, but it already has the public schema. The client decides when to commit. */
   #keeps({ head, words, text }: Statement): boolean {
     if (/^(?:begin|start transaction|commit|end)\b/u.test(head)) {
       this.#isInTransaction = /^(?:begin|start)/u.test(head);

@@ -4,7 +4,7 @@ import { POSTGRES_CLIENT } from '../server/postgres-client.ts';
 import type { DumpPass, DumpSelection, DumpFindings } from '../../../backups/formats/dump-pass.ts';
 import { isCountedExactly, UNNAMED } from '../../../backups/core/dump-summary.ts';
 import { askTarget } from './ask-target.ts';
-import { DatabaseText, isCommitGuard } from './database-text.ts';
+import { DatabaseText } from './database-text.ts';
 import type { DumpItem } from './dump-item.ts';
 import { DumpSurvey } from './dump-survey.ts';
 import { type DumpScope, requireIntact, serverOf } from './inspect-dump.ts';
@@ -76,7 +76,7 @@ export function sqlPass(
 ): DumpPass {
   const survey = new DumpSurvey();
   const guard = new StatementGuard();
-  const text = selection.kind === 'one' ? new DatabaseText(selection.database, survey) : new ServerText(survey);
+  const text = selection.kind === 'one' ? new DatabaseText(selection, survey) : new ServerText(survey);
   // This covers text that psql splits differently than Blackstart does.
   const key = randomBytes(16).toString('hex');
   const restrict = Buffer.from(`\\restrict ${key}\n`);
@@ -188,13 +188,12 @@ function planPostgresSessions(outline: Buffer, mayRunInParallel: boolean): LoadP
   );
 }
 
-/** The commit guard would fail every session but the last. A failed load is discarded as a whole. */
 function listTasks(pieces: readonly SqlPiece[]): Task[] {
   const tasks: Task[] = [];
   let copy: Buffer[] = [];
   for (const piece of pieces) {
     if (piece.type === 'command') tasks.push({ kind: 'setting', table: OTHERS, text: Buffer.from(`${piece.text}\n`) });
-    if (piece.type === 'statement' && !isCommitGuard(piece.sql)) tasks.push(describeStatement(piece.sql));
+    if (piece.type === 'statement') tasks.push(describeStatement(piece.sql));
     if (piece.type === 'copy') copy = [piece.sql, END_OF_STATEMENT];
     if (piece.type === 'rows') copy.push(piece.bytes);
     if (piece.type !== 'rows-end') continue;

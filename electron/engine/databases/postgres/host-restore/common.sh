@@ -1,5 +1,6 @@
 #!/bin/sh
-# Precedes the scripts that run as postgres. Arguments: the state folder and the server's port. An obstacle is reported
+# Follows stop-work.sh, and precedes the scripts that run as postgres.
+# Arguments: the state folder and the server's port. An obstacle is reported
 # with exit status 0, so that any other status means that the target or the link has failed. Its text is the cause as a
 # clause, and then the fix as a command.
 state=$1
@@ -29,12 +30,13 @@ read_paths() {
 }
 read_paths
 
-# Waits for a running restore.
+# Waits for a running restore. Whatever still uses the work folder then has lost its parent, or belongs to another run.
 lock() {
   exec 9> "$state/lock"
   until flock -w 2 9; do
     du -sb "$new" 2> /dev/null | sed 's/^\([0-9]*\).*/Bytes: \1/'
   done
+  stop_work "$work" || unable "an earlier restore still uses $work. Stop its programs"
 }
 
 # Once the swap has begun, the restored tablespaces belong to the server.
@@ -71,13 +73,14 @@ start_server() {
   : > "$state/ident.conf"
   rm -f "$new/postmaster.pid"
   [ "$major" -ge 15 ] || set -- "$@" -c stats_temp_directory=pg_stat_tmp
-  "$bin/postgres" -D "$new" -c config_file="$config" -c data_directory="$new" -c external_pid_file="$state/pid" \
+  BLACKSTART_WORK=$work: "$bin/postgres" -D "$new" \
+    -c config_file="$config" -c data_directory="$new" -c external_pid_file="$state/pid" \
     -c hba_file="$state/hba.conf" -c ident_file="$state/ident.conf" -c ssl=off -c huge_pages=off \
     -c listen_addresses= -c unix_socket_directories="$state" -c port="$PGPORT" \
     -c archive_mode=off -c archive_cleanup_command= -c recovery_end_command= -c synchronous_standby_names= \
     -c hot_standby=off -c autovacuum=off -c max_worker_processes=0 -c max_logical_replication_workers=0 \
     -c logging_collector=off -c log_destination=stderr -c log_min_messages=warning -c log_line_prefix= \
-    -c log_error_verbosity=default -c lc_messages=C -c timezone=UTC "$@" < /dev/null > "$state/log" 2>&1 &
+    -c log_error_verbosity=default -c lc_messages=C -c timezone=UTC "$@" < /dev/null > "$state/log" 2>&1 9>&- &
   server=$!
   trap stop_server EXIT
   trap exit HUP INT PIPE TERM

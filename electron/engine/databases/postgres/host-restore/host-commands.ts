@@ -2,7 +2,7 @@
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import type { DataReceiver, ReceiverCommand, StageFacts } from '../../../backups/core/data-receiver.ts';
 import type { TargetPolicy } from '../../../backups/core/repository-source.ts';
-import { type Printed, readPrinted } from '../../../backups/target-restore/target-commands.ts';
+import { type Printed, readPrinted, STOP_WORK } from '../../../backups/target-restore/target-commands.ts';
 
 const ENTER = scriptFile(new URL('./enter.sh', import.meta.url));
 const COMMON = scriptFile(new URL('./common.sh', import.meta.url));
@@ -23,7 +23,7 @@ export interface DatabaseHost {
   earlierFacts: StageFacts | undefined;
 }
 
-export const withCommonPart = (script: string): string => `${COMMON}\n${script}`;
+export const withCommonPart = (script: string): string => `${STOP_WORK}\n${COMMON}\n${script}`;
 
 export class HostCommands {
   readonly #receiver: DataReceiver;

@@ -12,7 +12,8 @@ if [ -n "$passphrase" ]; then
 fi
 # The restore inherits the lock, and this script then waits for it.
 lock
-setsid -f env -u BLACKSTART_STEP sh -c "$script" sh "$state" "$PGPORT" "$@" < /dev/null > /dev/null 2>&1
+setsid -f env -u BLACKSTART_STEP BLACKSTART_WORK="$work:" sh -c "$script" sh "$state" "$PGPORT" "$@" \
+  < /dev/null > /dev/null 2>&1
 exec 9>&-
 lock
 cat "$state/result" 2> /dev/null || :

@@ -199,7 +199,7 @@ async function recoverAndCheck(
       databases: listed.databases,
       stop: restored.stop,
       isIsolated: restored.isIsolated,
-      exported: exportPostgres(restored, context, { database: restored.database, isNamed: true }),
+      exported: exportPostgres(restored, context, { database: restored.database, isNamed: true, hasOwners: true }),
       detail: `to a temporary PostgreSQL ${cluster.programs.major} server, recovery finished; ${hasChecksums ? 'page checksums verified' : 'page checksums not verified (disabled, or PostgreSQL older than 12)'}; ${checked}`,
       ...joinCaveats([caveats, unlogged]),
       lastCommitMs,

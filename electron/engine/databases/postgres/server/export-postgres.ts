@@ -26,37 +26,50 @@ interface TableExport {
   run: Runner;
 }
 
+interface ExportedServer extends Pick<DatabaseExport, 'database' | 'isNamed' | 'findMissing'> {
+  hasOwners?: boolean;
+}
+
 export function exportPostgres(
   scratch: TempPostgres,
   context: BackupContext,
-  about: Pick<DatabaseExport, 'database' | 'isNamed' | 'findMissing'>,
+  { hasOwners = false, ...about }: ExportedServer,
 ): DatabaseExport {
+  async function writeWithOwners(file: string, database: string): Promise<void> {
+    const run = createRunner(scratch, database, dirname(file), context);
+    await run(dumpCommand({ keepsOwners: true }), file);
+  }
   return {
     ...about,
+    ...(hasOwners && { writeWithOwners }),
     async listForeignKeys(database, table) {
       const rows = await scratch.query(`${withPartitions(table)} ${FOREIGN_KEYS}`, database);
       return rows === '' ? [] : rows.split('\n').map(parseForeignKey);
     },
     async write(file, database, table) {
-      const env = { PGHOST: scratch.host, PGPORT: String(scratch.port), PGUSER: scratch.user, PGDATABASE: database };
-      const run: Runner = async (argv, into) => {
-        const command = scratch.clientCommand(argv, env);
-        const piped = into === undefined ? {} : { before: [command.argv], argv: ['dd', 'bs=65536', `of=${into}`] };
-        const outcome = await runProgram(context, { ...command, ...piped, cwd: dirname(file) });
-        if (outcome.ok) return outcome.stdout.text;
-        throw new InconclusiveError(
-          'not-exported',
-          `${argv[0] ?? ''} failed on this laptop: ${lastErrorLine(outcome)}.`,
-        );
-      };
-      // Pass the database name in the environment, where it cannot be interpreted as a connection string.
-      const dump = POSTGRES_CLIENT.dump(database, null).slice(0, -1);
+      const run = createRunner(scratch, database, dirname(file), context);
+      const dump = dumpCommand({ keepsOwners: false });
       if (table === null) await run(dump, file);
       else
         await removeAfter(mkdtempSync(join(dirname(file), 'export-')), (folder) =>
           writeTable(table, file, { folder, scratch, database, dump, run }),
         );
     },
+  };
+}
+
+/** The database's name is in the environment, where it cannot be read as a connection string. */
+const dumpCommand = (options: { keepsOwners: boolean }): string[] =>
+  POSTGRES_CLIENT.dump('', null, options).slice(0, -1);
+
+function createRunner(scratch: TempPostgres, database: string, cwd: string, context: BackupContext): Runner {
+  const env = { PGHOST: scratch.host, PGPORT: String(scratch.port), PGUSER: scratch.user, PGDATABASE: database };
+  return async (argv, into) => {
+    const command = scratch.clientCommand(argv, env);
+    const piped = into === undefined ? {} : { before: [command.argv], argv: ['dd', 'bs=65536', `of=${into}`] };
+    const outcome = await runProgram(context, { ...command, ...piped, cwd });
+    if (outcome.ok) return outcome.stdout.text;
+    throw new InconclusiveError('not-exported', `${argv[0] ?? ''} failed on this laptop: ${lastErrorLine(outcome)}.`);
   };
 }
 

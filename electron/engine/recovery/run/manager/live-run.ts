@@ -376,7 +376,11 @@ export class LiveRun implements StepExecutorContext {
     await this.commands.ended();
     await stopServices(this, this.#services);
     this.#services.clear();
-    if (this.runState.mode === 'rehearsal') await this.#deps.scratch.stop(this, why);
+    const { mode, aborted } = this.runState;
+    if (mode === 'rehearsal') await this.#deps.scratch.stop(this, why);
+    if (mode !== 'live' || aborted === null) return;
+    const { discardUnusedWork } = await import('../steps/discard-work.ts');
+    await discardUnusedWork(this);
   }
 
   /** Resolves when no effect or final cleanup is in progress. */

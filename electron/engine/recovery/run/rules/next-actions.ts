@@ -124,7 +124,8 @@ function nextActionsOfStep(runState: RunState, step: StepState, rules: StepEvalu
   if (isTeardownStep(runState, step) !== runState.teardown) return NOTHING;
   if (step.effect !== null || step.waitingFor === 'host-key') return NOTHING;
   if (step.undoing !== null) return launch(step, 'undo');
-  if (step.retrying !== null) return launch(step, 'work', step.retrying.delayMs);
+  if (step.retrying !== null)
+    return awaitsRepeatedStep(runState, step) ? NOTHING : launch(step, 'work', step.retrying.delayMs);
   if (step.state === 'failed') return retry(step);
   if (repeatsByItself(runState, step)) return repeat(step);
   if (needsInspection(runState, step)) return launch(step, 'look');

@@ -7,7 +7,7 @@ import { runbookOf } from '../state/plan.ts';
 import { type RunState, valuesInScope } from '../state/state.ts';
 import { describeHostMismatch } from '../../../runbooks/system-file/health-check-address.ts';
 import { describeStaleRestorePoint, listStaleRestorePoints } from './stale-restore-points.ts';
-import { listUnusedWork } from './unused-work.ts';
+import { describeUnusedWork } from './unused-work.ts';
 import { ATTRIBUTES_LOST, ATTRIBUTES_OUTCOME } from '../../../../contract/run/lost-attributes.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
 import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
@@ -27,7 +27,7 @@ export function listOpenWarnings(runState: RunState): string[] {
     ...warnings.filter((text) => text !== ''),
     ...listStaleRestorePoints(runState).map(describeStaleRestorePoint),
     ...listLostAttributes(runState),
-    ...listUnusedWork(runState),
+    ...describeUnusedWork(runState),
   ];
 }
 

@@ -4,24 +4,46 @@ import type { RunState, StepState } from '../state/state.ts';
 
 /** A restore step captures the path of the work folder under this name, and so does the step that starts it early. */
 export const WORK_FOLDER = 'work_folder';
+/** The step that has removed a work folder after an abort captures its path under this name. */
+export const DISCARDED_FOLDER = 'discarded_folder';
 
-export function listUnusedWork({ finished, order }: RunState): string[] {
-  if (finished === null) return [];
+interface UnusedWork {
+  folder: string;
+  /** The restore step that leads to its host. */
+  step: StepState;
+}
+
+export function listUnusedWork({ order }: RunState): UnusedWork[] {
   const abandoned = new Set(order.filter(hasLeftItsPart).map(kindOf));
+  const discarded = new Set(order.flatMap(({ captures }) => listCaptures(captures, DISCARDED_FOLDER)));
   const restores = order.filter(({ plan }) => stageRequestOf(plan.block) !== undefined);
-  const found = new Set(restores.flatMap(listWorkFolders));
-  const folders = [
-    ...restores.filter((step) => abandoned.has(kindOf(step))).flatMap(listWorkFolders),
-    ...order.flatMap(listWorkFolders).filter((folder) => !found.has(folder)),
-  ];
-  return [...new Set(folders)].map(
-    (folder) => `The target may still have restored data in ${folder}, which no step has used. Delete that folder.`,
+  const used = new Set(restores.flatMap(listOwnFolders));
+  const unused = new Map<string, StepState>();
+  for (const step of restores) {
+    const own = abandoned.has(kindOf(step)) ? listOwnFolders(step) : [];
+    const early = listEarlyFolders(order, step).filter((folder) => !used.has(folder));
+    for (const folder of [...own, ...early]) if (!discarded.has(folder)) unused.getOrInsert(folder, step);
+  }
+  return [...unused].map(([folder, step]) => ({ folder, step }));
+}
+
+export function describeUnusedWork(runState: RunState): string[] {
+  if (runState.finished === null) return [];
+  return listUnusedWork(runState).map(
+    ({ folder }) => `The target may still have restored data in ${folder}, which no step has used. Delete that folder.`,
   );
 }
 
-function listWorkFolders({ plan: { block }, captures }: StepState): string[] {
-  if (stageRequestOf(block) === undefined && block.at?.verb !== 'load-images') return [];
-  return Object.entries(captures).flatMap(([name, value]) => (name.endsWith(`_${WORK_FOLDER}`) ? value : []));
+const listCaptures = (captures: StepState['captures'], word: string): string[] =>
+  Object.entries(captures).flatMap(([name, value]) => (name.endsWith(`_${word}`) ? value : []));
+
+const listOwnFolders = ({ captures }: StepState): string[] => listCaptures(captures, WORK_FOLDER);
+
+/** The step that installs the software starts the restore. */
+function listEarlyFolders(order: readonly StepState[], { plan }: StepState): string[] {
+  const name = `${stageRequestOf(plan.block)?.prefix}_${WORK_FOLDER}`;
+  const software = order.filter((one) => one.plan.scope === plan.scope && one.plan.block.at?.verb === 'load-images');
+  return software.flatMap(({ captures }) => captures[name] ?? []);
 }
 
 /** The folders of a backup share a work folder, and its dumps share another. */

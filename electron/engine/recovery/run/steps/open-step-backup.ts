@@ -2,7 +2,7 @@
  * Implements the parts of a `restore` step that are not standard commands: staging the backup and journaling what was
  * restored.
  */
-import { createHash, randomBytes } from 'node:crypto';
+import { hash, randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
@@ -273,16 +273,17 @@ async function findOfferedTime(context: RunContext, order: StageRequest, signal:
 }
 
 /**
- * All attempts load under the same name, so each can clean up after the previous one. The name for the retained old
- * data is never reused.
+ * All attempts and runs of a system's step load under the same name, so each resumes or removes what the previous one
+ * has left. The name for the retained old data is never reused.
  */
 function namesOfAttempt(context: RunContext, { plan }: StepState, { into, target }: StageRequest): StageFacts {
-  const ofRun = createHash('sha256').update(`${context.id}/${plan.path}`).digest('hex').slice(0, 8);
+  const { system } = runbookOf(context.runState.plan, plan.scope).front;
+  const ofStep = hash('sha256', `${system}/${plan.path}`).slice(0, 8);
   const now = new Date(context.clock.now()).toISOString().slice(0, 19).replace(/[-:]/gu, '').replace('T', '_');
   const isNamed = ADDRESSING[into].by !== 'path' && !['', EVERY_DATABASE].includes(target);
   // Database names are limited to 63 bytes.
   const start = isNamed ? `${target.replace(/\W/gu, '_').slice(0, 32)}_` : '';
-  return { new: `${start}new_${ofRun}`, kept: `${start}before_${now}_${randomBytes(2).toString('hex')}` };
+  return { new: `${start}new_${ofStep}`, kept: `${start}before_${now}_${randomBytes(2).toString('hex')}` };
 }
 
 /** Replaces the client's output in the outcome with just the server's error message. */

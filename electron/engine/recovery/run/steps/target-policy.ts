@@ -1,4 +1,5 @@
 /** Decides whether the host of a restore step may run restic or Borg itself, and which secrets it may receive. */
+import { hash } from 'node:crypto';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { SNAPSHOT_KEY, type Snapshot } from '../../../../contract/snapshot.ts';
 import { actionsOf, stageRequestOf } from '../../../../contract/step.ts';
@@ -27,6 +28,7 @@ export function targetPolicyOf(context: RunContext, step: StepState, request: St
   const isTrusted = entersLocalSandbox(request.shell ?? []) || runState.created.fetch_on_target === true;
   return {
     name: JSON.stringify([context.id, scope, request.name, host]),
+    workName: hash('sha256', JSON.stringify([front.system, request.name, host])).slice(0, 12),
     run: context,
     prefix: request.prefix,
     isRunning: () => requireStep(runState, path).effect?.attempt === attempts,

@@ -1,0 +1,29 @@
+/** After an abort, stops the restores that continue on their targets, and removes their work folders. */
+import { stageRequestOf } from '../../../../contract/step.ts';
+import { discardWork } from '../../../backups/target-restore/target-commands.ts';
+import { DISCARDED_FOLDER, listUnusedWork } from '../rules/unused-work.ts';
+import type { StepState } from '../state/state.ts';
+import { RowRunner } from './row-runner.ts';
+import { commandRow } from './row-steps.ts';
+import type { RunContext } from './run-context.ts';
+import { withScript } from './step-receiver.ts';
+
+/** A target that is gone must not hold up the abort. */
+const PATIENCE_MS = 60_000;
+
+/** The run keeps its warning about a folder that could not be removed. */
+export async function discardUnusedWork(context: RunContext): Promise<void> {
+  const signal = AbortSignal.timeout(PATIENCE_MS);
+  for (const { step, folder } of listUnusedWork(context.runState))
+    await discard(context, step, folder, signal).catch(() => null);
+}
+
+async function discard(context: RunContext, step: StepState, folder: string, signal: AbortSignal): Promise<void> {
+  const { shell, prefix } = stageRequestOf(step.plan.block) ?? {};
+  if (shell === undefined) return;
+  const command = discardWork(folder);
+  const runner = new RowRunner(context, { step, signal }, Math.max(1, step.attempts));
+  const { ok } = await runner.run(commandRow(step, command.title, withScript(shell, command)));
+  await runner.output.finish();
+  if (ok) await runner.recordCaptures(command.title, { [`${prefix}_${DISCARDED_FOLDER}`]: folder });
+}
