@@ -12,7 +12,6 @@ import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { CHECKS, EDIT, NEW_CHECK, ROWS } from '../../renderer/src/screens/system/settings/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { spawnInTerminal } from '../support/at-terminal.ts';
-import { tabTo } from '../support/drive-console.ts';
 import { keepAnsweringCredentialPrompt } from '../support/credential-prompt.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { pick, press, sendWords, write } from '../support/fill-in.ts';
@@ -83,8 +82,7 @@ describe('health checks in the window', { timeout: FIRST_START_MS }, () => {
   }
 
   async function save(result: Locator): Promise<void> {
-    await tabTo(page, page.getByRole('dialog').locator('[data-primary][aria-disabled=false]'));
-    await page.keyboard.press('Space');
+    await press(page, page.getByRole('dialog').locator('[data-primary][aria-disabled=false]'));
     await result.waitFor(SLOW);
   }
 
