@@ -97,7 +97,7 @@ it(
     await takePictures(opened, PICTURES, 'added');
     expect(await shown()).toContain(ADDED.report);
     // The check fails on the latest archive, but the rehearsal has nothing to report.
-    expect(await shown()).toContain('Not found in the backup');
+    await expect.poll(shown, SLOW).toContain('Not found in the backup');
     expect((await shown()).match(/^Club: .*/gmu)).toEqual([ADDED.headline('Club', 'Not ready')]);
     expect(opened.complaints).toEqual([]);
   },

@@ -86,7 +86,7 @@ async function runStep(maker: Maker, place: { on?: string }, ...options: string[
 const restoreOnHost = (maker: Maker): Promise<void> => runStep(maker, { on: 'server' }, '--fetch-on-target');
 
 describe.each(['tar', 'restic', 'Borg'] as const)('%s', (maker) => {
-  it.each([
+  it.each<readonly [string, (maker: Maker) => Promise<void>]>([
     ['the restore command', runCommand],
     ['a step on this laptop', () => runStep(maker, {})],
     ['a step that streams to a host', () => runStep(maker, { on: 'server' })],

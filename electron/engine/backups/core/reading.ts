@@ -11,7 +11,7 @@ import type { FoundFault } from './fault.ts';
 import type { FileTap } from './file-pass.ts';
 import { firstFailed, isAtLeast, levelFailed, type LevelResult, type Levels, levelsBelow } from './levels.ts';
 import type { BackupInspection, SentDump } from './inspection.ts';
-import type { RestoreOnTarget } from './repository-source.ts';
+import type { FetchListed } from './repository-source.ts';
 import type { RestoredBackup, RestoredContent } from './restored.ts';
 import type { BackupSpec } from './spec.ts';
 import type { BackupTime } from '../names/made-at.ts';
@@ -65,8 +65,8 @@ export interface ReadTask {
   isRestore?: boolean;
   /** Set by a restore of files. They are then streamed if the format has a pass, and never extracted instead. */
   tap?: FileTap | undefined;
-  /** Set by a restore step whose target may read a repository itself. */
-  restoreOnTarget?: RestoreOnTarget | undefined;
+  /** If set, restic and Borg only list their snapshot, and this gets its files. */
+  fetchListed?: FetchListed | undefined;
   /** Set by a restore whose target takes this dump directly. */
   sendDump?: SendDump | undefined;
   corruptFiles?: CorruptFilesPolicy | undefined;

@@ -61,14 +61,14 @@ export interface RepositorySource {
   prepareRelay(): Promise<RelayServer | null>;
 }
 
-export interface FilesOnTarget {
+/** The files of a listed snapshot, which another program has restored. */
+export interface FetchedFiles {
   files: RestoredFiles;
   /** Call it after the checks, because it names the files that they could not read. */
   describe(): string;
 }
 
-/** Returns null if the target cannot restore the files. */
-export type RestoreOnTarget = (source: RepositorySource, facts: BackupFacts) => Promise<FilesOnTarget | null>;
+export type FetchListed = (source: RepositorySource, facts: BackupFacts) => Promise<FetchedFiles>;
 
 /** What a run allows the host of a restore step. */
 export interface TargetPolicy {

@@ -28,7 +28,7 @@ import { type ReadTask, exactTiming } from '../core/reading.ts';
 import { type SelectedSeries, selectSeries } from './select-series.ts';
 import { type SelectableSnapshot, streamSelection } from './stream-selection.ts';
 import { chooseReadMode, readInRotation, type RotatedSnapshot } from './read-in-rotation.ts';
-import { useTargetRestore } from './use-target-restore.ts';
+import { useFetched } from './use-fetched.ts';
 import type { RepositorySource } from '../core/repository-source.ts';
 import { withoutLocalScheme } from '../../../contract/repository-address.ts';
 
@@ -167,7 +167,7 @@ async function readLatest(
   const listed = levelVerified(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`);
   reading.set('listed', { ...listed, loss });
   if (!reading.wants('intact')) return;
-  if (await useTargetRestore(task, opened.forTarget)) return;
+  if (await useFetched(task, opened.forTarget)) return;
   const skipsCheck = opened.selectable !== undefined && isDataRestore(task);
   const intact = levelVerified(reader.program, skipsCheck ? 'all data is authenticated as it is read' : reader.intact);
   const selectable = isStreamedRestore(task) ? opened.selectable : undefined;

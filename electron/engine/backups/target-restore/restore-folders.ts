@@ -25,6 +25,7 @@ const AWAIT = scriptFile(new URL('./await.sh', import.meta.url));
 const DETACH = scriptFile(new URL('./detach.sh', import.meta.url));
 const RECEIVE_PROGRAM = scriptFile(new URL('./receive-program.sh', import.meta.url));
 const RESTORE = scriptFile(new URL('./restore.sh', import.meta.url));
+export const MAY_NOT_OPEN = 'it may not open the repository. To allow that, use --fetch-on-target';
 const STORE_SECRET = /KEY|SECRET|PASS|TOKEN|SAS|REPOSITORY/u;
 
 /** The first step restores the data of all, and the others find theirs ready. The key is the name of their policy. */
@@ -67,8 +68,7 @@ export interface RestoreOutcome {
 export async function requireConsent({ password, key }: RepositorySource, policy: TargetPolicy): Promise<void> {
   // A key that has a passphrase is of no use without it.
   const secret = password ?? key;
-  if (!policy.mayRead || (secret !== null && !(await policy.mayReceive(secret))))
-    throw new TargetUnable('it may not open the repository. To allow that, use --fetch-on-target');
+  if (!policy.mayRead || (secret !== null && !(await policy.mayReceive(secret)))) throw new TargetUnable(MAY_NOT_OPEN);
 }
 
 /** @throws TargetUnable */

@@ -159,7 +159,7 @@ async function readAndDeliver(
   const hasPassphrase = (request.passphrase ?? backup.source.passphrase_env) !== undefined;
   const planFor = (way: readonly Level[], taken: Staged | null): Plan =>
     plan({ at: spec.at, source: backup.source, hasPassphrase, way, taken }, target, isPresent);
-  const asked = { ...order, delivery: loading?.delivery(request.time) };
+  const asked = { ...order, ...(loading && { delivery: loading.delivery(request.time) }) };
   const staging = await withStoredCredentials(spec, { ...context, awaitsStore: loading !== null }, (withKeys) =>
     stageBackup(spec, level, asked, withKeys),
   );

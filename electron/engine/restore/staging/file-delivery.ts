@@ -2,7 +2,7 @@
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { FilePass, FileTap } from '../../backups/core/file-pass.ts';
-import type { FilesOnTarget, RepositorySource, RestoreOnTarget } from '../../backups/core/repository-source.ts';
+import type { FetchedFiles } from '../../backups/core/repository-source.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
 import type { FileTransfer } from '../../backups/transfer/file-transfer.ts';
 import type { PreparedInput } from './prepared-input.ts';
@@ -30,13 +30,12 @@ export interface StartedTransfer<Result = unknown> {
   settle(paths: string[]): Promise<DeliveredFiles>;
 }
 
-export interface RestoredOnTarget extends FilesOnTarget {
-  delivered: DeliveredFiles;
+export interface FetchedFolder extends FetchedFiles {
+  /** Set if the files are the ones that the restore asks for. */
+  delivered?: DeliveredFiles;
 }
 
 export interface FileDestination {
-  /** Returns null if the files must be sent instead. */
-  restoreOnTarget?: ((source: RepositorySource, facts: BackupFacts) => Promise<RestoredOnTarget | null>) | undefined;
   start<Result>(pass: FilePass<Result>, facts: BackupFacts): StartedTransfer<Result>;
   /** Takes the files of a format that has no pass. */
   takeExtracted(files: RestoredFiles, savedPaths: readonly string[]): Promise<DeliveredFiles>;
@@ -65,7 +64,6 @@ export class FileDelivery {
   readonly #destination: FileDestination;
   readonly #isWanted: DeliveryRequest['isWanted'];
   #started: StartedTransfer | null = null;
-  #onTarget: RestoredOnTarget | null = null;
 
   constructor(create: CreateDestination, request: DeliveryRequest, context: BackupContext) {
     this.#destination = create(request, context);
@@ -89,22 +87,12 @@ export class FileDelivery {
     return Object.assign(tapped, pass);
   };
 
-  get restoreOnTarget(): RestoreOnTarget | undefined {
-    const restore = this.#destination.restoreOnTarget;
-    if (restore === undefined) return undefined;
-    return async (source, facts) => {
-      this.#onTarget = await restore(source, facts);
-      return this.#onTarget;
-    };
-  }
-
   /** See `FileTransfer.accept`. */
   async accept(): Promise<void> {
     await this.#started?.transfer.accept();
   }
 
   async complete(files: RestoredFiles, savedPaths: readonly string[]): Promise<DeliveredFiles> {
-    if (this.#onTarget !== null) return this.#onTarget.delivered;
     if (this.#started === null) return this.#destination.takeExtracted(files, savedPaths);
     const paths = this.#started.transfer.listing.matches(this.#isWanted);
     return paths.length === 0 ? { paths } : this.#started.settle(paths);

@@ -2,6 +2,7 @@
  * First half of a restore: reads the backup like a restore test and stages the requested data. Live data is not
  * modified.
  */
+import { type FetchedFolder, FileDelivery } from './file-delivery.ts';
 import { join } from 'node:path';
 import { localDestination } from './local-destination.ts';
 import { isFolder } from '../../base/files/file-access.ts';
@@ -9,7 +10,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import { concatenate } from '../../backups/core/file-list.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import type { RestoreOnTarget } from '../../backups/core/repository-source.ts';
+import type { FetchListed } from '../../backups/core/repository-source.ts';
 import type { RestoredFiles } from '../../backups/core/restored-files.ts';
 import { FILES } from '../../backups/contents/content.ts';
 import { toDisplayName } from '../../backups/contents/count-tables.ts';
@@ -29,7 +30,6 @@ import type { Enclosure } from '../open/origin-of.ts';
 import { kindOfExtension } from '../../backups/names/extensions.ts';
 import { folderOfInput } from '../../backups/core/backup-input.ts';
 import { chooseParts, contentOf, type InnerBackup, listParts, needsCheck } from './choose-parts.ts';
-import { FileDelivery } from './file-delivery.ts';
 import { DumpStaging, stagePlain } from './stage-dump.ts';
 import type { BackupRestoreRequest, Staged, StagedContent } from './staged.ts';
 
@@ -78,6 +78,7 @@ interface LevelInWork {
   folder: string;
   /** Null unless the target is a folder. */
   delivery: FileDelivery | null;
+  fetched?: FetchedFolder;
   keep(content: StagedContent, folder?: string): void;
 }
 
@@ -165,8 +166,8 @@ async function stageLevel(
   const isTapped = format.content === FILES && !extractsItself;
   const tapped = delivery !== null && isTapped ? { tap: delivery.tap, accept: () => delivery.accept() } : {};
   level.isFolder ||= level.engine === 'folder';
-  const restoreOnTarget = chooseTargetRestore(inWork);
-  const opening = { ...request, ...tapped, replacesData, paths, only, enclosure, restoreOnTarget };
+  const fetchListed = way.length === 1 ? noteFetched(inWork) : undefined;
+  const opening = { ...request, ...tapped, replacesData, paths, only, enclosure, fetchListed };
   const node = await openForRestore(opening, async (copy, origin) => {
     const { input, restored } = copy;
     if (input !== null) level.isFolder = folderOfInput(input) !== null;
@@ -184,9 +185,13 @@ async function stageLevel(
   return node;
 }
 
-/** A repository inside another backup is only on this laptop. */
-function chooseTargetRestore({ work, way, delivery }: LevelInWork): RestoreOnTarget | undefined {
-  return way.length === 1 ? (delivery?.restoreOnTarget ?? work.order.delivery?.onTarget?.restore) : undefined;
+function noteFetched(level: LevelInWork): FetchListed | undefined {
+  const { fetchListed } = level.work.order;
+  if (fetchListed === undefined) return undefined;
+  return async (source, facts) => {
+    level.fetched = await fetchListed(source, facts);
+    return level.fetched;
+  };
 }
 
 function deliveryOf({ order, context }: Work, way: readonly Level[], folder: string): FileDelivery | null {
@@ -213,7 +218,7 @@ function mayBeArchive(part: InnerBackup): boolean {
 
 /** Takes matching files from the outermost level that has any. Parts are searched only if nothing matches. */
 async function stageFiles(
-  { work, way, delivery, keep }: LevelInWork,
+  { work, way, delivery, fetched, keep }: LevelInWork,
   files: RestoredFiles,
   outer: ContentOrigin,
 ): Promise<void> {
@@ -241,7 +246,7 @@ async function stageFiles(
             enclosure: { outer, found: part.found },
           }),
         );
-    const { paths, ...delivered } = await delivery.complete(files, outer.savedPaths);
+    const { paths, ...delivered } = fetched?.delivered ?? (await delivery.complete(files, outer.savedPaths));
     if (paths.length > 0) return keep({ kind: 'files', paths: order.only === null ? null : paths, ...delivered });
   }
   const before = work.staged.length;

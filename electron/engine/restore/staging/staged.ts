@@ -1,4 +1,6 @@
 /** Types for a restore request, and for the data that is staged before the target is modified. */
+import type { FetchListed } from '../../backups/core/repository-source.ts';
+import type { FetchedFolder, CreateDestination, DeliveredFiles } from './file-delivery.ts';
 import type { BackupFormatId } from '../../../contract/check.ts';
 import type { CountedTable, DatedRestorePoint, RecognisedBackup } from '../../../contract/restore-test.ts';
 import { ENGINES } from '../../databases/registry.ts';
@@ -13,7 +15,6 @@ import type { WantedPaths } from '../judge/judge-demands.ts';
 import type { Level, RestoreTarget, Taken, TakenDatabase } from '../plan/opened-path.ts';
 import { databaseContentOf } from '../../detection/formats/database-contents.ts';
 import type { TargetDump } from '../target-dumps/target-dump.ts';
-import type { CreateDestination, DeliveredFiles } from './file-delivery.ts';
 import type { LatestRow } from './latest-row.ts';
 
 /** Receives `OwnedDump.logins` or `DumpPass.lateLogins`, and returns the statements that apply them. */
@@ -54,7 +55,9 @@ export interface BackupRestoreRequest {
   takesOwners(dump: OwnedDump): boolean;
   /** Where the files for a folder target go. By default, they are staged on this laptop. */
   destination?: CreateDestination;
-  delivery?: DumpDelivery | undefined;
+  delivery?: DumpDelivery;
+  /** See `ReadTask`. A repository inside another backup is always read by this laptop. */
+  fetchListed?: (...listed: Parameters<FetchListed>) => Promise<FetchedFolder>;
   step?: { newest: string; wanted: WantedPaths };
   /** Called for the backup and for each nested backup that is opened. */
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;

@@ -29,6 +29,9 @@ export interface ContentRules {
   selected?: SelectedContent;
 }
 
+/** What applies once the folder is known. */
+export type FolderRules = Omit<ContentRules, 'isWanted' | 'selected'>;
+
 export interface PlannedContent {
   /** The folder of the backup that stands for the target. */
   top: string;
@@ -145,7 +148,7 @@ export function assignOwners(listing: FileListing, top: string, rules: ContentRu
   return createOwnerRule(top, { of, at, main, hasUnreadAttributes: () => listing.hasUnreadAttributes }, rules);
 }
 
-export function createOwnerRule(top: string, owners: RecordedOwners, { request, production }: ContentRules): OwnerRule {
+export function createOwnerRule(top: string, owners: RecordedOwners, { request, production }: FolderRules): OwnerRule {
   const { of: recordedOf, at: recordedAt, main } = owners;
   const { users, groups } = parseNewIds(request);
   // The folder alone says too little about its content.

@@ -7,7 +7,7 @@ import type { StageRequest } from '../../../contract/stage-request.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { DataReceiver } from '../../backups/core/data-receiver.ts';
 import { unknown } from '../../backups/core/outcome.ts';
-import type { RepositorySource, RestoreOnTarget, TargetPolicy } from '../../backups/core/repository-source.ts';
+import type { RepositorySource, FetchListed, TargetPolicy } from '../../backups/core/repository-source.ts';
 import { openForRestore } from '../open/open-for-restore.ts';
 import { savedPathsOf } from '../open/origin-of.ts';
 import { buildSpec, type SpecRequest } from '../../detection/recognise/build-spec.ts';
@@ -51,7 +51,7 @@ export async function restoreAhead(ahead: RestoreAhead, given: BackupContext): P
   const context = { ...given, signal, hidesData: true, passwordSecret: request.backup.cipher?.secret };
   const spec = await buildSpec(choice, choice.copy, context);
   if ('outcome' in spec) return;
-  const restoreOnTarget: RestoreOnTarget = async (source, facts) => {
+  const fetchListed: FetchListed = async (source, facts) => {
     try {
       indexListing(source);
       const target = await ahead.target;
@@ -63,7 +63,7 @@ export async function restoreAhead(ahead: RestoreAhead, given: BackupContext): P
     throw signal.reason;
   };
   await withStoredCredentials(spec, context, (withKeys) =>
-    openForRestore({ spec, context: withKeys, isPart: false, enclosure: undefined, restoreOnTarget }),
+    openForRestore({ spec, context: withKeys, isPart: false, enclosure: undefined, fetchListed }),
   );
 }
 

@@ -10,13 +10,13 @@ import { idOfPath, indexListing, type ListingIndex } from '../../backups/target-
 import type { BackupFolder } from '../../backups/target-restore/restore-folders.ts';
 import { TargetUnable } from '../../backups/target-restore/target-commands.ts';
 import type { ListOmitted } from '../../backups/target-restore/target-files.ts';
-import { type ContentRules, isInside } from './plan-content.ts';
+import { type FolderRules, isInside } from './plan-content.ts';
 import { type BackupTree, selectContent } from '../../backups/streamed/select-content.ts';
 
 /** @throws TargetUnable unless the step restores one whole folder */
 export function selectOwnFolder(
   source: RepositorySource,
-  { request, savedPaths, rootGuard }: ContentRules,
+  { request, savedPaths, rootGuard }: FolderRules,
 ): BackupFolder {
   const index = indexListing(source);
   const path = findFolder(index, request, savedPaths);

@@ -16,34 +16,34 @@ import {
 import type { PreparedInput } from '../staging/prepared-input.ts';
 import type { Staged } from '../staging/staged.ts';
 import { ContentGuess } from './guess-content.ts';
-import { type ContentRules, planContent } from './plan-content.ts';
-import { restoreOnTarget } from './restore-on-target.ts';
-import type { StepRestore } from './step-restore.ts';
+import { type ContentRules, type FolderRules, planContent } from './plan-content.ts';
+import type { SelectedPoint } from './routes/route.ts';
 import { TargetFolder } from './target-folder.ts';
 import { DiscardingFolder, NO_TARGET } from './discarding-target.ts';
 
-/** @param source Identifies the restore point. */
-export function destinationOfStep(request: StageRequest, restore: StepRestore, source: string): CreateDestination {
-  const { targetPolicy: policy, receiver, namespaces, rootGuard } = restore;
+export function folderRulesOf({ order, restore }: SelectedPoint): Omit<FolderRules, 'savedPaths'> {
+  const production = order.owner === '' ? restore.productionOwners() : null;
+  return { request: order, production, namespaces: restore.namespaces, rootGuard: restore.rootGuard };
+}
+
+/**
+ * @param source Identifies the restore point.
+ * @param first The folder for the backup's own files. Opening another would repeat the step's first actions.
+ */
+export function destinationOfStep(
+  point: SelectedPoint,
+  source: string,
+  first: TargetFolder | DiscardingFolder,
+): CreateDestination {
+  const { receiver } = point.restore;
+  const opened = [first];
   return ({ part, isWanted }, context) => {
-    const production = request.owner === '' ? restore.productionOwners() : null;
-    const rules = { request, isWanted, production, namespaces, rootGuard };
+    const rules = { ...folderRulesOf(point), isWanted };
     const ofPart = `${source}\n${part}`;
-    // Opening a second folder would repeat the step's first actions.
-    let unused = createFolder(ofPart, receiver, context);
-    const folder = unused instanceof TargetFolder ? unused : undefined;
+    const takeFolder = () => (part === '' ? opened.pop() : undefined) ?? createFolder(ofPart, receiver, context);
     return {
-      restoreOnTarget:
-        policy &&
-        folder &&
-        ((repository, facts) => {
-          const step = { rules: { ...rules, savedPaths: savedPathsOf(facts) }, policy, receiver, folder };
-          return restoreOnTarget(repository, step, context);
-        }),
       start(pass, facts) {
-        const started = startTransfer(pass, { ...rules, savedPaths: savedPathsOf(facts) }, unused, context);
-        unused = createFolder(ofPart, receiver, context);
-        return started;
+        return startTransfer(pass, { ...rules, savedPaths: savedPathsOf(facts) }, takeFolder(), context);
       },
       async takeExtracted(files, savedPaths) {
         const names = [...namesOfFiles(files.list)];
@@ -91,7 +91,7 @@ function sendAll(
   return deliverAll(startTransfer(pass, rules, folder, context), rules.isWanted, context);
 }
 
-function createFolder(
+export function createFolder(
   source: string,
   receiver: DataReceiver,
   { clock }: BackupContext,

@@ -12,7 +12,7 @@ import type { BackupContext } from '../../backups/core/context.ts';
 import type { DataReceiver, ReceiverCommand } from '../../backups/core/data-receiver.ts';
 import { HELD_MARK, type LoadPhases, measureWithRows } from '../../backups/core/held-rows.ts';
 import type {
-  FilesOnTarget,
+  FetchedFiles,
   RepositorySource,
   TargetPolicy,
   ListedEntry,
@@ -55,19 +55,8 @@ export class TargetDump {
     this.#context = context;
   }
 
-  /** Returns null if the dump must be streamed. */
-  readonly restore = async (source: RepositorySource): Promise<FilesOnTarget | null> => {
-    try {
-      return await this.#restoreAndOutline(source);
-    } catch (thrown) {
-      this.#context.signal.throwIfAborted();
-      if (!(thrown instanceof TargetUnable)) throw thrown;
-      await this.giveUp(thrown.message);
-      return null;
-    }
-  };
-
-  async #restoreAndOutline(source: RepositorySource): Promise<FilesOnTarget> {
+  /** @throws TargetUnable */
+  readonly restore = async (source: RepositorySource): Promise<FetchedFiles> => {
     const { receiver, server, wanted } = this.#request;
     const run = receiver.run?.bind(receiver);
     if (run === undefined) throw new TargetUnable('it has no shell');
@@ -80,7 +69,7 @@ export class TargetDump {
     this.state = 'outlined';
     const note = `The target restored the dump with ${source.program}. This laptop inspected its statements, but did not receive its rows.`;
     return { files: filesInFolder(folder), describe: () => note };
-  }
+  };
 
   #store({ name, mtimeMs }: RestoredFile, outline: Buffer): string {
     const folder = createTemporaryFolder(this.#context.scratchDir);
@@ -108,15 +97,6 @@ export class TargetDump {
     this.state = 'loading';
     await this.#request.receiver.send({ stream: frameSessions(phases), feeder, explain });
     this.state = 'loaded';
-  }
-
-  /** @param reason A clause. */
-  async giveUp(reason: string): Promise<void> {
-    const { progress, redactor } = this.#context;
-    progress(
-      `reading the dump through this laptop, because the target cannot load it itself: ${redactor.text(reason)}`,
-    );
-    await this.release();
   }
 
   async release(): Promise<void> {

@@ -26,7 +26,7 @@ import type { CheckVerdict } from '../../core/outcome.ts';
 import { type ReadTask, exactTiming } from '../../core/reading.ts';
 import { streamSelection } from '../stream-selection.ts';
 import { chooseReadMode, PARTS, readInRotation, type RotatedSnapshot, sizeOfFolder } from '../read-in-rotation.ts';
-import { useTargetRestore } from '../use-target-restore.ts';
+import { useFetched } from '../use-fetched.ts';
 import { sourceForTarget } from './target-source.ts';
 import { resticRestore } from './restic-commands.ts';
 import { type Repository, type RepositoryTask, withRestic } from './repository.ts';
@@ -143,7 +143,7 @@ async function readForRestore(task: RepositoryTask, newest: Snapshot, note: Note
   const bytes = nodes.reduce((sum, { size }) => sum + size, 0);
   note(bytes);
   if (reading.isBroken) return;
-  if (await useTargetRestore(task, () => sourceForTarget(task, newest.id, nodes))) return;
+  if (await useFetched(task, () => sourceForTarget(task, newest.id, nodes))) return;
   const isStreamed = isStreamedRestore(task);
   if (isStreamed && (await streamSelection(task, openSelectable(task, newest, nodes), readerOf(task)))) return;
   reading.set('intact', levelVerified('restic restore', 'all data is authenticated as it is read'));

@@ -1,37 +1,30 @@
 /** Verifies that a Velero backup is intact and has data for a claim, and stages what the restore must know about it. */
+import type { OpenedPoint, Restored } from './route.ts';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DatedRestorePoint } from '../../../contract/restore-test.ts';
 import {
   STAGED_VELERO_CLAIM,
   type StagedVeleroClaim,
   VELERO_METHODS,
   type VeleroListing,
-} from '../../../contract/velero.ts';
-import type { BackupContext } from '../../backups/core/context.ts';
-import { backupFailed, isUnusable } from '../../backups/core/fault.ts';
-import { unknown, type CheckVerdict } from '../../backups/core/outcome.ts';
-import type { BackupSpec } from '../../backups/core/spec.ts';
-import { describeMissingClaim, findVeleroClaim } from '../../backups/formats/velero/list-claims.ts';
-import { judgeNode } from '../judge/judge-node.ts';
-import { openForRestore } from '../open/open-for-restore.ts';
-import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
-import type { PreparedInput } from '../staging/prepared-input.ts';
-import type { StepRestore } from './step-restore.ts';
+} from '../../../../contract/velero.ts';
+import type { BackupContext } from '../../../backups/core/context.ts';
+import { backupFailed, isUnusable } from '../../../backups/core/fault.ts';
+import { unknown } from '../../../backups/core/outcome.ts';
+import { describeMissingClaim, findVeleroClaim } from '../../../backups/formats/velero/list-claims.ts';
+import { judgeNode } from '../../judge/judge-node.ts';
+import { openForRestore } from '../../open/open-for-restore.ts';
 
-export async function stageVeleroClaim(
-  spec: BackupSpec,
-  copy: DatedRestorePoint,
-  { only, onOpened }: Pick<StepRestore, 'onOpened'> & { only: string },
+export async function asVeleroClaim(
+  { order, restore, spec, copy }: OpenedPoint,
   context: BackupContext,
-): Promise<PreparedInput | CheckVerdict> {
+): Promise<Restored> {
+  const { only = '' } = order.backup;
   if (spec.engine !== 'velero') return unknown('refused', `${copy.name} is not a Velero backup. Fix the step.`);
   const listings: (VeleroListing | undefined)[] = [];
-  const node = await withStoredCredentials(spec, context, (withKeys) =>
-    openForRestore(
-      { spec: { ...spec, level: 'restored' }, context: withKeys, isPart: false, enclosure: undefined, onOpened },
-      async ({ restored }) => void listings.push(restored?.velero),
-    ),
+  const node = await openForRestore(
+    { spec: { ...spec, level: 'restored' }, context, isPart: false, enclosure: undefined, onOpened: restore.onOpened },
+    async ({ restored }) => void listings.push(restored?.velero),
   );
   const verdict = judgeNode(node, { isCheck: true });
   const [listing] = listings;

@@ -2,42 +2,46 @@
  * Restores a step's folder with the target's own restic or Borg. Its files are then judged like streamed ones. After any
  * obstacle, the backup passes through the laptop, so only the laptop's own read can call it corrupt.
  */
-import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
-import { listSome } from '../../backups/contents/list-some.ts';
-import type { BackupContext } from '../../backups/core/context.ts';
-import type { DataReceiver } from '../../backups/core/data-receiver.ts';
-import type { JointRead } from '../../backups/core/joint-read.ts';
-import type { RepositorySource, TargetPolicy } from '../../backups/core/repository-source.ts';
-import { type InspectedFolder, inspectFolders } from '../../backups/target-restore/inspect-folders.ts';
-import { indexListing, type ListingIndex } from '../../backups/target-restore/listing-index.ts';
-import { type BackupFolder, requireConsent, takeTurn } from '../../backups/target-restore/restore-folders.ts';
-import { TargetCommands, TargetUnable } from '../../backups/target-restore/target-commands.ts';
-import { TargetFiles } from '../../backups/target-restore/target-files.ts';
-import type { RestoredOnTarget } from '../staging/file-delivery.ts';
+import { savedPathsOf } from '../../open/origin-of.ts';
+import { folderRulesOf } from '../send-files.ts';
+import { type Fetch, readFetched, verifyStaged } from './read-point.ts';
+import type { OpenedPoint, Restored } from './route.ts';
+import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
+import { listSome } from '../../../backups/contents/list-some.ts';
+import type { BackupContext } from '../../../backups/core/context.ts';
+import type { DataReceiver } from '../../../backups/core/data-receiver.ts';
+import type { JointRead } from '../../../backups/core/joint-read.ts';
+import type { RepositorySource, TargetPolicy } from '../../../backups/core/repository-source.ts';
+import { type InspectedFolder, inspectFolders } from '../../../backups/target-restore/inspect-folders.ts';
+import { indexListing, type ListingIndex } from '../../../backups/target-restore/listing-index.ts';
+import { type BackupFolder, requireConsent, takeTurn } from '../../../backups/target-restore/restore-folders.ts';
+import { TargetCommands, TargetUnable } from '../../../backups/target-restore/target-commands.ts';
+import { TargetFiles } from '../../../backups/target-restore/target-files.ts';
+import type { FetchedFolder } from '../../staging/file-delivery.ts';
 import {
-  type ContentRules,
+  type FolderRules,
   ContentTotals,
   createOwnerRule,
   findMainOwner,
   isInside,
   type OwnerRule,
   relativeTo,
-} from './plan-content.ts';
-import { createOmittedLister, selectOtherFolders, selectOwnFolder } from './select-folders.ts';
-import type { TargetFolder } from './target-folder.ts';
-import type { StageRequest } from '../../../contract/stage-request.ts';
-import { CAPABILITY_ATTRIBUTE } from '../../base/files/attribute-rules.ts';
-import { toDisplayName } from '../../backups/contents/count-tables.ts';
-import type { FileOwner } from '../../backups/core/restored-files.ts';
-import type { TargetEntry, TargetTree } from '../../backups/target-restore/target-tree.ts';
-import { translateAcls } from '../../backups/target-restore/translate-acls.ts';
-import type { ListedPath } from '../../backups/transfer/file-listing.ts';
-import { parseIdMap } from '../staging/id-map.ts';
-import type { PreparedInput } from '../staging/prepared-input.ts';
-import { type NewOwner, TargetShell } from './target-shell.ts';
+} from '../plan-content.ts';
+import { createOmittedLister, selectOtherFolders, selectOwnFolder } from '../select-folders.ts';
+import { TargetFolder } from '../target-folder.ts';
+import type { StageRequest } from '../../../../contract/stage-request.ts';
+import { CAPABILITY_ATTRIBUTE } from '../../../base/files/attribute-rules.ts';
+import { toDisplayName } from '../../../backups/contents/count-tables.ts';
+import type { FileOwner } from '../../../backups/core/restored-files.ts';
+import type { TargetEntry, TargetTree } from '../../../backups/target-restore/target-tree.ts';
+import { translateAcls } from '../../../backups/target-restore/translate-acls.ts';
+import type { ListedPath } from '../../../backups/transfer/file-listing.ts';
+import { parseIdMap } from '../../staging/id-map.ts';
+import type { PreparedInput } from '../../staging/prepared-input.ts';
+import { type NewOwner, TargetShell } from '../target-shell.ts';
 
-export interface StepOnTarget {
-  rules: ContentRules;
+interface StepOnTarget {
+  rules: FolderRules;
   policy: TargetPolicy;
   receiver: DataReceiver;
   folder: TargetFolder;
@@ -50,30 +54,24 @@ const inspections = new WeakMap<JointRead, Map<string, InspectedFolder | TargetU
 /** The folders of each run that a step has got. They must not be restored again while its attempt runs. */
 const claims = new WeakMap<object, Map<string, TargetPolicy>>();
 
-/** Returns null if the backup must be streamed. */
-export async function restoreOnTarget(
-  source: RepositorySource,
-  step: StepOnTarget,
-  context: BackupContext,
-): Promise<RestoredOnTarget | null> {
-  try {
-    return await restoreAndVerify(source, step, context);
-  } catch (thrown) {
-    context.signal.throwIfAborted();
-    if (!(thrown instanceof TargetUnable)) throw thrown;
-    const reason = context.redactor.text(thrown.message);
-    context.progress(`reading the backup through this laptop, because the target cannot restore it: ${reason}`);
-    return null;
-  }
+export async function folderOnTarget(point: OpenedPoint, context: BackupContext): Promise<Restored> {
+  const { folder, restore } = point;
+  const { targetPolicy: policy, receiver } = restore;
+  if (policy === undefined || !(folder instanceof TargetFolder)) throw new Error('the step has no host');
+  const fetch: Fetch = (source, facts, reading) => {
+    const rules = { ...folderRulesOf(point), savedPaths: savedPathsOf(facts) };
+    return restoreAndInspect(source, { rules, policy, receiver, folder }, reading);
+  };
+  const staging = await readFetched(point, { fetch }, context);
+  return verifyStaged(point, staging, context);
 }
 
-async function restoreAndVerify(
+async function restoreAndInspect(
   source: RepositorySource,
   step: StepOnTarget,
   context: BackupContext,
-): Promise<RestoredOnTarget> {
+): Promise<FetchedFolder> {
   const { rules, policy, receiver } = step;
-  if ((rules.namespaces ?? []).length > 0) throw new TargetUnable('the ids of a rootless engine must be translated');
   const own = selectOwnFolder(source, rules);
   const inspected = await takeTurn(policy.name, () => claimFolder(source, own, step, context), context.signal);
   // Each name of the file would translate its ids again.
@@ -165,7 +163,7 @@ function listChangedIds({ new_ids: ids }: StageRequest): string[] {
 async function arrangeRestored(
   { outcome, samples: { tree } }: InspectedFolder,
   index: ListingIndex,
-  rules: ContentRules,
+  rules: FolderRules,
   receiver: DataReceiver,
 ): Promise<PreparedInput> {
   const { id, path: top } = tree.folder;
@@ -199,7 +197,7 @@ function toListed({ type, name, size, mtimeMs, target, owner }: TargetEntry, { f
   return { type, place: -1, size, mtimeMs, target, mode, recorded: isImplied ? undefined : owner };
 }
 
-function prepareOwnerRule(tree: TargetTree, index: ListingIndex, rules: ContentRules): () => OwnerRule {
+function prepareOwnerRule(tree: TargetTree, index: ListingIndex, rules: FolderRules): () => OwnerRule {
   const top = tree.folder.path;
   const sampled = new Map<string, FileOwner>();
   function* listOwners(): Generator<FileOwner> {

@@ -1,21 +1,18 @@
-/** Lets a restore step's target read a repository itself, in place of this laptop. */
+/** Hands a listed snapshot to the caller, and checks the files that the caller has fetched. */
 import { queryFolder } from '../contents/folder-query.ts';
 import { namesOfFiles } from '../core/file-list.ts';
 import { levelVerified } from '../core/levels.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { RepositorySource } from '../core/repository-source.ts';
 
-/** Returns false if this laptop must read the backup. */
-export async function useTargetRestore(task: ReadTask, describe?: () => RepositorySource): Promise<boolean> {
-  const { reading, restoreOnTarget } = task;
-  if (restoreOnTarget === undefined || describe === undefined) return false;
-  // Only this laptop's read leaves out exactly the files that the operator has given up.
-  if (task.corruptFiles?.areExpected === true) return false;
+/** Returns false if the format must read the data itself. */
+export async function useFetched(task: ReadTask, describe?: () => RepositorySource): Promise<boolean> {
+  const { reading, fetchListed } = task;
+  if (fetchListed === undefined || describe === undefined) return false;
   const source = describe();
   task.onListed?.(namesOfFiles(source.entries));
   reading.begin('restored');
-  const restored = await restoreOnTarget(source, reading.facts);
-  if (restored === null) return false;
+  const restored = await fetchListed(source, reading.facts);
   const { files } = restored;
   reading.set('intact', levelVerified(source.program, 'all data is authenticated as it is read'));
   reading.set('restored', levelVerified(source.program, 'restored on the target'));
