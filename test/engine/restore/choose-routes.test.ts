@@ -10,7 +10,7 @@ const orderOf = (into: string, backup: object = {}): StageRequest =>
   StageRequest.parse({
     name: 'data',
     prefix: 'data',
-    backup: { at: '/backups', holds: [], rows: [], ...backup },
+    backup: { kind: 'backup', at: '/backups', level: 'restored', ...backup },
     into,
     target: 'shop',
     known_as: 'shop',

@@ -48,5 +48,5 @@ export function describeResumable(step: StepState): string | null {
   const { into, shell, prefix } = stageRequestOf(step.plan.block) ?? {};
   const hasFolder = into === 'folder' && step.captures[`${prefix}_room`] !== undefined;
   if (!hasFolder || shell === undefined || !isTransferring(step)) return null;
-  return `The files transferred so far are in {{${prefix}_room}}{{${prefix}_new}}. The next attempt resumes from them. Delete that folder if you abandon the restore.`;
+  return `The files transferred so far are in {{${prefix}_room}}{{${prefix}_new}}. The next attempt resumes from them.`;
 }

@@ -1,10 +1,11 @@
-/** After an abort, stops the restores that continue on their targets, and removes their work folders. */
+/** After an abort, stops the restores that continue on their targets, and removes what they have staged. */
 import { stageRequestOf } from '../../../../contract/step.ts';
 import { discardWork } from '../../../backups/target-restore/target-commands.ts';
 import { DISCARDED_FOLDER, listUnusedWork } from '../rules/unused-work.ts';
+import { isTransferring, OPENED_ROW, readsData } from '../rules/interrupted-transfer.ts';
 import type { StepState } from '../state/state.ts';
 import { RowRunner } from './row-runner.ts';
-import { commandRow } from './row-steps.ts';
+import { commandRow, rowStepsOf } from './row-steps.ts';
 import type { RunContext } from './run-context.ts';
 import { withScript } from './step-receiver.ts';
 
@@ -16,6 +17,10 @@ export async function discardUnusedWork(context: RunContext): Promise<void> {
   const signal = AbortSignal.timeout(PATIENCE_MS);
   for (const { step, folder } of listUnusedWork(context.runState))
     await discard(context, step, folder, signal).catch(() => null);
+  const interrupted = context.runState.order.filter(
+    (step) => step.rowsDone.includes(OPENED_ROW) && isTransferring(step),
+  );
+  for (const step of interrupted) if (!signal.aborted) await removeStaging(context, step, signal);
 }
 
 async function discard(context: RunContext, step: StepState, folder: string, signal: AbortSignal): Promise<void> {
@@ -26,4 +31,14 @@ async function discard(context: RunContext, step: StepState, folder: string, sig
   const { ok } = await runner.run(commandRow(step, command.title, withScript(shell, command)));
   await runner.output.finish();
   if (ok) await runner.recordCaptures(command.title, { [`${prefix}_${DISCARDED_FOLDER}`]: folder });
+}
+
+async function removeStaging(context: RunContext, step: StepState, signal: AbortSignal): Promise<void> {
+  const request = stageRequestOf(step.plan.block);
+  const rows = rowStepsOf(step, context.templateVariables(step.plan.scope));
+  const loading = request && rows.find(({ action }) => readsData(action, request));
+  if (loading === undefined) return;
+  const runner = new RowRunner(context, { step, signal }, step.attempts);
+  await runner.cleanUp(loading);
+  await runner.output.finish();
 }
