@@ -137,7 +137,7 @@ it('refuses a revoked custodian in any spelling, until they are reinstated', asy
   await runWell(laptop, 'keys', 'custodian', 'revoke', 'Tomas', '--reason', 'Left');
   const split = ['--reshare', '--people', 'Nina,tomás', '--threshold', '2', '--folder', laptop.folder, '--json'];
   expect(errorOf(await laptop.run('keys', 'create', '--snapshot-key', ...split)).message).toContain('revoked');
-  await runWell(laptop, 'keys', 'custodian', 'reinstate', 'Tomas', '--reason', 'A mistake');
+  await runWell(laptop, 'keys', 'custodian', 'reinstate', 'tomás', '--reason', 'A mistake');
   expect((await laptop.run('keys', 'status', '--json')).stdout).not.toContain('custodian-left');
   await printSheets(laptop, 'Nina,Tomas', 2, '--reshare');
 });

@@ -43,7 +43,7 @@ import { type RunbookGroup, selectRunbooks } from './select-runbooks.ts';
 export interface GatherRequest {
   to: string;
   by: string;
-  /** Changes the systems whose latest backups go on the drive. */
+  /** Changes the systems whose latest backups are included. */
   withBackups?: BackupChoice | undefined;
   signal: AbortSignal;
   onProgress?: ((progress: KitImportProgress) => void) | undefined;

@@ -47,7 +47,7 @@ export interface Watch {
 
 /** For the manifest, the plan and block rounding. */
 const RESERVE_BYTES = 1024 * 1024;
-/** Each pack decides anew what is in these folders. */
+/** Each pack replaces the content of these folders. */
 const PACKED_FOLDERS = [
   LAYERS,
   ...[KIT_PATHS.addedRunbooks, KIT_PATHS.backups, STOCK_TOOLS_PATH].map((one) => `${one}/`),

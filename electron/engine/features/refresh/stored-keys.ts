@@ -1,4 +1,4 @@
-/** Replaces the key that snapshots and kits are encrypted to. The laptop keeps the old one, which its snapshots need. */
+/** Reads, stores and rotates the key of snapshots and kits. The laptop keeps the old keys, which its snapshots need. */
 import { EngineError } from '../../../contract/errors.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import { lockedStoreError } from '../../audit-log/credentials/locked-store.ts';

@@ -11,6 +11,7 @@ import {
   currentGeneration,
   isOutstanding,
   nameShares,
+  isRevoked,
 } from './register-state.ts';
 import { toKeyEvent, requireKey, requireKeyVersion, type KeyRegisterHost } from './register.ts';
 
@@ -103,7 +104,7 @@ export function revokeCustodian(
 
 /** @throws EngineError `not-found` unless the custodian is revoked */
 export function reinstateCustodian(host: KeyRegisterHost, custodian: string, reason: string, by: string): void {
-  if (!host.registerState().revoked.has(custodian))
+  if (!isRevoked(host.registerState(), custodian))
     throw new EngineError('not-found', `No custodian "${custodian}" is revoked.`, {
       hint: 'Spell the name as "blackstart keys status" shows it.',
     });

@@ -24,6 +24,7 @@ import {
   type KeyRegisterState,
   findVersion,
   findGeneration,
+  isSameName,
   isUnchecked,
   currentGeneration,
 } from './register-state.ts';
@@ -108,14 +109,14 @@ const TAKERS: EventReducers = {
     for (const version of heldBy(registerState, custodian)) {
       version.changed = { at: wall, why: `${custodian} left` };
       for (const share of currentGeneration(version).shares.values())
-        if (share.custody?.custodian === custodian) share.knownTo = custodian;
+        if (isSameName(share.custody?.custodian, custodian)) share.knownTo = custodian;
     }
   },
   'escrow.custodian-reinstated': ({ revoked, keys }, { custodian }) => {
-    revoked.delete(custodian);
+    for (const name of revoked.keys()) if (isSameName(name, custodian)) revoked.delete(name);
     const splits = [...keys.values()].flatMap(({ versions }) => versions.flatMap(({ generations }) => generations));
     for (const share of splits.flatMap(({ shares }) => [...shares.values()]))
-      if (share.knownTo === custodian) delete share.knownTo;
+      if (isSameName(share.knownTo, custodian)) delete share.knownTo;
   },
   'escrow.lost': (registerState, { key, version, generation, x }, { wall }) => {
     const found = findGeneration(registerState, key, version, generation);

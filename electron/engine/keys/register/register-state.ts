@@ -194,8 +194,11 @@ export function currentVersion(key: RegisteredKey): KeyVersion {
 }
 
 /** A name counts in any letter case, and with or without its accents. */
+export const isSameName = (name: string | undefined, other: string): boolean =>
+  name !== undefined && nameKey(name) === nameKey(other);
+
 export const isRevoked = ({ revoked }: KeyRegisterState, custodian: string): boolean =>
-  revoked.keys().some((name) => nameKey(name) === nameKey(custodian));
+  revoked.keys().some((name) => isSameName(name, custodian));
 
 export const isOutstanding = ({ destroyed, lostAt }: RegisteredShare): boolean =>
   destroyed === null && lostAt === undefined;

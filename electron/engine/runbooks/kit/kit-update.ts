@@ -1,6 +1,6 @@
 /**
  * Updates a kit atomically, also on a file system without links. The new files are staged inside the kit's folder,
- * where readers ignore them. Creating COMMIT is the switch: from then on, whoever next reads the kit finishes the update.
+ * where readers ignore them. Creating COMMIT is the switch: from then on, the next read of the kit finishes the update.
  *
  *     blackstart-update/files/   the files that are new or have changed
  *     blackstart-update/REMOVE   the paths of the outdated files, one on each line
