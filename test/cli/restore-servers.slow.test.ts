@@ -156,7 +156,7 @@ describe('PostgreSQL', () => {
     const sent = await FORMATS['postgres-plain'].transfer?.(
       join(place.folder, 'clean.sql'),
       bench.context(),
-      async (open) => text((await open({ kind: 'one', database: 'early' })).data),
+      async (open) => text((await open({ kind: 'one', database: 'early', isAtomic: true })).data),
     );
     await ask('postgres', 'CREATE DATABASE early');
     place.write('early.sql', sent?.slice(sent.indexOf('\n'), sent.indexOf('COPY ')) ?? '');
