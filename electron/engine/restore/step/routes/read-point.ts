@@ -3,7 +3,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { backupFailed, describeFault, type FoundFault, isUnusable } from '../../../backups/core/fault.ts';
-import { faultUnmet, findRowFault, WantedPaths } from '../../judge/judge-demands.ts';
+import { faultUnmet, findRowFault, type WantedPaths } from '../../judge/judge-demands.ts';
 import { databaseContentOf } from '../../../detection/formats/database-contents.ts';
 import { severalDatabases } from '../../staging/choose-parts.ts';
 import { describeFinding, describeLoss, explainNothingStaged } from '../../staging/conclude-restore.ts';
