@@ -1,8 +1,7 @@
 #!/bin/sh
-# Follows stop-work.sh, and precedes the scripts that run as postgres.
-# Arguments: the state folder and the server's port. An obstacle is reported
-# with exit status 0, so that any other status means that the target or the link has failed. Its text is the cause as a
-# clause, and then the fix as a command.
+# Follows stop-work.sh, and precedes the scripts that run as postgres. Arguments: the state folder and the server's port.
+# An obstacle is reported with exit status 0, so that any other status means that the target or the link has failed. Its
+# text is the cause as a clause, and then the fix as a command.
 state=$1
 export PGPORT="$2" LC_ALL=C PGCLIENTENCODING=UTF8 PGOPTIONS='-c search_path=pg_catalog -c statement_timeout=0'
 export PGBACKREST_LOCK_PATH="$state/locks" PGBACKREST_SPOOL_PATH="$state/spool"

@@ -3,24 +3,33 @@ import { stageRequestOf } from '../../../../contract/step.ts';
 import { discardWork } from '../../../backups/target-restore/target-commands.ts';
 import { DISCARDED_FOLDER, listUnusedWork } from '../rules/unused-work.ts';
 import { isTransferring, OPENED_ROW, readsData } from '../rules/interrupted-transfer.ts';
+import { findTargetCheck } from '../rules/target-premises.ts';
 import type { StepState } from '../state/state.ts';
 import { RowRunner } from './row-runner.ts';
 import { commandRow, rowStepsOf } from './row-steps.ts';
 import type { RunContext } from './run-context.ts';
 import { withScript } from './step-receiver.ts';
+import { findBreach } from './verify-target.ts';
 
 /** A target that is gone must not hold up the abort. */
 const PATIENCE_MS = 60_000;
 
 /** The run keeps its warning about a folder that could not be removed. */
 export async function discardUnusedWork(context: RunContext): Promise<void> {
+  const { runState } = context;
   const signal = AbortSignal.timeout(PATIENCE_MS);
-  for (const { step, folder } of listUnusedWork(context.runState))
-    await discard(context, step, folder, signal).catch(() => null);
-  const interrupted = context.runState.order.filter(
-    (step) => step.rowsDone.includes(OPENED_ROW) && isTransferring(step),
-  );
-  for (const step of interrupted) if (!signal.aborted) await removeStaging(context, step, signal);
+  for (const { step, folder } of listUnusedWork(runState))
+    if (await ownsTarget(context, step, signal)) await discard(context, step, folder, signal).catch(() => null);
+  const interrupted = runState.order.filter((step) => step.rowsDone.includes(OPENED_ROW) && isTransferring(step));
+  for (const step of interrupted)
+    if (await ownsTarget(context, step, signal)) await removeStaging(context, step, signal);
+}
+
+/** A run that has taken the target over uses the same folders. */
+async function ownsTarget(context: RunContext, step: StepState, signal: AbortSignal): Promise<boolean> {
+  const check = findTargetCheck(context.runState, step);
+  const breach = check === undefined ? null : await findBreach(context, { step, signal }, check).catch(() => 'unknown');
+  return breach === null && !signal.aborted;
 }
 
 async function discard(context: RunContext, step: StepState, folder: string, signal: AbortSignal): Promise<void> {
