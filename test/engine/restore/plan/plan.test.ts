@@ -54,7 +54,7 @@ describe('plan', () => {
       'export PGHOST=db1 PGUSER=kim',
       expect.stringMatching(/^printf .*CREATE ROLE "app" LOGIN.* \| psql /u),
       expect.stringContaining('CREATE DATABASE "shop" TEMPLATE template0 OWNER app'),
-      'pg_restore --exit-on-error --no-tablespaces --single-transaction --dbname=shop < unpacked-1/db/shop.dump',
+      'pg_restore --exit-on-error --no-tablespaces --dbname=shop < unpacked-1/db/shop.dump',
     ]);
   });
 
@@ -83,7 +83,11 @@ describe('planLoad', () => {
         .filter(({ title }) => title.startsWith('Load'))
         .map((action) => textOf(action).replace(/\{\{(?:new|loaded)\}\}/u, 'shop'));
     expect(new Set(loads('create'))).toEqual(new Set(loads('replace')));
-    expect(loads('add')).toEqual(loads('create'));
+    // Only a load into an existing database must be one transaction.
+    const withoutCommits = (text: string): string =>
+      text.replace(/ --single-transaction| --command=SET sync.*= off/u, '');
+    expect(loads('add').map(withoutCommits)).toEqual(loads('create').map(withoutCommits));
+    expect(loads('add').filter((text) => /^p/u.test(text) && !text.includes('--single-transaction'))).toEqual([]);
   });
 
   it.each(['postgres', 'mysql'] as const)('drops nothing in %s that it has not created', (into) => {
