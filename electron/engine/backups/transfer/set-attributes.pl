@@ -28,7 +28,7 @@ sub set_attribute {
     return defined $value && syscall( $set, $path, $name, $value, length $value, 0 ) == 0;
 }
 
-while ( my $line = <STDIN> ) {
+while ( my $line = <> ) {
     chomp $line;
     my ( $path, $key, $value ) = map { pack 'H*', $_ } split / /, $line, 3;
     my ( $kind, $name ) = $key =~ /^SCHILY[.](\w+)[.](.*)/s;

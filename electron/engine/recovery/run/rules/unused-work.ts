@@ -19,11 +19,13 @@ export function listUnusedWork({ order }: RunState): UnusedWork[] {
   const restores = order.filter(({ plan }) => stageRequestOf(plan.block) !== undefined);
   const used = new Set(restores.flatMap(listOwnFolders));
   const unused = new Map<string, StepState>();
-  for (const step of restores) {
-    const own = abandoned.has(kindOf(step)) ? listOwnFolders(step) : [];
-    const early = listEarlyFolders(order, step).filter((folder) => !used.has(folder));
-    for (const folder of [...own, ...early]) if (!discarded.has(folder)) unused.getOrInsert(folder, step);
-  }
+  for (const step of restores.filter((one) => abandoned.has(kindOf(one))))
+    for (const folder of listOwnFolders(step)) unused.getOrInsert(folder, step);
+  // The step that installs the software starts the restore.
+  for (const software of order.filter(({ plan }) => plan.block.at?.verb === 'load-images'))
+    for (const folder of listOwnFolders(software).filter((one) => !used.has(one)))
+      unused.set(folder, restores.find((step) => isStartedBy(software, step, folder)) ?? software);
+  for (const folder of discarded) unused.delete(folder);
   return [...unused].map(([folder, step]) => ({ folder, step }));
 }
 
@@ -39,11 +41,9 @@ const listCaptures = (captures: StepState['captures'], word: string): string[] =
 
 const listOwnFolders = ({ captures }: StepState): string[] => listCaptures(captures, WORK_FOLDER);
 
-/** The step that installs the software starts the restore. */
-function listEarlyFolders(order: readonly StepState[], { plan }: StepState): string[] {
+function isStartedBy(software: StepState, { plan }: StepState, folder: string): boolean {
   const name = `${stageRequestOf(plan.block)?.prefix}_${WORK_FOLDER}`;
-  const software = order.filter((one) => one.plan.scope === plan.scope && one.plan.block.at?.verb === 'load-images');
-  return software.flatMap(({ captures }) => captures[name] ?? []);
+  return plan.scope === software.plan.scope && software.captures[name] === folder;
 }
 
 /** The folders of a backup share a work folder, and its dumps share another. */
